@@ -165,6 +165,22 @@ async fn dead_end_offers_undo() {
 }
 
 #[wasm_bindgen_test]
+async fn damage_stays_in_view_until_the_learner_goes_back() {
+    let page = TestPage::fresh("#/lesson/activate-linux").await;
+    page.click(CONNECT).await;
+    page.submit(CMU).await;
+    page.submit_all(&["loginHSM PRECO admin wrong"; 6]).await;
+    page.submit_all(&["listUsers", "listUsers"]).await;
+    assert_contains(&page.text(".damage"), "No one can manage this cluster");
+    assert_contains(&page.text(".damage"), "loginHSM PRECO admin");
+    assert!(!page.text(".damage").contains("wrong"));
+
+    page.click("Go back to before this").await;
+    assert!(!page.text(".current-step").contains("No one can manage"));
+    assert!(!page.text(".hsm-card").contains("locked out"));
+}
+
+#[wasm_bindgen_test]
 async fn supports_undo_redo_and_starting_over() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     assert!(page.button("Undo").unwrap().has_attribute("disabled"));

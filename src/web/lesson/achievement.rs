@@ -26,9 +26,14 @@ pub(crate) fn achievement_badge(achievement: Achievement) -> Html {
 
 /// Renders what a finished attempt earned and why.
 pub(super) fn earned(lab: &Lab) -> Option<Html> {
+    let badge = if lab.announced_damage().is_empty() {
+        achievement_badge(lab.achievement()?)
+    } else {
+        html! { <Badge label={view::result_label(lab)?} tone={Tone::Warning} /> }
+    };
     Some(html! {
         <p class="earned">
-            { achievement_badge(lab.achievement()?) }{ " " }{ view::achievement_reason(lab) }
+            { badge }{ " " }{ view::achievement_reason(lab) }
         </p>
     })
 }

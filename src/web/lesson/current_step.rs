@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use super::{
     achievement::unaided_status,
+    damage::damage_report,
     hints::hints,
     prose::{list_item, prose_around},
 };
@@ -40,6 +41,8 @@ pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
                 <p class="already-complete">
                     { view::completion_heading(lab) }{ ". " }{ view::OPTIONAL_STEP_REMAINS }
                 </p>
+            } else {
+                { damage_report(handle) }
             }
             { prose_around(handle, &lead, before_command(handle, step), &rest) }
             { how_to_finish(handle, step) }

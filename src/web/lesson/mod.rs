@@ -10,6 +10,7 @@
 mod achievement;
 mod code_block;
 mod current_step;
+mod damage;
 mod demonstration;
 mod hints;
 mod lesson_pane;

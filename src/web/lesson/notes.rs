@@ -3,10 +3,11 @@
 
 use yew::prelude::*;
 
-use super::prose::prose;
+use super::{damage, prose::prose};
 use crate::{
     course::Document,
     lab::Input,
+    view,
     web::{
         browser,
         elements::{button, group, text_element},
@@ -148,7 +149,14 @@ fn coach_note(handle: &LabHandle, text: &Document, is_dead_end: bool) -> Vec<Htm
     let mut children = vec![prose(handle, text)];
     if is_dead_end {
         let mut buttons = Vec::new();
-        if handle.model().lab().undo_labels().next().is_some() {
+        let lab = handle.model().lab();
+        if let Some((commands @ 2.., _)) = view::damage_report(lab).and_then(|report| report.cause)
+        {
+            buttons.push(button(
+                damage::GO_BACK,
+                act_and_focus_terminal(handle, damage::undo(commands)),
+            ));
+        } else if lab.undo_labels().next().is_some() {
             let on_undo = act_and_focus_terminal(handle, Action::Input(Input::Undo));
             buttons.push(button("Undo last command", on_undo));
         }

@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use super::{
     achievement::{earned, unaided_offer},
+    damage::damage_report,
     lesson_pane::runbook_link,
     prose::list_item,
     steps::STEP_FOCUS_TARGETS,
@@ -45,6 +46,7 @@ pub fn lesson_summary(handle: &LabHandle) -> Html {
                         <p>{ "Choose \"Submit\" to see your result." }</p>
                     } else {
                         { earned(lab) }
+                        { damage_report(handle) }
                         { description_list(&summary.stats) }
                         { next_exercise(lab, lesson) }
                         { quiz(handle) }

@@ -8,8 +8,9 @@ use super::{
     snapshots::end_positions,
 };
 use crate::{
-    course::HintLadder,
+    course::{Block, Document, HintLadder, Inline},
     lab::{EditRequest, Effect, FIRST_TERMINAL, Input, TerminalId},
+    view,
 };
 
 /// The maximum number of queued lines to submit per action, so that a long paste doesn't block
@@ -144,6 +145,8 @@ impl Model {
         }
         self.with_terminal(id, Terminal::clear_wait);
 
+        let earlier_damage = view::damage_report(&self.lab);
+        let is_undo_or_redo = matches!(input, Input::Undo | Input::Redo);
         let effects = self.lab_mut().apply(at, id, input);
         self.change_count += 1;
         self.record_new_snapshot(previous_snapshot);
@@ -156,12 +159,35 @@ impl Model {
                 self.lab_mut().close_shell(id);
             }
         }
+        let has_explanation = effects
+            .iter()
+            .any(|effect| matches!(effect, Effect::Coach(_)))
+            && self.lab.is_dead_end(id);
+        if !has_explanation && !is_undo_or_redo {
+            self.point_out_damage(earlier_damage.as_ref());
+        }
 
         if self.terminals.len() != self.lab.terminals().count() {
             self.sync_terminals(self.screens());
         }
         if self.current_step().map(|step| &step.id) != previous_step.as_ref() {
             self.hints = HintLadder::default();
+        }
+    }
+
+    fn point_out_damage(&mut self, earlier: Option<&view::DamageReport>) {
+        let Some(report) = view::damage_report(&self.lab) else {
+            return;
+        };
+        if report.adds_to(earlier) && !self.lab.is_complete() {
+            let mut sentences = report.items;
+            sentences.push(vec![Inline::Text(report.consequence.to_owned())]);
+            let text = sentences.join(&Inline::Text(" ".to_owned()));
+            self.notes.add(NoteKind::Coach {
+                text: Document(vec![Block::Paragraph(text)]),
+                mistake: true,
+                dead_end: true,
+            });
         }
     }
 

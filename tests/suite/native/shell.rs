@@ -117,6 +117,19 @@ fn completed_lesson_lists_mistakes_under_their_own_heading() {
 }
 
 #[test]
+fn back_command_returns_to_before_a_dead_end() {
+    let native = NativeEnv::new();
+    let lines = solution_input("activate-linux", 0, 2)
+        + &"loginHSM PRECO admin wrong\n".repeat(6)
+        + "help\nhelp\n:back\n:back\n"
+        + &solution_input("activate-linux", 2, usize::MAX);
+    let result = run(native.dojo(&["--lesson", "activate-linux"]), lines);
+    assert_occurrences(&result.stderr, "No one can manage this cluster", 1);
+    assert_occurrences(&result.stderr, "hasn't pointed out any damage", 1);
+    assert_contains(&result.stderr, "Result: Completed.");
+}
+
+#[test]
 fn terminal_command_switches_between_two_terminals() {
     let native = NativeEnv::new();
     let lines = ":terminal\npwd\nexit\ncd /tmp\n:terminal\n:terminal\npwd\n:terminal\ncd /etc\n\

@@ -28,6 +28,8 @@ pub(crate) struct Coach {
     is_complete: bool,
     /// The most recently printed list of unmet requirements, kept to avoid repeating it.
     last_missing: Vec<String>,
+    /// The damage at the last update.
+    damage: Option<view::DamageReport>,
 }
 
 impl Coach {
@@ -44,6 +46,9 @@ impl Coach {
         self.catch_up(lab);
         lines.push(String::new());
         lines.extend(self.announce_step(lab, terminal, width));
+        if let Some(report) = &self.damage {
+            lines.extend(damage(report, width));
+        }
         lines
     }
 
@@ -63,7 +68,13 @@ impl Coach {
         }
 
         let was_complete = self.is_complete;
+        let earlier_damage = self.damage.take();
         self.catch_up(lab);
+        if let Some(report) = self.damage.as_ref().filter(|_| !self.is_complete)
+            && report.adds_to(earlier_damage.as_ref())
+        {
+            lines.extend(damage(report, width));
+        }
         if self.is_complete && !was_complete {
             lines.extend(lesson_completed(lab, lesson, width));
             if lab.current_step().is_some() {
@@ -97,6 +108,7 @@ impl Coach {
     pub fn catch_up(&mut self, lab: &Lab) {
         self.completed_steps = completed_step_ids(lab);
         self.is_complete = lab.is_complete();
+        self.damage = view::damage_report(lab);
     }
 
     /// Returns the current step's next hint. Once all hints have been shown, repeats the last hint.
@@ -236,6 +248,20 @@ pub(crate) fn sheet(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String
     lines
 }
 
+fn damage(report: &view::DamageReport, width: usize) -> Vec<String> {
+    let mut lines = vec![format!("{}:", report.heading)];
+    for item in &report.items {
+        lines.extend(bullet(item, width));
+    }
+    lines.extend(prose::wrap(report.consequence, "", width));
+    let way_back = match &report.cause {
+        Some((_, command)) => format!("Run :back to go back to before this command: {command}"),
+        None => "To start over, run :reset.".to_owned(),
+    };
+    lines.extend(prose::wrap(&way_back, "", width));
+    lines
+}
+
 fn with_title(title: String, text: &Document, width: usize) -> Vec<String> {
     let mut lines = vec![title];
     lines.extend(prose::lines(text, width));
@@ -254,13 +280,16 @@ fn optional_suffix(step: &Step) -> &'static str {
 /// drill, then summarizes the attempt and suggests the next lesson.
 fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Lesson complete: {}", lesson.title)];
-    if let Some(achievement) = lab.achievement() {
+    if let Some(label) = view::result_label(lab) {
         let reason = view::achievement_reason(lab).unwrap_or_default();
         lines.extend(prose::wrap(
-            &format!("Result: {}. {reason}", achievement.label()),
+            &format!("Result: {label}. {reason}"),
             "",
             width,
         ));
+    }
+    if let Some(report) = view::damage_report(lab) {
+        lines.extend(damage(&report, width));
     }
     for (heading, sentences) in [
         (view::FINDINGS_HEADING, &lesson.findings),

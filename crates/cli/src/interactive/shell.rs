@@ -75,6 +75,10 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
     (":undo", "Undo the last command"),
     (":redo", "Redo the last command you undid"),
     (
+        ":back",
+        "Go back to before the damage that the coach pointed out",
+    ),
+    (
         ":fault",
         "List the HSMs, inject a fault (:fault ADDRESS CHANGE), or add an HSM (:fault add). See \
          'hsm-dojo help fault'",
@@ -459,6 +463,7 @@ impl<'a> Shell<'a> {
         match line.trim() {
             ":undo" => self.restore_state(Input::Undo),
             ":redo" => self.restore_state(Input::Redo),
+            ":back" => self.undo_damage(),
             ":reset" => {
                 self.coach = Coach::default();
                 self.reset()
@@ -507,6 +512,18 @@ impl<'a> Shell<'a> {
             Ok(input) => self.apply(input),
             Err(lines) => Ok(self.print_and_resume(lines)),
         }
+    }
+
+    fn undo_damage(&mut self) -> Result<Vec<Effect>, Failure> {
+        let cause = dojo_view::view::damage_report(&self.lab()).and_then(|report| report.cause);
+        let Some((commands, _)) = cause else {
+            let message = "The coach hasn't pointed out any damage that can be undone.";
+            return Ok(self.print_and_resume(vec![message.to_owned()]));
+        };
+        for _ in 1..commands {
+            self.apply(Input::Undo)?;
+        }
+        self.restore_state(Input::Undo)
     }
 
     /// Applies an undo, redo, or reset. Steps that are already complete in the restored state

@@ -11,6 +11,7 @@
 mod audit;
 mod code_block;
 mod commands;
+mod damage;
 mod diagram;
 pub mod editing;
 mod format;
@@ -34,6 +35,7 @@ mod users;
 pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw_audit_log};
 pub use code_block::{break_long_commands, input_lines, is_long_line};
 pub use commands::{CommandRow, commands, installed_tools, reference_tools, tool_name};
+pub use damage::{DamageReport, damage_report, result_label};
 pub use diagram::{ClusterCard, Diagram, Link, MachineCard, Zone, diagram, pending_change};
 pub use dojo_base::text::pluralize;
 pub use dojo_lesson::plain_sentence;

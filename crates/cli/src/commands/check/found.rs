@@ -92,7 +92,12 @@ fn on_each_hsm(
         .iter()
         .map(|(found, addresses)| {
             if addresses.len() == cluster.nodes().len() {
-                format!("{found} on every HSM")
+                let which = if found.starts_with("no ") {
+                    "any"
+                } else {
+                    "every"
+                };
+                format!("{found} on {which} HSM")
             } else {
                 format!("{found} on {}", addresses.join(", "))
             }
