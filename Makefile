@@ -244,6 +244,7 @@ oracle: setup ## Compare recorded Bash, jq, and OpenSSL output with this machine
 needs.bench = $(needs.audit) $(needs.pkcs11) aws-clients $(if $(LINUX),opensc softhsm)
 bench: build $(if $(LINUX),pkcs11) ## Benchmark the simulator, the hsm-dojo command, the PKCS #11 library, and the web app
 	HSM_DOJO_DIST="$(CURDIR)/dist" cargo bench --locked --package dojo-e2e --features bench
+	cargo bench --locked --package dojo-lab --bench lesson
 
 # Findings go in fuzz/artifacts/. The stable toolchain has no sanitizers, and these targets don't reach any unsafe code.
 FUZZ_SECONDS ?= 60
