@@ -7,6 +7,8 @@
 
 use std::fmt;
 
+use dojo_base::clock::LabTime;
+
 use crate::{
     hsm::{AuditEvent, AuditResponse, HsmError, Opcode, UserType},
     inferred,
@@ -155,14 +157,7 @@ pub struct RawRecord<'a>(pub &'a AuditEvent);
 impl fmt::Display for RawRecord<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let event = self.0;
-        let at = event.at;
-        writeln!(
-            f,
-            "Time: {}.{:06}, usecs:{}",
-            at.format("%D %T"),
-            at.subsecond_micros(),
-            at.unix_micros()
-        )?;
+        writeln!(f, "{}", time_line(event.at))?;
         writeln!(f, "Sequence No\t\t: {:#x}", event.sequence)?;
         writeln!(f, "Reboot counter\t\t: {:#x}", event.reboot_counter)?;
         writeln!(f, "Command Type(hex)\t: CN_MGMT_CMD (0x0)")?;
@@ -194,10 +189,27 @@ impl fmt::Display for RawRecord<'_> {
     }
 }
 
+fn time_line(at: LabTime) -> String {
+    format!(
+        "Time: {}.{:06}, usecs:{}",
+        at.format("%D %T"),
+        at.subsecond_micros(),
+        at.unix_micros()
+    )
+}
+
+/// Formats the record that follows a removed HSM's `last` event (`docs/reference/logs.md` §2).
+pub(crate) fn end_marker(at: LabTime, sequence: u64, last: &AuditEvent) -> String {
+    format!(
+        "{}\nSequence No\t\t: {sequence:#x}\nReboot counter\t\t: {:#x}\n\
+         Command Type(hex)\t: SPECIAL (0xffff)\nOpcode\t\t\t: END_MARKER_OPCODE (0xffff)\n",
+        time_line(at),
+        last.reboot_counter
+    )
+}
+
 #[cfg(test)]
 mod tests {
-    use dojo_base::clock::LabTime;
-
     use super::*;
     use crate::{
         hsm::{Hsm, Opcode, Policy},

@@ -28,7 +28,7 @@ fn a_replacement_has_a_new_id_and_the_same_interface_users_and_keys() {
     let keys = native.bash_ok(list);
     for _ in 0..2 {
         let old = poll(&native);
-        native.bash_ok(REPLACE);
+        native.bash_ok(&format!("{REPLACE} && {REPLACE}"));
         assert_contains(&native.bash(list).stdout, "at least 2 HSMs");
         assert_eq!(poll(&native), ["DEGRADED", &old[1], &old[2]]);
         poll(&native);

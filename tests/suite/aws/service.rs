@@ -266,7 +266,11 @@ fn account_is_limited_to_four_clusters_and_paginates_them() {
         "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}"
     );
     shell.ok(&format!("for n in 1 2 3 4; do {create}; done; sleep 300"));
-    assert!(shell.aws_error(&create).contains("limit of 4 clusters"));
+    assert!(
+        shell
+            .aws_error(&create)
+            .contains("(CloudHsmServiceException)")
+    );
 
     let ids = "jq -r '.Clusters[].ClusterId'";
     let all = shell.ok(&format!("aws cloudhsmv2 describe-clusters | {ids}"));

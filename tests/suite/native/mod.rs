@@ -13,6 +13,7 @@ mod cmu_config;
 mod command_line;
 mod daemon;
 mod determinism;
+mod differences;
 mod faults_and_users;
 mod helpers;
 mod init;

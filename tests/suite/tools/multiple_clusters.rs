@@ -82,6 +82,83 @@ fn keys_and_users_are_replicated_between_clones() {
     );
 }
 
+/// Returns a shell that's logged in to two clones as `admin`, with their IDs in `$from` and `$to`.
+fn two_clones() -> Shell {
+    let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
+    let [first, second] = shell.clone_cluster();
+    shell.ok(&format!("from={first} to={second}"));
+    shell.ok("export {,DESTINATION_}CLOUDHSM_{ROLE=admin,PIN=admin:co12345}");
+    shell
+}
+
+const FROM_TO: &str = "--source-cluster-id $from --destination-cluster-id $to";
+
+#[test]
+fn replicating_a_changed_key_fails_until_the_old_copy_is_deleted() {
+    let mut shell = two_clones();
+    let key = format!("CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1 {CLI} key");
+    let replicate = format!("{CLI} key replicate --filter attr.label=k {FROM_TO}");
+    shell.data(&format!(
+        "{key} generate-symmetric aes --key-length-bytes 32 --label k --cluster-id $from"
+    ));
+    for change in [
+        "share --username bob --role crypto-user",
+        "unshare --username bob --role crypto-user",
+        "set-attribute --name decrypt --value true",
+    ] {
+        shell.data(&replicate);
+        shell.data(&format!(
+            "{key} {change} --filter attr.label=k --cluster-id $from"
+        ));
+        assert_eq!(
+            shell.json(&replicate)["data"],
+            "Key replicate failed on 2 of 2 connections"
+        );
+        shell.data(&format!(
+            "{key} delete --filter attr.label=k --cluster-id $to"
+        ));
+    }
+    assert_eq!(shell.data(&replicate)["key"]["attributes"]["decrypt"], true);
+}
+
+#[test]
+fn replicating_a_user_reports_a_conflict_and_warns_about_a_password() {
+    let mut shell = two_clones();
+    let bob = "--username bob --role crypto-user";
+    let replicate = format!("{CLI} user replicate {bob} {FROM_TO}");
+    let is_warned = |shell: &Shell| {
+        shell
+            .0
+            .notices
+            .iter()
+            .any(|notice| notice.contains("different credentials"))
+    };
+    shell.data(&replicate);
+    assert!(!is_warned(&shell));
+    shell.data(&format!(
+        "{CLI} user change-password {bob} --password Newer-123 --cluster-id $from"
+    ));
+    shell.data(&replicate);
+    assert!(is_warned(&shell));
+
+    shell.run(&format!(
+        "for i in $(seq 6); do CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=bob:wrong-one \
+         {CLI} key list --cluster-id $to; done"
+    ));
+    assert_eq!(
+        shell.json(&replicate)["data"],
+        "User replicate failed on 1 of 2 connections"
+    );
+    shell.data(&format!("{CLI} user delete {bob} --cluster-id $to"));
+    shell.data(&format!(
+        "{CLI} user create --username bob --role admin --password Other-123 --cluster-id $to"
+    ));
+    assert_eq!(
+        shell.json(&replicate)["data"],
+        "User replicate failed on 2 of 2 connections"
+    );
+}
+
 #[test]
 fn named_cluster_is_selected_even_if_the_connection_fails() {
     let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);

@@ -30,6 +30,7 @@ fn each_command_changes_the_version_only_in_its_own_direction() {
         ("upgrade old.rpm", "cannot update it", "5.18.1"),
         ("downgrade old.rpm", "Downgraded:", "5.15.0"),
         ("downgrade new.rpm", "cannot downgrade it", "5.15.0"),
+        ("downgrade new.rpm; echo status=$?", "status=0", "5.15.0"),
         ("upgrade damaged.rpm", "Can not load", "5.15.0"),
         ("upgrade new.rpm", "Upgraded:", "5.18.1"),
         ("install new.rpm", "already installed", "5.18.1"),

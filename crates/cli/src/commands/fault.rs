@@ -5,7 +5,7 @@ use dojo_cluster::{
     cloud::{COMMANDS, Cluster, Fault, Node},
     hsm::{HsmError, UserType},
     hsm_text::{self, user_type_name},
-    service::{ClusterIndex, HsmPhase},
+    service::ClusterIndex,
 };
 use dojo_lab::lab::{Input, Lab, NodeChange};
 use dojo_store::{handle::WorldHandle, settings::Settings};
@@ -86,9 +86,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         }
         None if json => Screen::new().print(&list_json(cluster))?,
         None => {
-            let mut lines: Vec<_> = being_replaced(&world, cluster)
-                .map(|address| format!("{}  being replaced", escape_control(address)))
-                .collect();
+            let mut lines = list_pending(&world, cluster);
             if lines.is_empty() || !cluster.nodes().is_empty() {
                 lines.splice(..0, list(cluster));
             }
@@ -99,14 +97,20 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     Ok(0)
 }
 
-/// Iterates over the IP addresses of the failed HSMs that AWS is replacing.
-fn being_replaced<'a>(world: &'a World, cluster: &Cluster) -> impl Iterator<Item = &'a str> {
+/// Returns a line for each HSM that the API lists but that doesn't accept connections.
+fn list_pending(world: &World, cluster: &Cluster) -> Vec<String> {
     world
         .record_of(cluster)
         .into_iter()
         .flat_map(|record| &record.pending_hsms)
-        .filter(|hsm| matches!(hsm.phase, HsmPhase::Replacing(_)))
-        .map(|hsm| hsm.address.as_str())
+        .map(|hsm| {
+            format!(
+                "{}  {}",
+                escape_control(&hsm.address),
+                hsm.phase.description()
+            )
+        })
+        .collect()
 }
 
 /// Applies a change to the world in the state file and returns the confirmation message.
@@ -130,13 +134,9 @@ fn apply_and_save(
 fn apply(world: &mut World, index: ClusterIndex, input: Input) -> Result<String, Failure> {
     let outcome = match input {
         Input::Fault { address, change } => {
-            if being_replaced(world, &world.cluster[index]).any(|other| other == address) {
-                return Err(Failure::Usage(format!(
-                    "AWS is replacing {address}. Poll 'aws cloudhsmv2 describe-clusters' until \
-                     it's ACTIVE."
-                )));
+            if world.pending_phase(index, &address).is_none() {
+                lookup::hsm_index(&world.cluster[index], &address)?;
             }
-            lookup::hsm_index(&world.cluster[index], &address)?;
             world.change_hsm_in(index, &address, change)
         }
         _ => world.add_hsm_to(index),

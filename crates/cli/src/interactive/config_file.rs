@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use dojo_base::diagnosis::{Expected, diagnose};
 use dojo_cluster::{
-    client::{CMU_PORT, SDK_PORT},
+    client::{CMU_PORT, SDK_PORT, Server},
     cloudhsm_cli, cmu,
 };
 use dojo_store::{
@@ -90,7 +90,7 @@ impl ConfigFile {
         let text = String::from_utf8_lossy(&bytes);
         let paths = match self.tool {
             Tool::Cmu => cmu::configured_trust_anchors(&text),
-            _ => vec![cloudhsm_cli::Config::parse(&text).ok()?.servers().ok()?.1],
+            _ => vec![entry_in_use(&text, world)?.1],
         };
 
         paths.iter().find_map(|path| {
@@ -139,8 +139,8 @@ impl ConfigFile {
             ));
         }
 
-        if let Ok(config) = cloudhsm_cli::Config::parse(&text)
-            && let Ok((servers, _)) = config.servers()
+        let entry = entry_in_use(&text, world);
+        if let Some((servers, _)) = &entry
             && servers.iter().all(|server| server.port != SDK_PORT)
         {
             let requirement = format!(
@@ -151,7 +151,10 @@ impl ConfigFile {
             ));
         }
 
-        let hosts = self.hosts(&text);
+        let hosts = match entry {
+            Some((servers, _)) => servers.into_iter().map(|server| server.hostname).collect(),
+            None => self.hosts(&text),
+        };
         let has_hsm = |host: &String| world.cluster.current().hsm_at(host).is_some();
         let lists_an_hsm = hosts.iter().any(has_hsm);
         let port = if self.tool == Tool::Cmu {
@@ -171,7 +174,9 @@ impl ConfigFile {
         if lists_an_hsm && self.tool != Tool::Cmu {
             return None;
         }
-        let unknown = hosts.iter().find(|host| !has_hsm(host))?;
+        let unknown = hosts
+            .iter()
+            .find(|host| world.cluster.with_hsm_at(host).is_none())?;
         let mut records = world
             .account()
             .into_iter()
@@ -212,4 +217,18 @@ impl ConfigFile {
         };
         format!("Can't find the configuration file {path} on this computer or in the lab.{hint}")
     }
+}
+
+/// Returns the servers and trust anchor of the CloudHSM CLI entry for the current cluster, which is
+/// the one that the tool used last. Failing that, it prefers an entry that matches no cluster.
+fn entry_in_use(text: &str, world: &World) -> Option<(Vec<Server>, String)> {
+    let entries = cloudhsm_cli::Config::parse(text).ok()?.entries();
+    entries.min_by_key(|(servers, _)| {
+        let cluster = servers
+            .iter()
+            .find_map(|server| world.cluster.with_hsm_at(&server.hostname));
+        let is_current =
+            cluster.is_some_and(|cluster| cluster.id() == world.cluster.current().id());
+        (!is_current, cluster.is_some())
+    })
 }

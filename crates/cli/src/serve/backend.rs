@@ -16,7 +16,7 @@ use hyper::StatusCode;
 use serde_json::Value;
 
 use super::{ec2::Emulator, error::Error, request::ApiRequest};
-use crate::failure::Failure;
+use crate::{failure::Failure, terminal::screen};
 
 /// How much faster than real time pending operations run by default. Terraform waits 30 seconds
 /// between polls, and at this speed any operation has finished by the first one.
@@ -166,6 +166,9 @@ fn invoke(world: &mut World, request: &ApiRequest, subnets: &Subnets) -> Result<
         Subnets::Guessed => call.accept_unknown_subnets(request.operation),
         Subnets::LookedUp(emulator) if creates_cluster => emulator.import_subnets(&mut call)?,
         _ => {}
+    }
+    if let Some(notice) = call.caveat(request.operation) {
+        screen::print_notice(&notice);
     }
     let response = match service::invoke(request.service, request.operation, &mut call) {
         Ok(response) => response,

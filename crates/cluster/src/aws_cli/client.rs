@@ -131,6 +131,9 @@ impl Client {
         {
             context.console.not_simulated(notice);
         }
+        if is_first_request && let Some(notice) = call.caveat(operation.name) {
+            context.console.notice(notice);
+        }
         service::invoke(operation.service, operation.name, &mut call).map_err(|stop| match stop {
             replay::Stop::Waiting(need) => Stop::Waiting(need),
             replay::Stop::Ended(error) if error.is_not_simulated() => {

@@ -4,7 +4,7 @@ use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
     crypto::{
-        Job, JobOutput, KeyFormat,
+        Job, JobOutput, KeyFormat, is_protected,
         x509::{Certificate, ChainError, Kind, Task, TaskOutput},
     },
     replay::{Need, RecordedResponse, Replay},
@@ -24,6 +24,15 @@ pub fn mutual_tls_anchors(cluster: &Cluster) -> Vec<String> {
     anchors.sort();
     anchors.dedup();
     anchors
+}
+
+/// Returns a warning if a client's mutual TLS `key` has a passphrase.
+pub fn passphrase_warning(key: &[u8]) -> Option<&'static str> {
+    is_protected(key).then_some(
+        "The mutual TLS client key has a passphrase, so HSM Dojo ignored it. A real client would \
+         keep stopping to ask for the passphrase until its operations time out. Use a key without \
+         one.",
+    )
 }
 
 /// Returns each of the `anchors` that validates the client `certificate`. The list is empty if

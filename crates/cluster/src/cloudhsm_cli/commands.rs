@@ -10,21 +10,17 @@ use dojo_base::{
 };
 
 use super::{
-    CloudhsmCli, Context, PROGRAM,
+    CloudhsmCli, Context,
     environment::Credentials,
     replay::{Replay, Stop},
-    reply::{
-        CommandError, HsmRow, Hsms, INCONSISTENT, NamedUser, Replicated, Strategy, UserRow, Users,
-        coverage, role_name, success,
-    },
+    reply::{CommandError, HsmRow, Hsms, NamedUser, role_name, success},
     request::{Action, PASSWORD_LENGTH, Request, Role},
-    table::{DESTINATION_CLUSTER_ID, SOURCE_CLUSTER_ID},
 };
 use crate::{
     client::{
         Login, LoginError, Responses, SecondFactors, all_succeeded, succeeded_or_already_applied,
     },
-    hsm::{Hsm, HsmError, KeyChange, Operation, Reply, User, UserType},
+    hsm::{Hsm, HsmError, KeyChange, Operation, UserType},
     inferred,
     secret::Secret,
 };
@@ -116,6 +112,7 @@ impl CloudhsmCli {
                 };
                 let results = self.perform(&operation, context);
                 succeeded_or_already_applied(&results, HsmError::UserExists)?;
+                self.warn_of_shared_name(name, context);
             }
             Action::ChangePassword | Action::ChangeMfa => {
                 // Changing MFA repeats the current password, which may predate the rules.
@@ -371,6 +368,23 @@ impl CloudhsmCli {
         Ok(())
     }
 
+    fn warn_of_shared_name(&self, name: &str, context: &mut Context) {
+        let is_shared = self
+            .connections
+            .connected()
+            .into_iter()
+            .filter_map(|index| self.hsm(index, context))
+            .any(|hsm| {
+                hsm.user(UserType::Co, name).is_some() && hsm.user(UserType::Cu, name).is_some()
+            });
+        if is_shared {
+            context.console.notice(
+                "An admin and a crypto user now have the same name. HSM Dojo allows that, but AWS \
+                 CloudHSM might not.",
+            );
+        }
+    }
+
     /// Fails if the user exists on some of the connected HSMs but not on others.
     fn check_coverage(
         &self,
@@ -386,110 +400,6 @@ impl CloudhsmCli {
         } else {
             Err(inconsistent_user())
         }
-    }
-
-    /// Runs `user replicate`, which copies a user from the first source HSM that has it to every
-    /// destination HSM that doesn't (`docs/reference/cloudhsm-cli-keys.md` §7.1).
-    fn replicate_user(
-        &mut self,
-        request: &Request,
-        user_type: UserType,
-        context: &mut Context,
-    ) -> Result<String, CommandError> {
-        let name = request.username.as_str();
-        let servers = self.connections.connected();
-        for index in &servers {
-            self.connections
-                .require_login(*index, true, &mut context.network)?;
-        }
-        // Skip the consistency check if the source and destination are the same, because
-        // replicating within a cluster is how an inconsistent user is repaired.
-        if request.option(SOURCE_CLUSTER_ID) != request.option(DESTINATION_CLUSTER_ID) {
-            self.check_coverage(user_type, name, context)?;
-        }
-
-        let (source, id) = servers
-            .into_iter()
-            .find_map(|index| {
-                let user = self.hsm(index, context)?.user(user_type, name)?;
-                Some((index, user.id()))
-            })
-            .ok_or(HsmError::NoSuchUser)?;
-        let extracted = self
-            .perform_on(&[source], &Operation::ExtractUser { id }, context)
-            .remove(0)?;
-        let Reply::MaskedUser(user) = extracted else {
-            return Err(HsmError::NoSuchUser.into());
-        };
-
-        let is_clone = self.select_destination(request, context)?;
-        self.require_admin(context)?;
-        let servers = self.connections.connected();
-        let needs_copy = |index: &usize| {
-            !is_clone
-                || self
-                    .hsm(*index, context)
-                    .is_none_or(|hsm| hsm.user(user_type, name).is_none())
-        };
-        let targets: Vec<_> = servers.iter().copied().filter(needs_copy).collect();
-        let results = if is_clone {
-            self.perform_on(&targets, &Operation::InsertUser(&user), context)
-        } else {
-            vec![Err(HsmError::ForeignMaskedObject); targets.len()]
-        };
-        let failed = results.iter().filter(|result| result.is_err()).count();
-        if failed > 0 {
-            let all = servers.len();
-            return Err(CommandError::new(
-                "not-replicated",
-                format!("User replicate failed on {failed} of {all} connections"),
-            ));
-        }
-
-        let mut user = self
-            .user_rows(&servers, context)
-            .into_iter()
-            .find(|row| row.username.eq_ignore_ascii_case(name) && row.role == role_name(user_type))
-            .ok_or(HsmError::NoSuchUser)?;
-        user.quorum.get_or_insert_default();
-        Ok(success(&Replicated {
-            user,
-            message: "Successfully replicated user",
-        }))
-    }
-
-    fn list_users(&mut self, context: &mut Context) -> Result<String, CommandError> {
-        let servers = self.client(context).read("listUsers")?;
-        let users = self.user_rows(&servers, context);
-        for index in servers {
-            let address = self.connections.servers()[index].hostname.clone();
-            context.console.report(ToolEvent::UsersListed {
-                program: PROGRAM,
-                address,
-            });
-        }
-        Ok(success(&Users { users }))
-    }
-
-    /// Builds the `user list` rows from `servers`, one per user, sorted by role and then by name.
-    fn user_rows(&self, servers: &[usize], context: &Context) -> Vec<UserRow> {
-        let mut copies = Vec::new();
-        // Older clients list the field only after quorum has been set up.
-        let mut uses_quorum = context.version >= ClientSdk::V5_17;
-        for hsm in servers.iter().filter_map(|index| self.hsm(*index, context)) {
-            copies.extend(hsm.users().iter().map(|user| UserCopy::new(user, hsm)));
-            uses_quorum |= hsm.users().iter().any(|user| user.has_quorum_key());
-            uses_quorum |= hsm
-                .services()
-                .iter()
-                .any(|service| hsm.m_value(*service) > 1);
-        }
-
-        copies.sort_by(|a, b| a.identity().cmp(&b.identity()));
-        copies
-            .chunk_by(|a, b| a.identity() == b.identity())
-            .map(|copies| merge_copies(copies, servers.len(), uses_quorum))
-            .collect()
     }
 
     fn hsm_info(&mut self, context: &mut Context) -> Result<String, CommandError> {
@@ -508,80 +418,11 @@ impl CloudhsmCli {
     }
 }
 
-/// One HSM's copy of a user, before all the copies are merged into a `user list` row.
-struct UserCopy {
-    rank: u8,
-    username: String,
-    role: &'static str,
-    is_locked: bool,
-    has_mfa_key: bool,
-    has_quorum_key: bool,
-}
-
-impl UserCopy {
-    fn new(user: &User, hsm: &Hsm) -> Self {
-        Self {
-            rank: rank(user.user_type()),
-            username: user.name().to_ascii_lowercase(),
-            role: role_name(user.user_type()),
-            is_locked: hsm.is_locked(user),
-            has_mfa_key: user.has_two_factor(),
-            has_quorum_key: user.has_quorum_key(),
-        }
-    }
-
-    /// Returns the sort key for `user list`, which also identifies the same user across HSMs.
-    fn identity(&self) -> (u8, &str) {
-        (self.rank, &self.username)
-    }
-}
-
-/// Combines one user's copies from different HSMs into a `user list` row, marking values that
-/// differ as inconsistent. `copies` must not be empty.
-///
-/// `hsm_count` is the number of HSMs that responded. The row has a `quorum` field only if
-/// `uses_quorum` is set.
-fn merge_copies(copies: &[UserCopy], hsm_count: usize, uses_quorum: bool) -> UserRow {
-    let first = &copies[0];
-    let role = if copies.iter().all(|copy| copy.role == first.role) {
-        first.role
-    } else {
-        INCONSISTENT
-    };
-    let locked = if copies.iter().any(|copy| copy.is_locked != first.is_locked) {
-        INCONSISTENT
-    } else if first.is_locked {
-        "true"
-    } else {
-        "false"
-    };
-    let mfa_keys = copies.iter().filter(|copy| copy.has_mfa_key).count();
-    let quorum_keys = copies.iter().filter(|copy| copy.has_quorum_key).count();
-
-    UserRow {
-        username: first.username.clone(),
-        role,
-        locked,
-        mfa: Strategy::list(mfa_keys, copies.len()),
-        quorum: uses_quorum.then(|| Strategy::list(quorum_keys, copies.len())),
-        cluster_coverage: coverage(copies.len() == hsm_count),
-    }
-}
-
-fn inconsistent_user() -> CommandError {
+pub(super) fn inconsistent_user() -> CommandError {
     CommandError::new(
         "user-inconsistent",
         "Specified user is inconsistent across the cluster",
     )
-}
-
-/// Returns a user type's sort position in `user list`, where admins come first.
-fn rank(user_type: UserType) -> u8 {
-    match user_type {
-        UserType::Preco | UserType::Co | UserType::Pco => 0,
-        UserType::Cu => 1,
-        UserType::Au => 2,
-    }
 }
 
 fn check_length(password: &Secret) -> Result<&Secret, HsmError> {

@@ -106,6 +106,13 @@ impl Config {
             .servers()
     }
 
+    /// Iterates over each valid cluster's enabled servers and the path of its trust anchor.
+    pub fn entries(self) -> impl Iterator<Item = (Vec<Server>, String)> {
+        self.clusters
+            .into_iter()
+            .filter_map(|entry| entry.servers().ok())
+    }
+
     /// Returns each cluster's enabled servers.
     ///
     /// # Errors

@@ -31,6 +31,8 @@ mod request;
 mod start;
 pub mod table;
 mod token_sign;
+mod user_list;
+mod user_replicate;
 
 #[doc(hidden)]
 pub use clusters::ClusterConfig;

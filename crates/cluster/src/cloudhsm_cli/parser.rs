@@ -33,6 +33,18 @@ pub(super) fn parse(
         return Err(report_not_simulated(&feature, context));
     }
 
+    // This encoding has options of its own, so the parser would call the command a mistake.
+    if command_name(root, &remaining) == "key generate-file"
+        && remaining
+            .iter()
+            .any(|word| word.trim_start_matches("--encoding=") == "ksp-key-reference")
+    {
+        return Err(report_not_simulated(
+            "the ksp-key-reference encoding for Windows",
+            context,
+        ));
+    }
+
     let matches = arguments::parse(root, &remaining, name)
         .map_err(|exit| print_early_exit(exit, root, words, passwords, context))?;
     if matches.command() == "interactive" {

@@ -23,7 +23,7 @@ use super::{
     table,
 };
 use crate::{
-    client::{ConnectError, Connections},
+    client::{ConnectError, Connections, passphrase_warning},
     hsm::CloseReason,
     inferred::fill,
 };
@@ -50,6 +50,8 @@ struct TlsCredentials<'a> {
     /// A notice explaining a format problem in the client's certificate or key file. Always `None`
     /// if a trust anchor validated the certificate.
     client_notice: Option<String>,
+    /// A notice to show even if the connection succeeds.
+    warning: Option<&'static str>,
 }
 
 impl CloudhsmCli {
@@ -282,6 +284,7 @@ impl CloudhsmCli {
                 trust_anchor,
                 issuers: Vec::new(),
                 client_notice: None,
+                warning: None,
             });
         };
 
@@ -298,6 +301,7 @@ impl CloudhsmCli {
             trust_anchor,
             issuers,
             client_notice,
+            warning: passphrase_warning(key),
         })
     }
 
@@ -310,7 +314,11 @@ impl CloudhsmCli {
             trust_anchor,
             issuers,
             client_notice,
+            warning,
         } = credentials;
+        if let Some(warning) = *warning {
+            context.console.notice(warning);
+        }
         self.log_attempts(context);
         self.client(context)
             .connect(trust_anchor, issuers)

@@ -114,6 +114,10 @@ pub struct ClusterRecord {
     pub(super) identity: Option<usize>,
     /// Whether the automatic backup that follows activation has been taken or isn't needed.
     pub is_backed_up: bool,
+    /// When AWS would start to report a newly activated cluster as `ACTIVE`. It's cleared once the
+    /// caller has checked the state.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) activating_until: Option<LabTime>,
     /// For each IP address whose HSM AWS has replaced, the network interface that it kept.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) kept_interfaces: BTreeMap<String, String>,
@@ -376,6 +380,7 @@ impl Account {
             source_backup: None,
             identity: None,
             is_backed_up: false,
+            activating_until: None,
             kept_interfaces: BTreeMap::new(),
         }
     }

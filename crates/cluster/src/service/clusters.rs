@@ -7,8 +7,8 @@ use dojo_base::clock::Era;
 use serde_json::{Value, json};
 
 use super::{
-    Call, ClusterRecord,
-    call::{ApiResult, Stop, invalid_request, not_found, not_simulated, quota_message, strings},
+    ApiError, Call, ClusterRecord,
+    call::{ApiResult, Stop, invalid_request, not_found, not_simulated, strings},
     network::{Placement, Subnet, VPC},
     operation::Service,
     progress::{CREATE_CLUSTER, DELETE_CLUSTER},
@@ -78,10 +78,14 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
         return Err(invalid_request("mode", inferred::API_MODE_MISMATCH));
     }
     if call.clusters().count() >= CLUSTERS_MAX {
-        return Err(invalid_request(
-            "quota",
-            quota_message("clusters", CLUSTERS_MAX),
-        ));
+        return Err(Stop::Ended(ApiError {
+            code: "CloudHsmServiceException",
+            message: "Cluster limit reached for the account.".to_owned(),
+            reason: "quota",
+            notice: Some(format!(
+                "The default quota is {CLUSTERS_MAX} clusters in each Region."
+            )),
+        }));
     }
     // Each of these clusters needs one of the pregenerated CSRs.
     let new_clusters = call
@@ -198,6 +202,14 @@ pub(super) fn describe(call: &mut Call) -> ApiResult {
         .filter(|record| cluster_matches(call, record, record.state_name()))
         .map(|record| call.describe_cluster(record, true))
         .collect();
+    for record in &mut call.account.clusters {
+        if clusters
+            .iter()
+            .any(|listed| listed["ClusterId"] == record.cluster.id())
+        {
+            record.activating_until = None;
+        }
+    }
     Ok(json!({ "Clusters": clusters }))
 }
 

@@ -19,6 +19,7 @@ mod api_fault;
 mod backup_list;
 mod backups;
 mod call;
+mod caveats;
 mod cluster_set;
 mod clusters;
 mod current_cluster;

@@ -22,6 +22,7 @@ pub(super) const DELETE_HSM: u64 = 120 * SECOND;
 pub(super) const DELETE_CLUSTER: u64 = 180 * SECOND;
 pub(super) const CONNECT_KEY_STORE: u64 = 180 * SECOND;
 pub(super) const BACK_UP: u64 = 120 * SECOND;
+const REPORT_ACTIVATION: u64 = 80 * SECOND;
 
 /// How long the API keeps listing a deleted cluster as `DELETED`, in microseconds.
 const DELETED_CLUSTER_LISTED: u64 = 900 * SECOND;
@@ -39,6 +40,19 @@ pub struct PendingChange {
     pub due: LabTime,
     /// A sentence for the learner about what will happen, such as `The HSM will be ready`.
     pub description: &'static str,
+}
+
+impl HsmPhase {
+    /// Completes the sentence "The HSM is ...".
+    pub const fn description(self) -> &'static str {
+        match self {
+            Self::Creating(_) => "being created",
+            Self::Uninitialized => "waiting for the cluster to be initialized",
+            Self::Degraded => "degraded",
+            Self::Replacing(_) => "being replaced",
+            Self::Deleting(_) => "being deleted",
+        }
+    }
 }
 
 impl ClusterRecord {
@@ -82,6 +96,11 @@ impl ClusterRecord {
     fn needs_kind_migration(&self) -> bool {
         let is_hsm1 = |node: &Node| node.hsm().policy().hsm_type == HsmType::Hsm1;
         self.kind() != HsmType::Hsm1 && self.cluster.nodes().iter().any(is_hsm1)
+    }
+
+    /// Tells a cluster that was just activated from one that a scenario starts with.
+    fn is_unused(&self) -> bool {
+        matches!(self.cluster.nodes(), [node] if node.hsm().users().iter().all(|user| user.user_type() != UserType::Cu))
     }
 
     fn needs_backup(&self) -> bool {
@@ -253,8 +272,12 @@ impl Account {
         }
 
         let record = &mut self.clusters[index];
+        record.activating_until.take_if(|until| *until <= now);
         if record.needs_backup() {
             record.is_backed_up = true;
+            record.activating_until = record
+                .is_unused()
+                .then(|| now.plus_micros(REPORT_ACTIVATION));
             self.back_up(index, now, salt);
         }
     }

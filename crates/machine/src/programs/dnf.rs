@@ -109,9 +109,13 @@ fn check_direction(
         ("downgrade", Change::Install) => {
             format!("Package {name} not installed, cannot downgrade it.\n{NO_DOWNGRADE}")
         }
-        ("downgrade", Change::Upgrade) => format!(
-            "Package {name} of lower version already installed, cannot downgrade it.\n{NO_DOWNGRADE}"
-        ),
+        ("downgrade", Change::Upgrade) => {
+            context.print_error_line(&format!(
+                "Package {name} of lower version already installed, cannot downgrade it."
+            ));
+            context.print_line(NOTHING_TO_DO);
+            return Err(0);
+        }
         _ => return Ok(()),
     };
     Err(fail(&message, context))

@@ -1,7 +1,7 @@
 //! Connects to the configured clusters, and disconnects from them (§5).
 
 use dojo_cluster::{
-    client::{ConnectError, Connections, client_issuers, mutual_tls_anchors},
+    client::{ConnectError, Connections, client_issuers, mutual_tls_anchors, passphrase_warning},
     hsm::CloseReason,
 };
 
@@ -80,6 +80,9 @@ impl<H: Host> Library<H> {
         if let Some([certificate_path, key_path]) = &config.client_paths {
             let certificate = read(certificate_path)?;
             let key = read(key_path)?;
+            if let Some(warning) = passphrase_warning(&key) {
+                self.0.log(&[Entry::warning(warning)]);
+            }
             let (anchors, now) = self.0.with_cluster(Access::Read, |_, mut context| {
                 context.network.select(&connections);
                 Ok((

@@ -6,7 +6,7 @@ use dojo_cluster::{
     cloud::{ClusterState, Fault, HSMS_MAX, Node},
     hsm::{Card, HsmError, UserType},
     hsm_text::user_type_name,
-    service::ClusterIndex,
+    service::{ClusterIndex, HsmPhase},
 };
 use serde::{Deserialize, Serialize};
 
@@ -77,6 +77,26 @@ impl World {
         address: &str,
         change: NodeChange,
     ) -> Result<String, Unchanged> {
+        match self.pending_phase(index, address) {
+            Some(HsmPhase::Replacing(_)) => {
+                return Err(Unchanged {
+                    already_in_state: matches!(change, NodeChange::Replace),
+                    reason: format!(
+                        "AWS is replacing {address}. Poll 'aws cloudhsmv2 describe-clusters' until \
+                         it's ACTIVE"
+                    ),
+                });
+            }
+            Some(phase) => {
+                return Err(Unchanged::impossible(format!(
+                    "{address} is {}, and faults are simulated only on an HSM that accepts \
+                     connections. To replace it, use delete-hsm and create-hsm",
+                    phase.description()
+                )));
+            }
+            None => {}
+        }
+
         let now = self.clock;
         let cluster = &mut self.cluster[index];
         let Some(old_faults) = cluster.faults(address).cloned() else {
@@ -143,6 +163,12 @@ impl World {
                 reason: description,
             })
         }
+    }
+
+    /// Returns why the HSM at `address` doesn't accept connections, if only the API knows about it.
+    pub fn pending_phase(&self, index: ClusterIndex, address: &str) -> Option<HsmPhase> {
+        let pending = &self.record_of(&self.cluster[index])?.pending_hsms;
+        Some(pending.iter().find(|hsm| hsm.address == address)?.phase)
     }
 
     fn replace_hsm(&mut self, index: ClusterIndex, address: &str) -> Result<String, Unchanged> {

@@ -23,7 +23,13 @@ const SECRET_OPTIONS: [&str; 5] = ["pass", "pwd", "pin", "secret", "token"];
 
 /// Command names that would otherwise be mistaken for passwords, because they're long and contain a
 /// digit.
-const KNOWN_NAMES: [&str; 4] = ["cloudhsmv2", "asn1parse", "configure-pkcs11", "pkcs11-tool"];
+const KNOWN_NAMES: [&str; 5] = [
+    "pkcs11_info",
+    "cloudhsmv2",
+    "asn1parse",
+    "configure-pkcs11",
+    "pkcs11-tool",
+];
 
 /// A size-limited log of the commands that triggered a "not simulated" notice.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

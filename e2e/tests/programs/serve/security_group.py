@@ -5,7 +5,8 @@ import boto3
 session = boto3.Session(region_name="eu-west-1")
 ec2 = session.client("ec2")
 cloudhsm = session.client("cloudhsmv2")
-vpc = ec2.create_vpc(CidrBlock="10.5.0.0/16")["Vpc"]["VpcId"]
+created = ec2.create_vpc(CidrBlock="10.5.0.0/16", AmazonProvidedIpv6CidrBlock=True)
+vpc = created["Vpc"]["VpcId"]
 
 # The second subnet reuses the first one's address range.
 for zone in ["eu-west-1c", "eu-west-1b"]:

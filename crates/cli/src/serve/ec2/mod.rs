@@ -127,23 +127,30 @@ impl Emulator {
             ("IpPermissions.1.ToPort", &HSM_PORTS.1.to_string()),
             ("IpPermissions.1.Groups.1.GroupId", id),
         ];
-        let all_traffic = [
-            ("GroupId", id),
-            ("IpPermissions.1.IpProtocol", "-1"),
-            ("IpPermissions.1.IpRanges.1.CidrIp", "0.0.0.0/0"),
-        ];
         for action in [
             "AuthorizeSecurityGroupIngress",
             "AuthorizeSecurityGroupEgress",
         ] {
             self.change(region, action, &hsm_ports, "InvalidPermission.Duplicate")?;
         }
-        self.change(
-            region,
-            "RevokeSecurityGroupEgress",
-            &all_traffic,
-            "InvalidPermission.NotFound",
-        )
+        // A new group has the second rule only if its VPC has IPv6.
+        for everywhere in [
+            ("IpPermissions.1.IpRanges.1.CidrIp", "0.0.0.0/0"),
+            ("IpPermissions.1.Ipv6Ranges.1.CidrIpv6", "::/0"),
+        ] {
+            let all_traffic = [
+                ("GroupId", id),
+                ("IpPermissions.1.IpProtocol", "-1"),
+                everywhere,
+            ];
+            self.change(
+                region,
+                "RevokeSecurityGroupEgress",
+                &all_traffic,
+                "InvalidPermission.NotFound",
+            )?;
+        }
+        Ok(())
     }
 
     fn delete_group(&self, region: &str, id: &str) -> Result<(), CallError> {

@@ -11,8 +11,11 @@ use crate::{
         reply::{CommandError, success},
         request::Request,
     },
-    hsm::{HsmError, KeyOperation, Operation, Reply, UserType},
+    hsm::{HsmError, Key, KeyOperation, Operation, Reply, UserType},
 };
+
+const CONFLICT: &str = "The destination already has this key with different attributes or sharing, \
+    and replication doesn't update a key. Delete the unwanted copy, and replicate again.";
 
 impl CloudhsmCli {
     pub(in crate::cloudhsm_cli) fn replicate_key(
@@ -49,23 +52,29 @@ impl CloudhsmCli {
             .nodes()
             .iter()
             .flat_map(|node| node.hsm().keys())
-            .find(|other| {
+            .filter(|other| {
                 other.material == key.material
                     && other.class == key.class
                     && other.created == key.created
-            });
+            })
+            .min_by_key(|other| other.label != key.label);
         let handle = earlier_copy.map_or(cluster.next_key_handle(), |copy| copy.handle);
         let masked = masked.with_handle(handle);
 
         let servers = self.connections.connected();
         let mut failed = 0;
+        let mut has_conflict = false;
         for index in &servers {
-            let Some(hsm) = self
-                .hsm(*index, context)
-                .filter(|hsm| hsm.key(handle).is_none())
-            else {
+            let Some(hsm) = self.hsm(*index, context) else {
                 continue;
             };
+            if let Some(copy) = hsm.key(handle) {
+                if settings(copy) != settings(key) {
+                    has_conflict = true;
+                    failed += 1;
+                }
+                continue;
+            }
             let has_shared_users = key
                 .shared_with
                 .iter()
@@ -97,6 +106,23 @@ impl CloudhsmCli {
             failed = total;
         }
         let message = format!("Key replicate failed on {failed} of {total} connections");
-        Err(CommandError::new("not-replicated", message).into())
+        Err(CommandError::new("not-replicated", message)
+            .with_notice(has_conflict.then(|| CONFLICT.to_owned()))
+            .into())
+    }
+}
+
+/// Returns `key` without the details that can differ between equivalent copies.
+fn settings(key: &Key) -> Key {
+    let mut shared_with: Vec<_> = key
+        .shared_with
+        .iter()
+        .map(|name| name.to_ascii_lowercase())
+        .collect();
+    shared_with.sort();
+    Key {
+        handle: 0,
+        shared_with,
+        ..key.clone()
     }
 }

@@ -1,12 +1,14 @@
 //! The log streams of HSMs that no longer exist (`docs/reference/logs.md` §2).
 
-use std::rc::Rc;
+use std::{ops::RangeInclusive, rc::Rc};
 
 use dojo_base::{clock::LabTime, saved::is_default};
 use serde::{Deserialize, Serialize};
 
+use super::millis;
 use crate::{
     hsm::{AuditEvent, Hsm},
+    hsm_text::{RawRecord, end_marker},
     service::{Account, ClusterRecord},
 };
 
@@ -33,6 +35,9 @@ pub(super) struct Stream {
     pub last: LabTime,
     /// The newest events, without gaps.
     pub events: Vec<AuditEvent>,
+    /// Whether the stream closes with an end marker, at the time `last`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub has_ended: bool,
 }
 
 impl Stream {
@@ -49,11 +54,33 @@ impl Stream {
                 .since(log.len().saturating_sub(limit))
                 .cloned()
                 .collect(),
+            has_ended: false,
         }
     }
 
     pub fn group(&self) -> String {
         format!("/aws/cloudhsm/{}", self.cluster)
+    }
+
+    /// Iterates over the time, sequence number, and text of each record in `range`, which is in Unix
+    /// milliseconds.
+    pub fn records(
+        &self,
+        range: &RangeInclusive<u64>,
+    ) -> impl Iterator<Item = (LabTime, u64, String)> {
+        let marker = self
+            .events
+            .last()
+            .filter(|_| self.has_ended && range.contains(&millis(self.last)))
+            .map(|event| {
+                let sequence = event.sequence.saturating_add(1);
+                (self.last, sequence, end_marker(self.last, sequence, event))
+            });
+        self.events
+            .iter()
+            .filter(|event| range.contains(&millis(event.at)))
+            .map(|event| (event.at, event.sequence, RawRecord(event).to_string()))
+            .chain(marker)
     }
 
     /// Returns the latest time that a missing event could have, if any are missing.
@@ -69,12 +96,12 @@ impl Account {
     /// Keeps the log stream of the HSM at `address`, which is about to be removed.
     pub fn archive_log(&mut self, address: &str, now: LabTime) {
         let stream = self.clusters.iter().find_map(|record| {
-            Some(Stream::new(
-                record,
-                record.cluster.hsm_at(address)?,
-                EVENTS_MAX,
-                now,
-            ))
+            let stream = Stream::new(record, record.cluster.hsm_at(address)?, EVENTS_MAX, now);
+            Some(Stream {
+                last: stream.last.max(now),
+                has_ended: true,
+                ..stream
+            })
         });
         let archive = Rc::make_mut(&mut self.log_archive);
         archive.streams.extend(stream);

@@ -18,10 +18,7 @@ use super::{
     call::{ApiResult, not_simulated, strings},
     network::ACCOUNT,
 };
-use crate::{
-    hsm_text::RawRecord,
-    inferred::{self, fill},
-};
+use crate::inferred::{self, fill};
 
 fn millis(time: LabTime) -> u64 {
     time.unix_micros() / 1_000
@@ -166,19 +163,10 @@ pub(super) fn filter_events(call: &mut Call) -> ApiResult {
     for stream in &streams {
         let [a, b, c, d, ..] = call.salt.random_bytes(&stream.hsm);
         let stream_number = u32::from_be_bytes([a, b, c, d]);
-        for event in stream
-            .events
-            .iter()
-            .filter(|event| (start..=end).contains(&millis(event.at)))
-        {
-            let message = RawRecord(event).to_string();
+        for (at, sequence, message) in stream.records(&(start..=end)) {
             if pattern.matches(&message) {
-                let id = format!(
-                    "{}{stream_number:020}{:020}",
-                    event.at.unix_micros(),
-                    event.sequence
-                );
-                events.push((event.at, &stream.hsm, message, id));
+                let id = format!("{}{stream_number:020}{sequence:020}", at.unix_micros());
+                events.push((at, &stream.hsm, message, id));
             }
         }
     }

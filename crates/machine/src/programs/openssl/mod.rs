@@ -90,6 +90,18 @@ const UNSUPPORTED_COMMANDS: &str = "\
     engine errstr gendh gendsa md4 mdc2 nseq ocsp passwd pkcs12 pkcs7 pkcs8 pkeyparam prime \
     ripemd160 rmd160 rsautl s_client s_server s_time sess_id sha sha1 smime speed spkac ts";
 
+/// Like [`UNSUPPORTED_COMMANDS`], but for commands that OpenSSL 1.0 lacks.
+const NEWER_COMMANDS: [&str; 8] = [
+    "cmp",
+    "fipsinstall",
+    "info",
+    "kdf",
+    "list",
+    "mac",
+    "rehash",
+    "storeutl",
+];
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Openssl {
     /// The command name, such as `genrsa`, followed by its arguments.
@@ -237,15 +249,17 @@ impl Openssl {
 /// Reports an unknown or unsupported command and returns the exit status. OpenSSL 1.0.2 exits with
 /// 0 even if the command is unknown.
 fn reject_command(name: &str, context: &mut ProgramContext) -> i32 {
+    let is_version_3 = context.machine().era.versions().openssl >= OpenSsl::V3;
     if UNSUPPORTED_COMMANDS
         .split_ascii_whitespace()
         .any(|command| command == name)
+        || (is_version_3 && NEWER_COMMANDS.contains(&name))
     {
         return context.report_unsupported(&format!("openssl {name}"));
     }
 
     context.report_rejection("openssl", "usage");
-    if context.machine().era.versions().openssl >= OpenSsl::V3 {
+    if is_version_3 {
         context.print_error_line(&format!(
             "Invalid command '{name}'; type \"help\" for a list."
         ));

@@ -115,6 +115,7 @@ const PKCS11: Package = Package {
     directory: "/opt/cloudhsm",
     programs: &[
         ("bin/configure-pkcs11", 11_423_112),
+        ("bin/pkcs11_info", 4_096),
         ("lib/libcloudhsm_pkcs11.so", 19_874_360),
     ],
     set_up: set_up_pkcs11,

@@ -14,7 +14,7 @@ use dojo_cluster::{
     },
     inferred,
     inferred::fill,
-    service::{Account, HsmPhase, network::REGION},
+    service::{Account, HsmPhase, Service, network::REGION},
 };
 use dojo_machine::{Flavour, ProgramContext};
 
@@ -108,6 +108,9 @@ const NO_CREDENTIALS: &str = "No credentials in the property bag";
 /// Where the tool looks for a cluster if nothing names a Region
 /// (`docs/reference/cloudhsm-cli-keys.md` §8.1).
 const FALLBACK_REGION: &str = "us-east-1";
+
+/// How many times the tool calls `DescribeClusters`. No source gives the real number.
+const LOOKUP_ATTEMPTS: usize = 3;
 
 impl Component {
     /// Runs the component's configure tool and returns its exit status.
@@ -208,6 +211,7 @@ impl Component {
             None => Some(configured_region(context).unwrap_or_else(|| FALLBACK_REGION.to_owned())),
         };
 
+        self.retry_through_faults(context)?;
         let world = lab_world_mut(context.world);
         world.settle();
         world.cluster.select_id(id);
@@ -253,6 +257,28 @@ impl Component {
             return Err(1);
         }
         Ok(addresses)
+    }
+
+    /// Applies injected API faults to the cluster lookup. The error is the exit status.
+    fn retry_through_faults(&self, context: &mut ProgramContext) -> Result<(), i32> {
+        for attempt in 1..=LOOKUP_ATTEMPTS {
+            let account = lab_world_mut(context.world).cluster.account_mut();
+            let Some(fault) = account
+                .and_then(|account| account.take_api_fault(Service::CloudHsm, "DescribeClusters"))
+            else {
+                return Ok(());
+            };
+            let error = fault.error(Service::CloudHsm);
+            let failure = format!("DescribeClusters call failed with error: {}.", error.code);
+            if attempt < LOOKUP_ATTEMPTS {
+                context.print_error_line(&format!("{failure} Retrying the call."));
+            } else {
+                context.print_error_line(&failure);
+                context.console.notice(error.notice.unwrap_or_default());
+            }
+        }
+        context.report_rejection(self.table.name, "fault");
+        Err(1)
     }
 
     /// Explains why the existing configuration file is invalid. Returns `None` if the file is valid or
