@@ -53,6 +53,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             let is_openssl = self.trace.text.contains("openssl");
             let answer = if prompt.kind == PromptKind::Key {
                 "q".to_owned()
+            } else if let Some(password) = self.password_of_named_user(&prompt) {
+                answers.retain(|answer| !fits(answer, &prompt));
+                password
             } else if let Some(index) = answers.iter().position(|answer| fits(answer, &prompt)) {
                 answers.remove(index).text
             } else if !prompt.echoes() {
@@ -99,6 +102,36 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         }
     }
 
+    /// Answers a prompt such as `alice's password:`. A runbook can't list those answers in order,
+    /// because they depend on which users the cluster has.
+    fn password_of_named_user(&self, prompt: &Prompt) -> Option<String> {
+        let named = regex!(r"^(\w+)'s password").captures(&prompt.text)?;
+        self.current_password(&named[1])
+            .filter(|_| !prompt.echoes())
+    }
+
+    fn current_password(&self, name: &str) -> Option<String> {
+        let world = self.state.lab.world();
+        let is_current = |password: &&str| {
+            let secret = Secret::new(&world.salt, password);
+            world
+                .cluster
+                .current()
+                .nodes()
+                .iter()
+                .flat_map(|node| node.hsm().users())
+                .any(|user| user.name().eq_ignore_ascii_case(name) && user.has_password(&secret))
+        };
+        self.state
+            .passwords
+            .iter()
+            .chain(self.values.values())
+            .map(String::as_str)
+            .chain(SCENARIO_PASSWORDS)
+            .find(is_current)
+            .map(str::to_owned)
+    }
+
     /// Returns the user's current password if it's known, or else makes one up.
     fn choose_password(&mut self, is_openssl: bool) -> String {
         self.outcome
@@ -118,32 +151,14 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let text = &self.trace.text;
         let named = regex!(r#"(?:--username[ =]+|(?:loginHSM|createUser|changePswd) \w+ |loginHSM .*-s )["']?(\w+)"#).captures(text);
         let name = named.as_ref().map_or("admin", |found| &found[1]);
-        let world = self.state.lab.world();
-        let is_current = |password: &&str| {
-            let secret = Secret::new(&world.salt, password);
-            world
-                .cluster
-                .current()
-                .nodes()
-                .iter()
-                .flat_map(|node| node.hsm().users())
-                .any(|user| user.name().eq_ignore_ascii_case(name) && user.has_password(&secret))
-        };
         if !regex!("activate|create|change").is_match(text) {
-            let mut known = self
-                .state
-                .passwords
-                .iter()
-                .chain(self.values.values())
-                .map(String::as_str)
-                .chain(SCENARIO_PASSWORDS);
-            let current = known.find(is_current);
+            let current = self.current_password(name);
             // A wrong guess mustn't count against the runbook.
             if current.is_none() || named.is_none() {
                 self.state.undone = Some(self.trace.line);
             }
             if let Some(password) = current {
-                return password.to_owned();
+                return password;
             }
         }
         format!("Rehearsal-{}", self.trace.line)

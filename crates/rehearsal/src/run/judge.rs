@@ -97,9 +97,11 @@ fn is_handled(rejection: &Rejection, script: &str) -> bool {
         .split(['\n', ';'])
         .filter(|part| part.contains(name))
         .peekable();
-    uses.peek().is_some()
-        && uses
-            .all(|part| regex!(r"^\s*(if|elif|while|until|!) |\|\| *(true|:)\s*$").is_match(part))
+    if uses.peek().is_none() {
+        // The failure was inside another script, and this one may be checking that it fails.
+        return regex!(r#"(?m)^\s*if "?\$\w+.*; then echo FAIL"#).is_match(&script);
+    }
+    uses.all(|part| regex!(r"^\s*(if|elif|while|until|!) |\|\| *(true|:)\s*$").is_match(part))
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {

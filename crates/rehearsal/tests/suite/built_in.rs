@@ -71,7 +71,11 @@ fn every_downloaded_runbook_succeeds() {
 fn a_check_that_prints_the_wrong_result_fails() {
     let (terminal, _) = starting_point("tear-down");
     let markdown = Runbook::find("tear-down").unwrap().to_markdown();
-    let mut rehearsal = open(&markdown, terminal.lab.world().clone(), &VALUES);
+    let mut rehearsal = open(
+        &markdown,
+        terminal.lab.world().clone(),
+        &[&PASSWORDS[..], &VALUES].concat(),
+    );
     set(&mut rehearsal, "ACCOUNT_ID", "999999999999");
     assert_eq!(Report::of(&finish(rehearsal)).verdict().0, Verdict::Failed);
 }

@@ -26,6 +26,10 @@ struct Library {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Outline {
+    version: u32,
+    /// Replaces the title of the lesson or course.
+    title: Option<String>,
+    title_on_windows: Option<String>,
     warning: Option<String>,
     prerequisites: Vec<String>,
     parts: Vec<PartOutline>,
@@ -55,6 +59,10 @@ struct StepSource {
     on_failure: Option<String>,
 }
 
+pub(super) fn version(id: &str) -> Option<u32> {
+    Some(LIBRARY.runbooks.get(name(id))?.version)
+}
+
 /// Returns `None` if there's no such runbook, or if it refers to a step that's missing.
 pub(super) fn assemble(id: &str, title: String, flavour: Flavour) -> Option<Runbook> {
     let outline = LIBRARY.runbooks.get(name(id))?;
@@ -75,9 +83,13 @@ pub(super) fn assemble(id: &str, title: String, flavour: Flavour) -> Option<Runb
                 .collect::<Option<_>>()?,
         });
     }
+    let own_title = match flavour {
+        Flavour::Linux => &outline.title,
+        Flavour::Windows => &outline.title_on_windows,
+    };
     Some(Runbook {
         id: id.to_owned(),
-        title,
+        title: own_title.clone().unwrap_or(title),
         warning: outline.warning.clone(),
         prerequisites: outline.prerequisites.clone(),
         parts,

@@ -2,7 +2,7 @@
 
 use dojo_world::host::Flavour;
 
-use super::{NOTICE, Runbook, RunbookStep, SIGN_OFF, Values};
+use super::{Runbook, RunbookStep, SIGN_OFF, Values};
 
 const BLANK_LINE: &str = "______________________________";
 
@@ -20,7 +20,10 @@ impl Runbook {
             .prerequisites
             .iter()
             .map(|item| format!("{} {item}", checkbox(item)));
-        let mut blocks = vec![format!("# Runbook: {}", self.title), format!("> {NOTICE}")];
+        let mut blocks = vec![
+            format!("# Runbook: {}", self.title),
+            format!("> {}", self.notice()),
+        ];
         blocks.extend(
             self.warning
                 .iter()

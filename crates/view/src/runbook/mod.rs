@@ -7,6 +7,7 @@
 mod entry;
 mod library;
 mod markdown;
+mod marks;
 mod secrets;
 mod variables;
 
@@ -19,9 +20,9 @@ use dojo_lab::course::{Course, Exercise, Lesson};
 use dojo_world::host::Flavour;
 
 /// The warning at the top of every runbook.
-pub const NOTICE: &str = "This runbook was tested against a simulator, and HSM Dojo isn't \
-    affiliated with AWS or any other vendor. Compare it with the current AWS CloudHSM User Guide \
-    before you use it. Never write a password on this runbook.";
+pub const NOTICE: &str = "This runbook was tested on HSM Dojo's simulator, not on AWS. Compare it \
+    with the current AWS CloudHSM User Guide before you use it. HSM Dojo isn't affiliated with AWS \
+    or any other vendor. Never write a password on this runbook.";
 
 /// The labels of the lines to fill in at the end of a runbook.
 pub const SIGN_OFF: [&str; 4] = ["Cluster ID", "Performed by", "Witnessed by", "Date"];
@@ -125,6 +126,16 @@ impl Runbook {
             parts: Vec::new(),
             flavour: Flavour::Linux,
         })
+    }
+
+    /// Returns a number that increases in each release that changes the runbook.
+    pub fn version(&self) -> u32 {
+        library::version(&self.id).unwrap_or(1)
+    }
+
+    /// Returns the version, followed by [`NOTICE`].
+    pub fn notice(&self) -> String {
+        format!("Version {}. {NOTICE}", self.version())
     }
 
     /// Iterates over the steps in every part.

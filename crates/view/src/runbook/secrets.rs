@@ -13,7 +13,7 @@ pub struct Secret {
 static SECRETS: [Secret; 5] = [
     Secret {
         placeholder: "<KeyOwnerPassword>",
-        description: "the password for the crypto user who owns the keys",
+        description: "each crypto user's own password",
     },
     Secret {
         placeholder: "<TestUserPassword>",

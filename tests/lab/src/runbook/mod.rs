@@ -2,16 +2,18 @@
 
 mod start;
 
+use std::collections::BTreeMap;
+
 pub use self::start::{all_runbooks, starting_point};
 use dojo_view::runbook::{Entry, RunbookStep, Terminal, Values};
 use dojo_world::host::Flavour;
 
 /// What the reader enters for each password placeholder. Lessons that start with an active cluster
-/// already have the admin's and the test user's passwords.
+/// already have the admins' and the test user's passwords.
 pub const PASSWORDS: [(&str, &str); 5] = [
     ("<KeyOwnerPassword>", "Daitokuji2"),
     ("<AdminPassword>", "Kiyomizu7"),
-    ("<SecondAdminPassword>", "Second-Passw0rd"),
+    ("<SecondAdminPassword>", "Nanzenji4"),
     ("<TestUserPassword>", "Daitokuji2"),
     ("<CaPassphrase>", "Own-Passphrase"),
 ];
@@ -46,7 +48,10 @@ pub struct Reader<T> {
     pub polls: usize,
     /// Text to replace in everything that the reader types, and its replacement.
     pub typo: Option<(&'static str, &'static str)>,
+    /// The passwords that differ from [`PASSWORDS`], by username.
+    pub new_passwords: BTreeMap<&'static str, &'static str>,
     flavour: Flavour,
+    last_prompt: String,
 }
 
 impl<T: Terminals> Reader<T> {
@@ -64,6 +69,8 @@ impl<T: Terminals> Reader<T> {
                 .collect(),
             polls: 8,
             typo: None,
+            new_passwords: BTreeMap::new(),
+            last_prompt: String::new(),
             flavour,
         }
     }
@@ -98,7 +105,7 @@ impl<T: Terminals> Reader<T> {
     fn follow(&mut self, entry: &Entry) -> String {
         match entry {
             Entry::Switch(terminal) => self.terminals.switch(*terminal),
-            Entry::Answers(answers) => return self.type_lines(&answers.join("\n")),
+            Entry::Answers(answers) => return self.answer(answers),
             Entry::Variables(variables) => {
                 for variable in variables {
                     self.look_up(&variable.name);
@@ -113,14 +120,39 @@ impl<T: Terminals> Reader<T> {
         )
     }
 
+    fn answer(&mut self, answers: &[String]) -> String {
+        let mut output = String::new();
+        while let Some(user) = self.last_prompt.strip_suffix("'s password:") {
+            let password = self.password_of(user.rsplit([' ', '>']).next().unwrap());
+            output += &self.type_lines(password);
+        }
+        // No one types an answer into the shell after the command has failed.
+        if output.is_empty() && !self.last_prompt.ends_with('$') {
+            output = self.type_lines(&answers.join("\n"));
+        }
+        output
+    }
+
+    pub fn password_of(&self, user: &str) -> &'static str {
+        let placeholder = match user {
+            "admin" => "<AdminPassword>",
+            "deputy" => "<SecondAdminPassword>",
+            _ => "<KeyOwnerPassword>",
+        };
+        self.new_passwords.get(user).copied().unwrap_or(placeholder)
+    }
+
     pub fn type_lines(&mut self, text: &str) -> String {
-        let mut text = text.to_owned();
+        let mut text = text.replace("<AdminPassword>", self.password_of("admin"));
         for (from, to) in PASSWORDS.into_iter().chain(self.typo) {
             text = text.replace(from, to);
         }
-        text.lines()
+        let output: String = text
+            .lines()
             .map(|line| self.terminals.enter(line))
-            .collect()
+            .collect();
+        self.last_prompt = output.lines().last().unwrap_or_default().trim().to_owned();
+        output
     }
 
     /// Asks AWS for a value that the reader would copy from an earlier step's output.
@@ -145,12 +177,12 @@ impl<T: Terminals> Reader<T> {
             ("CLUSTER", "ID") => (CLUSTERS, "Clusters[0].ClusterId".into()),
             ("CLUSTER", "GROUP") => (CLUSTERS, "Clusters[0].SecurityGroup".into()),
             ("COPY", "ID") => (
-                "cloudhsmv2 describe-backups --region $OTHER_REGION",
-                "Backups[0].BackupId".into(),
+                "cloudhsmv2 describe-backups --sort-ascending --region $OTHER_REGION",
+                "Backups[-1].BackupId".into(),
             ),
             ("STANDBY", "ID") => (
                 "cloudhsmv2 describe-clusters --region $OTHER_REGION",
-                "Clusters[0].ClusterId".into(),
+                "Clusters[-1].ClusterId".into(),
             ),
             ("HSM", "IP") => (CLUSTERS, "Clusters[0].Hsms[0].EniIp".into()),
             ("TEST_CLUSTER", "ID") => (CLUSTERS, "Clusters[-1].ClusterId".into()),

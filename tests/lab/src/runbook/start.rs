@@ -22,7 +22,12 @@ pub fn all_runbooks() -> Vec<Runbook> {
 /// Returns the runbook's first lesson with the prerequisites met, and the values specific to it.
 pub fn starting_point(id: &str) -> (Terminal, Values) {
     let is_build = id == "build-a-cluster";
-    let mut terminal = Terminal::lesson(if is_build { "plan-cluster" } else { id });
+    let mut terminal = Terminal::lesson(match id {
+        "build-a-cluster" => "plan-cluster",
+        // In this lesson, every crypto user has the same password.
+        "recover-in-another-region" => "back-up-and-restore",
+        _ => id,
+    });
     if is_build {
         terminal.play(&[
             "^connect",
@@ -76,22 +81,37 @@ fn prepare(id: &str, terminal: &mut Terminal) -> Values {
             set("PRIVATE_IP", "10.0.0.10");
             set("KEY_OWNER", "billing");
             set("KEY_LABEL", "invoices");
-        }
-        "pause-cluster" => {
             terminal.play(&[
                 "^connect",
-                "/opt/cloudhsm/bin/cloudhsm-cli interactive",
-                "login --username admin --role admin --password Kiyomizu7",
-                "user create --username restore_test --role crypto-user --password Daitokuji2",
-                "logout",
-                "login --username restore_test --role crypto-user --password Daitokuji2",
-                "key generate-asymmetric-pair ec --curve secp256r1 --public-label public \
-                 --private-label restore-test --private-attributes sign=true",
-                "quit",
-                "exit",
+                "aws cloudhsmv2 copy-backup-to-region --backup-id {backup} \
+                 --destination-region us-east-1 --output text",
+                "aws ec2 describe-subnets --region us-east-1 > /dev/null",
             ]);
+            add_signing_key(terminal, "billing", "invoices");
+        }
+        "pause-cluster" | "tear-down" => {
+            terminal.play(&["^connect"]);
+            add_signing_key(terminal, "restore_test", "restore-test");
         }
         _ => {}
     }
     values
+}
+
+/// Creates a crypto user with a key pair, and disconnects from the instance.
+fn add_signing_key(terminal: &mut Terminal, user: &str, label: &str) {
+    let credentials = format!("--username {user} --role crypto-user --password Daitokuji2");
+    terminal.play(&[
+        "/opt/cloudhsm/bin/cloudhsm-cli interactive",
+        "login --username admin --role admin --password Kiyomizu7",
+        &format!("user create {credentials}"),
+        "logout",
+        &format!("login {credentials}"),
+        &format!(
+            "key generate-asymmetric-pair ec --curve secp256r1 --public-label {label}-public \
+             --private-label {label} --private-attributes sign=true"
+        ),
+        "quit",
+        "exit",
+    ]);
 }

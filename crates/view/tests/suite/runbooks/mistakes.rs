@@ -153,12 +153,17 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
     (
         "test-deputy",
         "create-deputy",
-        Typo("Second-Passw0rd", "Second-Password"),
+        Typo("Nanzenji4", "Nanzenji5"),
     ),
     (
         "test-deputy",
         "create-deputy",
         Typo("--role admin", "--role crypto-user"),
+    ),
+    (
+        "check-cmu-configuration",
+        "check-cmu-configuration",
+        Typo("10.0.1.12", "10.0.1.1"),
     ),
     ("start-cmu", "start-cmu", HsmDown),
     (
@@ -183,7 +188,7 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
     (
         "test-second-officer",
         "create-officer",
-        Typo("Second-Passw0rd", "Second-Password"),
+        Typo("Nanzenji4", "Nanzenji5"),
     ),
     (
         "wait-for-second-hsm",
@@ -304,7 +309,46 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
              done",
         ),
     ),
-    ("wait-for-copy", "copy-backup", Skip),
+    ("preflight", "preflight", HsmDown),
+    (
+        "preflight",
+        "preflight",
+        Typo("CLUSTER_ID='", "CLUSTER_ID= # "),
+    ),
+    (
+        "preflight",
+        "preflight",
+        Before("sudo /opt/cloudhsm/bin/configure-cli -a 10.0.1.12 10.0.9.9"),
+    ),
+    (
+        "take-inventory",
+        "take-inventory",
+        Typo("Daitokuji2", "Daitokuji3"),
+    ),
+    ("take-inventory", "take-inventory", Typo("Daitokuji2", "\n")),
+    (
+        "check-production-keys",
+        "check-production-keys",
+        Typo("Daitokuji2", "\n"),
+    ),
+    (
+        "compare-inventory",
+        "compare-inventory",
+        Before(
+            "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=restore_test:Daitokuji2 \
+             /opt/cloudhsm/bin/cloudhsm-cli key delete --filter attr.label=restore-test",
+        ),
+    ),
+    (
+        "check-health-check",
+        "test-baseline",
+        Before("echo 'openssl version' > sign-report.sh"),
+    ),
+    (
+        "wait-for-copy",
+        "copy-backup",
+        Typo("\"$OTHER_REGION\"", "eu-west-1; OTHER_REGION=us-east-2"),
+    ),
     (
         "wait-for-test-cluster",
         "create-test-cluster",

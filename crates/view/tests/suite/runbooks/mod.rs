@@ -18,6 +18,19 @@ struct LabTerminals {
     lab: Lab,
     current: TerminalId,
     second: Option<TerminalId>,
+    local: Option<TerminalId>,
+}
+
+impl LabTerminals {
+    fn take_down_hsm(&mut self) {
+        let cluster = self.lab.world().cluster.all().next().unwrap();
+        let input = Input::Fault {
+            address: cluster.nodes().last().unwrap().eni_ip.clone(),
+            change: NodeChange::Faults(vec![Fault::Unreachable]),
+        };
+        self.lab
+            .apply(self.lab.world().clock, FIRST_TERMINAL, input);
+    }
 }
 
 impl Terminals for LabTerminals {
@@ -37,7 +50,7 @@ impl Terminals for LabTerminals {
     fn switch(&mut self, terminal: runbook::Terminal) {
         self.current = match terminal {
             runbook::Terminal::First => FIRST_TERMINAL,
-            runbook::Terminal::New => *self.second.insert(self.lab.open_shell()),
+            runbook::Terminal::Local => self.local.unwrap(),
             _ => *self.second.get_or_insert_with(|| self.lab.open_shell()),
         };
     }
@@ -48,11 +61,12 @@ fn new_reader(runbook: &Runbook) -> Reader<LabTerminals> {
     let is_build = runbook.id == BUILD;
     let (mut terminal, values) = starting_point(&runbook.id);
     // A terminal that's opened before connecting stays on the local computer.
-    let second = (is_build || runbook.id == "mutual-tls").then(|| terminal.lab.open_shell());
+    let local = (is_build || runbook.id == "mutual-tls").then(|| terminal.lab.open_shell());
     let terminals = LabTerminals {
         lab: terminal.lab,
         current: FIRST_TERMINAL,
-        second,
+        second: None,
+        local,
     };
     let mut reader = Reader::new(terminals, runbook.flavour);
     reader.values.extend(values);
@@ -83,16 +97,7 @@ fn perform_with(
         }
         Mistake::Typo(from, to) => reader.typo = Some((from, to)),
         Mistake::Before(lines) => _ = reader.type_lines(lines),
-        Mistake::HsmDown => {
-            let lab = &mut reader.terminals.lab;
-            let cluster = lab.world().cluster.all().next().unwrap();
-            let address = cluster.nodes().last().unwrap().eni_ip.clone();
-            let input = Input::Fault {
-                address,
-                change: NodeChange::Faults(vec![Fault::Unreachable]),
-            };
-            lab.apply(lab.world().clock, FIRST_TERMINAL, input);
-        }
+        Mistake::HsmDown => reader.terminals.take_down_hsm(),
     }
     let mut result = Ok(String::new());
     for step in steps {
@@ -185,7 +190,14 @@ fn pause_runbook_brings_the_cluster_back() {
 #[test]
 fn recovery_runbook_replicates_the_newer_keys() {
     let lab = follow(&Runbook::find("recover-in-another-region").unwrap());
-    assert!(lab.progress().unwrap().done().contains("keys"));
+    let standby = &lab.world().account().unwrap().clusters[1].cluster;
+    assert!(
+        standby.nodes()[0]
+            .hsm()
+            .keys()
+            .iter()
+            .any(|key| key.label == "invoices")
+    );
 }
 
 #[test]

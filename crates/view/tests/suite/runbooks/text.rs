@@ -2,9 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use dojo_base::bytes::to_hex;
 use dojo_lab::course::{self, Entry};
 use dojo_view::runbook::{Runbook, Values};
 use dojo_world::host::Flavour;
+use sha2::{Digest, Sha256};
 
 use super::{BUILD, all_runbooks, new_reader};
 
@@ -89,12 +91,13 @@ fn markdown_has_the_warnings_values_and_check_marks() {
     let values = Values::from([("CLIENT_IP".into(), "192.0.2.7".into())]);
     let markdown = runbook.to_markdown_with(&values, &|key| key == "connect");
     for expected in [
-        "# Runbook: Activate a cluster from Linux\n",
+        "# Runbook: Activate a cluster with CMU from Linux\n",
+        "> Version 2. This runbook was tested on HSM Dojo's simulator, not on AWS.",
         "> **Warning:** New AWS clusters need CloudHSM CLI",
         "SSH_KEY_FILE=\"<path to the instance's private key>\"\nCLIENT_IP='192.0.2.7'\n",
-        "- [x] Done\n\n## 2. Start CMU",
-        "## 6. Change the password\n\n> **You can't undo this step.** No one can",
-        "Continue only if steps 3 and 4 succeeded.",
+        "- [x] Done\n\n## 2. Confirm which HSM",
+        "## 7. Change the password\n\n> **You can't undo this step.** No one can",
+        "Continue only if steps 2, 4, and 5 succeeded.",
         "```\nchangePswd PRECO admin <AdminPassword>\n```",
         "**Passes if:** The output shows `1 CO admin`.",
         "(https://docs.aws.amazon.com/cloudhsm/latest/userguide/cloudhsm_mgmt_util.html)",
@@ -138,5 +141,46 @@ fn values_stay_text() {
     }
     for value in ["a&calc", "%PATH%", "a|b", "a>b"] {
         assert!(variable.assign(value, Flavour::Windows).is_err(), "{value}");
+    }
+}
+
+#[test]
+fn a_changed_runbook_gets_a_new_version() {
+    let line = |runbook: &Runbook| {
+        let digest = Sha256::digest(runbook.to_markdown());
+        format!(
+            "{} {} {}\n",
+            runbook.id,
+            runbook.version(),
+            to_hex(&digest[..4])
+        )
+    };
+    let current: String = all_runbooks().iter().map(line).collect();
+    assert!(
+        current == include_str!("versions.txt"),
+        "If a changed runbook's version has been released, increase it and update the changelog. \
+         Then put this in versions.txt:\n{current}"
+    );
+}
+
+#[test]
+fn check_marks_apply_only_to_the_cluster_that_they_were_made_for() {
+    for (id, name, old, kept) in [
+        ("tear-down", "CLUSTER_ID", "old", Some(0)),
+        ("tear-down", "CLUSTER_ID", " new ", None),
+        ("tear-down", "CLUSTER_ID", "", None),
+        ("tear-down", "HSM_IP", "old", None),
+        ("activate-windows", "HSM_IP", "old", Some(0)),
+        ("back-up-and-restore", "TEST_CLUSTER_ID", "old", Some(8)),
+    ] {
+        let runbook = Runbook::find(id).unwrap();
+        let ids = || runbook.steps().map(|step| step.id.clone());
+        let [old, new] = [old, "new"].map(|value| Values::from([(name.into(), value.into())]));
+        let expected: BTreeSet<_> = ids().take(kept.unwrap_or(usize::MAX)).collect();
+        assert_eq!(
+            runbook.valid_marks(&ids().collect(), &old, &new),
+            expected,
+            "{id} {old:?}"
+        );
     }
 }

@@ -1,0 +1,53 @@
+//! Decides which check marks still apply after a reader changes a cluster ID.
+
+use std::collections::BTreeSet;
+
+use super::{Entry, Runbook, RunbookStep, Values};
+
+/// The IDs of the clusters and backups that a runbook creates along the way.
+const LATER_TARGETS: [&str; 4] = ["TEST_CLUSTER_ID", "TEST_BACKUP_ID", "COPY_ID", "STANDBY_ID"];
+
+impl Runbook {
+    /// Returns the `marks` that are still valid for the `new` values, given that the reader checked
+    /// them with the `old` ones. Filling in a blank value changes nothing.
+    pub fn valid_marks(
+        &self,
+        marks: &BTreeSet<String>,
+        old: &Values,
+        new: &Values,
+    ) -> BTreeSet<String> {
+        let has_changed = |name: &str| {
+            let [old, new] =
+                [old, new].map(|values| values.get(name).map_or("", |value| value.trim()));
+            !old.is_empty() && old != new
+        };
+        // The activation runbooks identify a cluster by its only HSM.
+        let has_cluster_id = self.steps().any(|step| step.sets("CLUSTER_ID"));
+        if has_changed(if has_cluster_id {
+            "CLUSTER_ID"
+        } else {
+            "HSM_IP"
+        }) {
+            return BTreeSet::new();
+        }
+
+        let mut marks = marks.clone();
+        let is_affected = |step: &RunbookStep| {
+            LATER_TARGETS
+                .iter()
+                .any(|name| has_changed(name) && step.sets(name))
+        };
+        for step in self.steps().skip_while(|step| !is_affected(step)) {
+            marks.remove(&step.id);
+        }
+        marks
+    }
+}
+
+impl RunbookStep {
+    fn sets(&self, name: &str) -> bool {
+        self.entries.iter().any(|entry| {
+            matches!(entry, Entry::Variables(all) if all.iter().any(|variable| variable.name == name))
+        })
+    }
+}
