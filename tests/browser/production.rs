@@ -51,10 +51,14 @@ async fn completed_activation_offers_the_review_and_the_runbook() {
             .get_attribute("href")
             .unwrap(),
     );
-    wait_for_text(&page, "Runbook: Activate a cluster from Linux").await;
+    wait_for_text(&page, "Runbook: Activate a cluster with CMU from Linux").await;
     let markdown = download(&page, "Download Markdown").await;
     for text in [page.text("main"), markdown] {
         assert_contains(&text, "changePswd PRECO admin <AdminPassword>");
+        assert_contains(
+            &text,
+            "Version 2. This runbook was tested on HSM Dojo's simulator, not on AWS.",
+        );
         assert!(!text.contains("Own-Passw0rd"), "{text}");
     }
 }
@@ -121,7 +125,7 @@ async fn runbook_keeps_values_and_check_marks_until_it_is_cleared() {
     let page = page.reload().await;
 
     let assignment = r"CLUSTER_ID='<b>it'\''s $(id)'";
-    assert_contains(&page.text("#runbook-check-target pre"), assignment);
+    assert_contains(&page.text("#runbook-preflight pre"), assignment);
     assert!(page.find("#runbook-connect :checked").is_some());
     assert!(page.find("#runbook-check-target :checked").is_none());
     let markdown = download(&page, "Download Markdown").await;
@@ -133,6 +137,27 @@ async fn runbook_keeps_values_and_check_marks_until_it_is_cleared() {
     let page = page.reload().await;
     assert!(page.find("main :checked").is_none());
     assert!(!page.text("main").contains("$(id)"));
+}
+
+#[wasm_bindgen_test]
+async fn changing_the_cluster_id_clears_the_check_marks() {
+    let page = TestPage::fresh("#/runbook/tear-down").await;
+    let has_marks_with = async |id| {
+        set_field(&page, "[name=CLUSTER_ID]", id);
+        wait_for_render().await;
+        page.find("main :checked").is_some()
+    };
+    page.click_element("#runbook-connect [type=checkbox]").await;
+    assert!(has_marks_with("clus").await);
+    assert!(has_marks_with("cluster-a").await);
+
+    page.click_element("#runbook-preflight [type=checkbox]")
+        .await;
+    assert!(!has_marks_with("cluster-b").await);
+    assert_contains(&page.text("main [role=alert]"), "were cleared");
+    assert!(has_marks_with("cluster-a").await);
+    assert!(!has_marks_with("cluster-c").await);
+    assert!(page.reload().await.find("main :checked").is_none());
 }
 
 #[wasm_bindgen_test]
@@ -153,7 +178,7 @@ async fn runbook_reports_an_unsafe_value_and_a_failed_save() {
 #[wasm_bindgen_test]
 async fn runbook_contents_move_the_focus_without_leaving_the_page() {
     let page = TestPage::fresh("#/runbook/activate-linux").await;
-    page.click("6. Change the password").await;
+    page.click("7. Change the password").await;
     assert_eq!(focused_id(), "runbook-change-password");
     assert_eq!(browser::hash(), "#/runbook/activate-linux");
 }

@@ -49,6 +49,7 @@ mod quorum;
 mod rehearsal;
 mod reloads;
 mod review;
+mod runbook_tabs;
 mod steps_in_view;
 
 /// Tests that need the release build.

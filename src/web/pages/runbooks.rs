@@ -26,7 +26,10 @@ pub fn runbooks() -> Html {
     let cards = ids.filter_map(Runbook::find).map(|runbook| {
         html! {
             <Card tag="li" title={runbook.title.clone()} href={addresses::runbook_hash(&runbook.id)}>
-                <p class="help">{ pluralize(runbook.steps().count(), "step") }</p>
+                <p class="help">
+                    { pluralize(runbook.steps().count(), "step") }
+                    { format!(", version {}", runbook.version()) }
+                </p>
             </Card>
         }
     });
@@ -39,6 +42,7 @@ pub fn runbooks() -> Html {
     let built_in = html! {
         <section class="section">
             <h2>{ "Built-in runbooks" }</h2>
+            <p>{ "These were tested on HSM Dojo's simulator, not on AWS." }</p>
             <ul class="card-grid" role="list">{ for cards }</ul>
         </section>
     };

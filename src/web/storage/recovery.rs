@@ -25,7 +25,7 @@ pub enum RecoveryReason {
     Unreadable,
     /// The stored data was replaced by an imported file.
     Replaced,
-    /// Two browser tabs changed the same lab, and the learner chose the other version.
+    /// Two browser tabs changed the same lab or runbook, and the learner chose the other version.
     Tabs,
     /// The learner reset the lab from the crash page.
     Crash,

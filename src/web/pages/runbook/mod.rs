@@ -1,18 +1,21 @@
 //! A runbook, which the reader can follow on screen, print, or download as Markdown.
 
+mod conflict;
 mod contents;
+mod draft;
 mod sheet;
 mod step;
 
 use std::rc::Rc;
 
+use gloo::events::EventListener;
 use yew::prelude::*;
 
-use self::sheet::Sheet;
+use self::{draft::Draft, sheet::Sheet};
 use super::not_found;
 use crate::{
     course::{Course, Exercise},
-    runbook::{Entry, NOTICE, Runbook, SIGN_OFF},
+    runbook::{Entry, Runbook, SIGN_OFF},
     web::{
         addresses, browser,
         elements::{button, group, link_button, marked_up, page, page_header, primary_button},
@@ -42,7 +45,15 @@ struct RunbookPageProps {
 
 #[function_component]
 fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
-    let sheet = Sheet::new(Rc::clone(runbook), use_force_update());
+    let draft = use_mut_ref(|| Draft::open(Rc::clone(runbook)));
+    let rerender = use_force_update();
+    let sheet = Sheet::new(Rc::clone(runbook), draft, rerender.clone());
+    use_effect_with((), move |()| {
+        let listener = web_sys::window()
+            .map(|window| EventListener::new(&window, "storage", move |_| rerender.force_update()));
+        move || drop(listener)
+    });
+
     let prerequisites = runbook.prerequisites.iter().map(|text| {
         html! { <li>{ sheet.checkbox(text, marked_up(text)) }</li> }
     });
@@ -54,7 +65,7 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
         <div class="runbook-layout">
             { contents::render(&sheet) }
             <div class="runbook-body">
-                <Callout tone={Tone::Info}><p>{ NOTICE }</p></Callout>
+                <Callout tone={Tone::Info}><p>{ runbook.notice() }</p></Callout>
                 <section>
                     <h2>{ "Before you start" }</h2>
                     <p>{ runbook.conventions() }</p>
@@ -78,7 +89,14 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
     let header = page_header(&format!("Runbook: {}", runbook.title), LEAD);
     page(
         "runbook page-wide",
-        vec![header, warning, actions(&sheet), body, clear_dialog(&sheet)],
+        vec![
+            header,
+            conflict::render(&sheet).unwrap_or_default(),
+            warning,
+            actions(&sheet),
+            body,
+            clear_dialog(&sheet),
+        ],
     )
 }
 
@@ -110,7 +128,7 @@ fn actions(sheet: &Sheet) -> Html {
 fn clear_dialog(sheet: &Sheet) -> Html {
     let sheet = sheet.clone();
     let on_clear = move |_| {
-        sheet.update(|record| *record = RunbookRecord::default());
+        sheet.update(|draft| draft.replace(RunbookRecord::default()));
         browser::close_dialog(CLEAR_DIALOG);
     };
     let actions = html! {

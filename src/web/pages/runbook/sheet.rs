@@ -1,30 +1,47 @@
 //! A runbook together with the reader's values and check marks, and the controls that edit them.
 
-use std::rc::Rc;
+use std::{
+    cell::{Ref, RefCell},
+    rc::Rc,
+};
 
 use yew::prelude::*;
 
+use super::Draft;
 use crate::{
     runbook::{Entry, Runbook, Values, Variable},
     web::{browser, elements::bool_attribute, storage::RunbookRecord},
 };
 
-/// A snapshot for one render. Storage holds the current state.
+const MARKS_CLEARED: &str = "The check marks for the previous value were cleared. To get them \
+    back, change this value back before you leave the page or check another box.";
+
+/// A snapshot for one render. The [`Draft`] holds the current state.
 #[derive(Clone)]
 pub(super) struct Sheet {
     pub runbook: Rc<Runbook>,
     record: Rc<RunbookRecord>,
+    draft: Rc<RefCell<Draft>>,
     rerender: UseForceUpdateHandle,
 }
 
 impl Sheet {
-    pub fn new(runbook: Rc<Runbook>, rerender: UseForceUpdateHandle) -> Self {
-        let record = Rc::new(RunbookRecord::read(&runbook.id));
+    pub fn new(
+        runbook: Rc<Runbook>,
+        draft: Rc<RefCell<Draft>>,
+        rerender: UseForceUpdateHandle,
+    ) -> Self {
+        let record = Rc::new(draft.borrow().record.clone());
         Self {
             runbook,
             record,
+            draft,
             rerender,
         }
+    }
+
+    pub fn draft(&self) -> Ref<'_, Draft> {
+        self.draft.borrow()
     }
 
     pub fn values(&self) -> &Values {
@@ -43,8 +60,8 @@ impl Sheet {
         entry.code_with(self.values(), self.runbook.flavour)
     }
 
-    pub fn update(&self, change: impl FnOnce(&mut RunbookRecord)) {
-        RunbookRecord::update(&self.runbook.id, change);
+    pub fn update(&self, change: impl FnOnce(&mut Draft)) {
+        change(&mut self.draft.borrow_mut());
         self.rerender.force_update();
     }
 
@@ -52,15 +69,7 @@ impl Sheet {
         let checked = self.is_checked(key);
         let sheet = self.clone();
         let key = key.to_owned();
-        let onchange = move |_| {
-            sheet.update(|record| {
-                if checked {
-                    record.checked.remove(&key);
-                } else {
-                    record.checked.insert(key.clone());
-                }
-            });
-        };
+        let onchange = move |_| sheet.update(|draft| draft.toggle(&key));
         html! {
             <label class="runbook-check">
                 <input type="checkbox" {checked} {onchange} />
@@ -74,12 +83,9 @@ impl Sheet {
         let error = variable.assign(&value, self.runbook.flavour).err();
         let sheet = self.clone();
         let oninput = move |event: InputEvent| {
-            sheet.update(|record| {
-                record
-                    .values
-                    .insert(variable.name.clone(), browser::event_value(&event));
-            });
+            sheet.update(|draft| draft.set_value(&variable.name, browser::event_value(&event)));
         };
+        let has_cleared_marks = self.draft().cleared_by == Some(variable.name.as_str());
         html! {
             <label class="field">
                 <span>{ &variable.description }</span>
@@ -95,6 +101,9 @@ impl Sheet {
                 />
                 if let Some(error) = error {
                     <small role="alert">{ error }</small>
+                }
+                if has_cleared_marks {
+                    <small role="alert">{ MARKS_CLEARED }</small>
                 }
             </label>
         }

@@ -1,0 +1,49 @@
+//! One runbook that's open in two tabs, for different clusters.
+
+use crate::page::Page;
+
+const ROUTE: &str = "#/runbook/tear-down";
+const KEY: &str = "hsm-dojo.1.runbook.tear-down";
+
+fn enter_cluster(page: &Page, id: &str) {
+    page.await_button("Clear runbook");
+    page.execute(
+        "const field = document.querySelector('[name=CLUSTER_ID]'); field.focus(); field.select();",
+        Vec::new(),
+    );
+    page.send_keys(id);
+    await_cluster(page, id);
+}
+
+fn await_cluster(page: &Page, id: &str) {
+    page.await_text(&format!("CLUSTER_ID='{id}'"));
+}
+
+#[test]
+fn a_second_tab_never_changes_the_cluster_without_asking() {
+    let page = Page::open(ROUTE);
+    enter_cluster(&page, "cluster-a");
+    page.in_new_tab(ROUTE, |page| enter_cluster(page, "cluster-b"));
+    page.await_text("cluster-a here and cluster-b there");
+
+    page.execute(
+        "document.querySelector('#runbook-connect [type=checkbox]').click()",
+        Vec::new(),
+    );
+    page.await_text("The check marks differ");
+    page.reload();
+    await_cluster(&page, "cluster-a");
+    assert!(page.records()[KEY].contains("cluster-b"));
+
+    page.click("Keep this version");
+    page.in_other_tab(|page| {
+        page.await_text("cluster-b here and cluster-a there");
+        await_cluster(page, "cluster-b");
+        page.click("Load other version");
+        await_cluster(page, "cluster-a");
+        assert!(!page.has_button("Keep this version"));
+    });
+    let records = page.records();
+    assert!(records[KEY].contains("cluster-a"));
+    assert!(records.values().any(|copy| copy.contains("cluster-b")));
+}

@@ -1,0 +1,91 @@
+//! One tab's values and check marks, which change only when the reader changes them in that tab.
+
+use std::rc::Rc;
+
+use crate::{runbook::Runbook, web::storage::RunbookRecord};
+
+pub(super) struct Draft {
+    runbook: Rc<Runbook>,
+    pub record: RunbookRecord,
+    /// The record when the reader last changed a check mark. Comparing with it, instead of with the
+    /// previous keystroke, lets them type an ID or correct a slip without losing their place.
+    last_marked: RunbookRecord,
+    /// The variable whose new value cleared check marks.
+    pub cleared_by: Option<&'static str>,
+    /// Whether the last attempt to resolve a conflict had no room for a recovery copy.
+    pub has_failed_to_back_up: bool,
+}
+
+impl Draft {
+    pub fn open(runbook: Rc<Runbook>) -> Self {
+        let record = RunbookRecord::open(&runbook.id);
+        Self {
+            runbook,
+            last_marked: record.clone(),
+            record,
+            cleared_by: None,
+            has_failed_to_back_up: false,
+        }
+    }
+
+    /// Returns the stored record if another tab or an import has changed it.
+    pub fn conflict(&self) -> Option<RunbookRecord> {
+        Some(RunbookRecord::read(&self.runbook.id)).filter(|stored| *stored != self.record)
+    }
+
+    pub fn set_value(&mut self, name: &'static str, value: String) {
+        let mut values = self.record.values.clone();
+        values.insert(name.to_owned(), value);
+        let marked = &self.last_marked;
+        let checked = self
+            .runbook
+            .valid_marks(&marked.checked, &marked.values, &values);
+        if checked != self.record.checked {
+            self.cleared_by = (checked != marked.checked).then_some(name);
+        }
+        self.store(RunbookRecord { values, checked });
+    }
+
+    pub fn toggle(&mut self, key: &str) {
+        let mut record = self.record.clone();
+        if !record.checked.remove(key) {
+            record.checked.insert(key.to_owned());
+        }
+        self.replace(record);
+    }
+
+    pub fn replace(&mut self, record: RunbookRecord) {
+        self.last_marked.clone_from(&record);
+        self.cleared_by = None;
+        self.store(record);
+    }
+
+    pub fn keep_this_version(&mut self) {
+        if let Some(other) = self.conflict()
+            && self.back_up(&other)
+        {
+            self.record.save(&self.runbook.id);
+        }
+    }
+
+    pub fn load_other_version(&mut self) {
+        if let Some(other) = self.conflict()
+            && self.back_up(&self.record.clone())
+        {
+            self.replace(other);
+        }
+    }
+
+    fn back_up(&mut self, record: &RunbookRecord) -> bool {
+        self.has_failed_to_back_up = record.back_up(&self.runbook.id).is_err();
+        !self.has_failed_to_back_up
+    }
+
+    fn store(&mut self, record: RunbookRecord) {
+        if self.conflict().is_none() {
+            record.save(&self.runbook.id);
+        }
+        record.save_for_tab(&self.runbook.id);
+        self.record = record;
+    }
+}
