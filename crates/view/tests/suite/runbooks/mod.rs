@@ -1,6 +1,7 @@
 //! Follows each runbook in the simulated shell, both correctly and with one thing wrong.
 
 mod mistakes;
+mod simulation;
 mod text;
 
 use dojo_cluster::cloud::Fault;
