@@ -1,5 +1,5 @@
-//! Merges the runbook files into one JSON document, so that the web app doesn't need a TOML parser
-//! to show them, and lists the runbooks' names.
+//! Merges the runbook files and the error catalog into JSON documents, so that the web app doesn't
+//! need a TOML parser to show them, and lists the runbooks' names.
 
 #![allow(
     clippy::disallowed_macros,
@@ -8,14 +8,25 @@
     reason = "the ban on I/O applies to the simulator, not to its build script"
 )]
 
-use std::{env, error::Error, fs, path::PathBuf};
+use std::{
+    env,
+    error::Error,
+    fs,
+    path::{Path, PathBuf},
+};
 
 fn main() -> Result<(), Box<dyn Error>> {
     env::set_current_dir("../..")?;
     let out_dir = PathBuf::from(env::var("OUT_DIR")?);
-    println!("cargo::rerun-if-changed=../../static/runbooks");
+    merge_runbooks(&out_dir)?;
+    merge_errors(&out_dir)
+}
+
+/// Parses each TOML file in `directory`, in order of name.
+fn read_tables(directory: &str) -> Result<Vec<(PathBuf, toml::Table)>, Box<dyn Error>> {
+    println!("cargo::rerun-if-changed=../../{directory}");
     let mut files = Vec::new();
-    for entry in fs::read_dir("static/runbooks")? {
+    for entry in fs::read_dir(directory)? {
         let entry = entry?;
         let name = entry.file_name().to_string_lossy().into_owned();
         if name.ends_with(".toml") && !name.starts_with('.') {
@@ -23,13 +34,33 @@ fn main() -> Result<(), Box<dyn Error>> {
         }
     }
     files.sort();
-
-    let mut library = toml::Table::new();
-    let mut steps = toml::Table::new();
-    for file in &files {
-        let mut table: toml::Table = fs::read_to_string(file)?
+    let parse = |file: PathBuf| {
+        let table = fs::read_to_string(&file)?
             .parse()
             .map_err(|error| format!("{}: {error}", file.display()))?;
+        Ok((file, table))
+    };
+    files.into_iter().map(parse).collect()
+}
+
+fn merge_errors(out_dir: &Path) -> Result<(), Box<dyn Error>> {
+    let mut errors = Vec::new();
+    for (file, mut table) in read_tables("static/errors")? {
+        let Some(toml::Value::Array(entries)) = table.remove("errors") else {
+            return Err(format!("{}: there are no errors", file.display()).into());
+        };
+        errors.extend(entries);
+    }
+    Ok(fs::write(
+        out_dir.join("errors.json"),
+        serde_json::to_string(&errors)?,
+    )?)
+}
+
+fn merge_runbooks(out_dir: &Path) -> Result<(), Box<dyn Error>> {
+    let mut library = toml::Table::new();
+    let mut steps = toml::Table::new();
+    for (file, mut table) in read_tables("static/runbooks")? {
         if let Some(toml::Value::Table(own_steps)) = table.remove("steps") {
             for (id, step) in own_steps {
                 if steps.insert(id.clone(), step).is_some() {

@@ -5,5 +5,6 @@
 
 #[doc(hidden)]
 mod deprecated;
+pub mod reference;
 pub mod runbook;
 pub mod view;

@@ -1,0 +1,70 @@
+//! The error catalog, from the files in `static/errors/`, which `build.rs` merges.
+
+use std::sync::LazyLock;
+
+use dojo_base::saved;
+use serde::Deserialize;
+
+/// One error as a person meets it, which can have several causes. Text marks code with backticks.
+#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ErrorEntry {
+    /// A stable name, which appears in the entry's link.
+    pub id: String,
+    /// The best-known wording, or a short description. It has no backticks.
+    pub title: String,
+    /// What the error means, and what to look at first.
+    pub summary: String,
+    /// Everyday phrases that should find the entry, such as `forgot password`.
+    #[serde(default)]
+    pub keywords: Vec<String>,
+    /// What each tool or library prints.
+    pub wordings: Vec<Wording>,
+    /// The possible causes.
+    pub causes: Vec<Cause>,
+    /// URLs, or sections of the files in `docs/reference/`.
+    pub sources: Vec<String>,
+    /// The ID of the lesson or scenario that comes closest to the error.
+    pub practice: Option<String>,
+}
+
+/// How one tool or library words an error.
+#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Wording {
+    /// The tool's display name, such as `CMU` or `JCE`.
+    pub tool: String,
+    /// The message, with the parts that vary in braces, such as `{cluster}`.
+    pub text: String,
+    /// Whether a public source shows this wording. Otherwise, it's inferred.
+    pub attested: bool,
+}
+
+/// One explanation for an error.
+#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Cause {
+    /// A name that's unique within the entry.
+    pub id: String,
+    /// The rejection reasons that this cause can explain. It's empty if the cause isn't simulated.
+    #[serde(default)]
+    pub(super) reasons: Vec<String>,
+    /// How to tell this cause from the others, as a phrase with no final period.
+    pub sign: String,
+    /// What's wrong, in one sentence.
+    pub cause: String,
+    /// What to do about it.
+    pub fix: String,
+}
+
+/// Returns the whole catalog, which is parsed on first use.
+pub fn errors() -> &'static [ErrorEntry] {
+    static ERRORS: LazyLock<Vec<ErrorEntry>> = LazyLock::new(|| {
+        saved::read(include_str!(concat!(env!("OUT_DIR"), "/errors.json")))
+            .expect("the error catalog should be valid")
+    });
+    &ERRORS
+}
