@@ -106,7 +106,7 @@ impl CloudhsmCli {
             let hsm = self.hsm(index, context);
             match hsm.map(|hsm| (hsm, Status::on(hsm, &user))) {
                 Some((hsm, None)) if has_other_role(hsm, &user) && !has_both_roles => {
-                    conflicts += 1
+                    conflicts += 1;
                 }
                 None | Some((_, None)) => targets.push(index),
                 Some((_, other)) if other != status => conflicts += 1,
