@@ -62,6 +62,7 @@ pub(super) struct LearnerPages {
     pub program_editor: fn(&LabHandle, &EditRequest) -> Vec<Html>,
     pub review_summary: fn(&LabHandle) -> Html,
     pub quiz: fn(&LabHandle) -> Html,
+    pub why: fn(&LabHandle) -> Html,
     pub with_terms: fn(&[Inline], &mut Vec<&'static Term>) -> Html,
     pub connect_platform: fn(&str, fn()),
 }
@@ -75,6 +76,7 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
     program_editor: panel::program_editor,
     review_summary: panel::review_summary,
     quiz: lesson::quiz,
+    why: lesson::why,
     with_terms: lesson::with_terms,
     connect_platform: platform::connect,
 };

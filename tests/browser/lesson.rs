@@ -181,6 +181,38 @@ async fn damage_stays_in_view_until_the_learner_goes_back() {
 }
 
 #[wasm_bindgen_test]
+async fn sandbox_explains_a_cause_once_and_then_on_request() {
+    let page = TestPage::fresh("#/sandbox?preset=activation").await;
+    page.submit_all(&[CMU, "loginHSM CO admin password"]).await;
+    assert_contains(&page.text(".why"), "PRECO");
+    assert!(page.find(".why a[href^='#/reference/error/']").is_some());
+
+    page.submit("loginHSM CO admin password").await;
+    assert!(page.find(".why").is_none());
+    page.click("Explain this error").await;
+    assert_contains(&page.text(".why"), "PRECO");
+    page.submit("listUsers").await;
+    assert!(page.find(".why, .why-offer").is_none());
+}
+
+#[wasm_bindgen_test]
+async fn unaided_work_explains_an_error_only_as_a_hint() {
+    let page = TestPage::fresh("#/lesson/activate-linux-unaided").await;
+    page.submit_all(&[
+        "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10",
+        "yes",
+        CMU,
+        "loginHSM CO admin password",
+    ])
+    .await;
+    assert!(page.find(".why").is_none());
+    let status = page.text(".current-step");
+    page.click("Explain this error (counts as a hint)").await;
+    assert_contains(&page.text(".why"), "PRECO");
+    assert_ne!(page.text(".current-step"), status);
+}
+
+#[wasm_bindgen_test]
 async fn supports_undo_redo_and_starting_over() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     assert!(page.button("Undo").unwrap().has_attribute("disabled"));

@@ -25,6 +25,7 @@ mod steps;
 mod summary;
 mod terms;
 mod undo_controls;
+mod why;
 
 pub(super) use achievement::achievement_badge;
 pub(super) use code_block::CopyableCode;
@@ -41,6 +42,7 @@ pub(crate) use share::{Outcome as ShareOutcome, create_link};
 pub use share::{ShareForm, link_field, parse_time_limit};
 pub(super) use terms::with_terms;
 pub(super) use undo_controls::undo_controls;
+pub(super) use why::why;
 
 #[doc(hidden)]
 pub use crate::web::deprecated::lesson::*;

@@ -9,7 +9,7 @@ use crate::{
     lab::Input,
     view,
     web::{
-        browser,
+        browser, deferred,
         elements::{button, group, text_element},
         state::{Action, LabHandle, Note, NoteKind},
         ui::{Button, Callout, Icon, Tone, Variant},
@@ -52,6 +52,7 @@ pub fn notes(handle: &LabHandle, placeholder: &Html) -> Html {
     {
         notes.push(render_note(handle, first, waiting.len()));
     }
+    notes.extend(deferred::learner_pages().map(|pages| (pages.why)(handle)));
     if model.is_waiting_for_chunk() {
         notes.push(html! {
             <Callout key="waits" tone={Tone::Info} icon={Icon::Clock} class="note notice delayed">

@@ -671,3 +671,19 @@ fn connect_option_starts_a_lesson_at_its_second_step() {
     let opening = wait_for(&mut terminal, INSTANCE_PROMPT);
     assert!(opening.contains("Step 2 of"), "{opening}");
 }
+
+#[test]
+fn sandbox_explains_each_cause_once_on_a_terminal() {
+    let mut terminal = PtyTerminal::new(executable(), &["--preset", "activation"]);
+    wait_for(&mut terminal, INSTANCE_PROMPT);
+    for (line, is_explained) in [
+        (cmu_command().as_str(), false),
+        ("loginHSM CO admin password", true),
+        ("loginHSM CO admin password", false),
+        (":why", true),
+    ] {
+        terminal.session.send_line(line).unwrap();
+        let output = wait_for(&mut terminal, MAIN_PROMPT);
+        assert_eq!(output.contains("PRECO"), is_explained, "{line}: {output}");
+    }
+}

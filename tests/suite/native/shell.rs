@@ -130,6 +130,40 @@ fn back_command_returns_to_before_a_dead_end() {
 }
 
 #[test]
+fn piped_input_gets_an_explanation_only_on_request() {
+    let native = NativeEnv::new();
+    let start = solution_input("activate-linux", 1, 2) + "loginHSM CO admin password\n";
+    for (request, is_explained) in [
+        ("", false),
+        (":why\n", true),
+        (":hint\n", true),
+        (":undo\n:why\n", false),
+    ] {
+        let result = run(
+            native.dojo(&["--preset", "activation"]),
+            start.clone() + request,
+        );
+        assert_eq!(result.stderr.contains("Why?"), is_explained, "{request}");
+    }
+}
+
+#[test]
+fn asking_why_in_unaided_work_counts_as_a_hint() {
+    let native = NativeEnv::new();
+    let id = "activate-linux-unaided";
+    let mistake = solution_input("activate-linux", 1, 2) + "loginHSM CO admin password\n";
+    for (lines, result) in [
+        (format!(":why\n{mistake}"), "Unaided"),
+        (format!("{mistake}:why\n"), "Completed"),
+    ] {
+        let solution =
+            solution_input(id, 0, 1).replacen("yes\n", &format!("yes\n{lines}quit\n"), 1);
+        let output = run(native.dojo(&["--lesson", id]), solution + ":done\n");
+        assert_contains(&output.stderr, &format!("Result: {result}."));
+    }
+}
+
+#[test]
 fn terminal_command_switches_between_two_terminals() {
     let native = NativeEnv::new();
     let lines = ":terminal\npwd\nexit\ncd /tmp\n:terminal\n:terminal\npwd\n:terminal\ncd /etc\n\

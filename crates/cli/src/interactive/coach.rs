@@ -7,10 +7,10 @@ use std::collections::BTreeSet;
 
 use dojo_lab::{
     course::{Document, Hint, HintLadder, Hints, Inline, Lesson, Step, StepState},
-    lab::{Lab, PromptKind, TerminalId},
+    lab::{FailedCommand, Lab, PromptKind, TerminalId},
 };
 use dojo_store::{handle::WorldHandle, lab_clock::unix_now};
-use dojo_view::view;
+use dojo_view::{reference::Diagnosis, view};
 use dojo_world::review::Review;
 
 use crate::{commands, terminal::prose};
@@ -30,6 +30,9 @@ pub(crate) struct Coach {
     last_missing: Vec<String>,
     /// The damage at the last update.
     damage: Option<view::DamageReport>,
+    explainer: view::Explainer,
+    /// The number of the last command that was explained unasked.
+    explained: Option<u64>,
 }
 
 impl Coach {
@@ -111,10 +114,25 @@ impl Coach {
         self.damage = view::damage_report(lab);
     }
 
+    /// Explains the latest command's error, unless its cause has come up before.
+    pub fn volunteer(&mut self, lab: &Lab, width: usize) -> Vec<String> {
+        let number = lab.last_failure().map(FailedCommand::number);
+        if number != self.explained
+            && let Some(diagnosis) = self.explainer.volunteer(lab)
+        {
+            self.explained = number;
+            return explanation(&diagnosis, width);
+        }
+        Vec::new()
+    }
+
     /// Returns the current step's next hint. Once all hints have been shown, repeats the last hint.
     pub fn hint(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
         if lab.current_step().is_none() {
-            return vec![no_step_message(lab)];
+            return view::why(lab).map_or_else(
+                || vec![no_step_message(lab)],
+                |diagnosis| explanation(&diagnosis, width),
+            );
         }
         let hints = lab.hints(terminal);
         match self.hints.reveal_next(&hints) {
@@ -244,6 +262,15 @@ pub(crate) fn sheet(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String
     lines.extend(prose::lines(
         &lab.fill_placeholders(&lesson.text, terminal),
         width,
+    ));
+    lines
+}
+
+pub(crate) fn explanation(diagnosis: &Diagnosis, width: usize) -> Vec<String> {
+    let mut lines = prose::wrap(&format!("Why? {}", diagnosis.text), "", width);
+    lines.push(format!(
+        "More about this error: hsm-dojo explain {}",
+        diagnosis.entry.id
     ));
     lines
 }

@@ -72,6 +72,10 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
         "Show the HSM audit logs. Use ':audit TEXT' to show only the records with TEXT in the \
          opcode, response, or username, or ':audit full' to show every field of each record",
     ),
+    (
+        ":why",
+        "Explain the most recent error (a hint in unaided work, scenarios, and drills)",
+    ),
     (":undo", "Undo the last command"),
     (":redo", "Redo the last command you undid"),
     (
@@ -495,6 +499,7 @@ impl<'a> Shell<'a> {
                 print_notices(&lines);
                 self.apply(Input::Hint)
             }
+            ":why" => self.explain_error(width),
             ":help" => {
                 let lines = COMMANDS
                     .iter()
@@ -512,6 +517,24 @@ impl<'a> Shell<'a> {
             Ok(input) => self.apply(input),
             Err(lines) => Ok(self.print_and_resume(lines)),
         }
+    }
+
+    fn explain_error(&mut self, width: usize) -> Result<Vec<Effect>, Failure> {
+        let Some(diagnosis) = dojo_view::view::why(&self.lab()) else {
+            let message = if self.lab().is_exam() {
+                "Errors aren't explained during an exam."
+            } else {
+                "There's no recent CloudHSM error to explain."
+            };
+            return Ok(self.print_and_resume(vec![message.to_owned()]));
+        };
+        let mut lines = coach::explanation(&diagnosis, width);
+        if !self.lab().withholds_explanations() {
+            return Ok(self.print_and_resume(lines));
+        }
+        lines.push("In this exercise, asking why counts as a hint.".to_owned());
+        print_notices(&lines);
+        self.apply(Input::Hint)
     }
 
     fn undo_damage(&mut self) -> Result<Vec<Effect>, Failure> {
@@ -694,6 +717,9 @@ impl<'a> Shell<'a> {
                 print_notices(&coach::note(&self.lab.borrow(), self.terminal, id, width));
             }
         })?;
+        if self.screen.is_terminal() && self.lab().prompt(self.terminal).is_some() {
+            print_notices(&self.coach.volunteer(&self.lab.borrow(), width));
+        }
         print_notices(
             &self
                 .coach

@@ -321,6 +321,7 @@ impl Lab {
     ) -> Vec<Effect> {
         self.state.world.settle();
         let mut console = self.record_unsupported(console);
+        self.record_failure(id, console.events());
         if let Some(events) = &mut self.events {
             events.extend_from_slice(console.events());
         }
@@ -368,6 +369,7 @@ impl Lab {
                 Effect::Notice(USERNAME_RULES.to_owned()),
             );
         }
+        self.failures.observe(&effects);
         effects.extend(self.waiting_effect(id));
         effects
     }

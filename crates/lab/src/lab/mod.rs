@@ -18,6 +18,7 @@ mod damage;
 mod drill_goals;
 mod driver;
 mod edits;
+mod failure;
 mod input;
 mod lesson;
 mod recording;
@@ -45,6 +46,7 @@ use dojo_cluster::assets::Certificates;
 pub use dojo_cluster::cloud::Fault;
 pub use driver::Driver;
 pub use edits::FILE_MAX;
+pub use failure::FailedCommand;
 pub use input::{Input, LINE_MAX, LineError};
 pub use recording::{Attempt, Outcome, RecordedInput, RecordingEntry};
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
@@ -52,7 +54,7 @@ pub use state::Start;
 pub use task_goals::GoalResult;
 pub use task_goals::UNMET_PREFIX;
 
-use self::{damage::DamageCache, state::State, undo::UndoHistory};
+use self::{damage::DamageCache, failure::FailureLog, state::State, undo::UndoHistory};
 pub use dojo_world::host::NodeChange;
 use dojo_world::host::World;
 
@@ -84,6 +86,7 @@ pub struct Lab {
     state: State,
     history: UndoHistory,
     damage_cache: DamageCache,
+    failures: FailureLog,
     tally: Tally,
     /// The recorded attempts, ending with the current one. Empty unless the front end has turned on
     /// recording. The front end saves them separately from the lab.
@@ -142,6 +145,7 @@ impl Lab {
             certificates: None,
             real_time: None,
             run_job: RUN_JOB,
+            failures: FailureLog::default(),
             events: None,
         }
     }

@@ -361,6 +361,7 @@ impl Lab {
             _ => return,
         };
         self.push_undo(label);
+        self.failures.start_command();
     }
 
     fn undo_label(&self, id: TerminalId, line: &str) -> String {

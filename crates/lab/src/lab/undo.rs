@@ -220,6 +220,7 @@ impl Lab {
         let replaced = std::mem::replace(&mut self.state, Rc::unwrap_or_clone(snapshot.state));
         self.state.reopen_terminals(&replaced);
         self.damage_cache.invalidate();
+        self.failures.forget();
         self.align_baseline();
 
         let replaced_tally = snapshot
@@ -254,6 +255,7 @@ impl Lab {
 
         self.state = self.starting_state();
         self.damage_cache.invalidate();
+        self.failures.forget();
         self.switch_attempt(terminal, true);
 
         console.notice("The lab was reset to its starting state. You can undo this.");

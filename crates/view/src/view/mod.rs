@@ -31,6 +31,7 @@ mod settings;
 mod summary;
 mod trust_chain;
 mod users;
+mod why;
 
 pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw_audit_log};
 pub use code_block::{break_long_commands, input_lines, is_long_line};
@@ -60,6 +61,7 @@ pub use settings::{SETTINGS, Setting, SettingGroup, Settings, WIDTHS, percentage
 pub use summary::{Summary, mistakes, summary};
 pub use trust_chain::{LinkState, TrustLink, trust_chain};
 pub use users::{UserCell, UserRow, users};
+pub use why::{Explainer, why};
 
 #[doc(hidden)]
 pub use crate::deprecated::view::*;

@@ -10,5 +10,6 @@
 
 mod keys;
 mod runbooks;
+mod why;
 
 use dojo_test_lab as support;

@@ -14,7 +14,7 @@ use crate::course::Scene;
 
 /// Returns `true` for an exercise that isn't solved while any damage remains: an unaided version, a
 /// drill, a task, or a troubleshooting scenario.
-pub(super) fn is_strict(lesson: &Lesson) -> bool {
+pub(in crate::lab) fn is_strict(lesson: &Lesson) -> bool {
     lesson.symptom.is_some()
         || lesson
             .steps

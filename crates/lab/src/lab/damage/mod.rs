@@ -14,7 +14,7 @@ use dojo_world::{
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-pub(super) use self::judge::Judge;
+pub(super) use self::judge::{Judge, is_strict};
 use super::{Lab, TerminalId};
 
 /// What an attempt remembers about damage. Undo restores it along with the world.
@@ -71,7 +71,7 @@ impl Baseline {
     }
 }
 
-fn is_rejection(event: &ToolEvent) -> bool {
+pub(super) fn is_rejection(event: &ToolEvent) -> bool {
     matches!(event, ToolEvent::CommandRejected(_))
 }
 
@@ -131,7 +131,7 @@ impl Lab {
     pub fn announced_damage(&self) -> Vec<&Damage> {
         let Some(lesson) = self
             .lesson()
-            .filter(|lesson| !self.is_exam() && !judge::is_strict(lesson))
+            .filter(|lesson| !self.is_exam() && !is_strict(lesson))
         else {
             return Vec::new();
         };

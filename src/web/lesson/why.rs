@@ -1,0 +1,82 @@
+//! Explains the latest command's error, or offers to.
+
+use yew::prelude::*;
+
+use crate::{
+    lab::{FailedCommand, Input},
+    view::{self, Explainer},
+    web::{
+        browser,
+        elements::marked_up,
+        state::{Action, LabHandle},
+        ui::{Button, Callout, Icon, Tone, Variant},
+    },
+};
+
+/// Renders the explanation. Call it only through `deferred`, because it needs the error catalog.
+pub(crate) fn why(handle: &LabHandle) -> Html {
+    html! { <Why key="why" handle={handle.clone()} /> }
+}
+
+#[derive(PartialEq, Properties)]
+struct WhyProps {
+    handle: LabHandle,
+}
+
+#[function_component]
+fn Why(WhyProps { handle }: &WhyProps) -> Html {
+    let explainer = use_mut_ref(Explainer::default);
+    // These hold the number of the command that the learner asked about or dismissed.
+    let asked = use_state(|| None);
+    let dismissed = use_state(|| None);
+
+    let lab = handle.model().lab();
+    let number = lab.unexplained_failure().map(FailedCommand::number);
+    if number.is_none() || number == *dismissed {
+        return Html::default();
+    }
+    let Some(diagnosis) = view::why(lab) else {
+        return Html::default();
+    };
+    let remember = |state: &UseStateHandle<Option<u64>>, is_hint: bool| {
+        let state = state.setter();
+        let handle = handle.clone();
+        Callback::from(move |_| {
+            state.set(number);
+            if is_hint {
+                handle.dispatch(Action::Input(Input::Hint));
+            }
+            browser::focus_terminal(handle.model().active_terminal());
+        })
+    };
+
+    let is_volunteered =
+        !handle.settings().is("assist", "off") && explainer.borrow_mut().volunteer(lab).is_some();
+    if !is_volunteered && number != *asked {
+        let is_hint = lab.withholds_explanations();
+        let label = if is_hint {
+            "Explain this error (counts as a hint)"
+        } else {
+            "Explain this error"
+        };
+        return html! {
+            <p class="why-offer">
+                <Button {label} variant={Variant::Secondary} onclick={remember(&asked, is_hint)} />
+            </p>
+        };
+    }
+
+    let onclick = remember(&dismissed, false);
+    let actions = html! {
+        <Button name="Dismiss explanation" icon={Icon::Close} variant={Variant::Quiet} {onclick} />
+    };
+    let href = format!("#/reference/error/{}", diagnosis.entry.id);
+    html! {
+        <Callout tone={Tone::Info} class="note why" {actions}>
+            <p>
+                <strong>{ "Why? " }</strong>{ marked_up(&diagnosis.text) }{ " " }
+                <a {href}>{ "More about this error" }</a>
+            </p>
+        </Callout>
+    }
+}
