@@ -174,12 +174,14 @@ pub fn register_setup() {
 /// Makes the Linux programs in [`Chunk::Shell`] available and marks that chunk as loaded.
 pub fn register_linux() {
     registry::register(LINUX_CODE);
+    registry::register_comparison();
     HAS_LINUX.set(true);
 }
 
 /// Makes the Windows programs in [`Chunk::Shell`] available and marks that chunk as loaded.
 pub fn register_windows() {
     registry::register(WINDOWS_CODE);
+    registry::register_comparison();
     HAS_WINDOWS.set(true);
 }
 

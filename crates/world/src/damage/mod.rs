@@ -18,7 +18,7 @@ use dojo_lesson::DamagePattern;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::{ca_key::ca_key_damage, clusters::ClusterPair};
-use crate::host::World;
+use crate::host::{World, registry};
 
 /// One thing that was lost or exposed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -145,6 +145,14 @@ impl Need {
     }
 }
 
+/// Which of the slow checks a comparison includes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Depth {
+    Quick,
+    Service,
+    Full,
+}
+
 /// Two states of the same world.
 #[derive(Clone, Copy)]
 pub struct Comparison<'a> {
@@ -172,26 +180,20 @@ impl<'a> Comparison<'a> {
     /// Lists all of the damage, most serious first. This starts every client, so use
     /// [`Self::quick`] while work is in progress.
     pub fn full(self) -> Vec<Damage> {
-        self.list(|pair| {
-            [
-                ca_key::damage(pair, true),
-                applications::client_damage(pair),
-            ]
-            .concat()
-        })
+        registry::compare(self, Depth::Full)
     }
 
     /// Lists the damage that can be found without starting a client, most serious first.
     pub fn quick(self) -> Vec<Damage> {
-        self.list(|pair| ca_key::damage(pair, false))
+        registry::compare(self, Depth::Quick)
     }
 
     /// Like [`Self::full`], but skips the CA key, which no application uses.
     pub fn service(self) -> Vec<Damage> {
-        self.list(applications::client_damage)
+        registry::compare(self, Depth::Service)
     }
 
-    fn list(self, slow_checks: fn(&ClusterPair) -> Vec<Damage>) -> Vec<Damage> {
+    pub(crate) fn list(self, depth: Depth) -> Vec<Damage> {
         let mut found = network::instance_damage(self);
         found.extend(applications::key_store_damage(self));
         for pair in clusters::pairs(self) {
@@ -202,7 +204,12 @@ impl<'a> Comparison<'a> {
             }
             found.extend(backups::damage(&pair));
             found.extend(network::cluster_damage(&pair));
-            found.extend(slow_checks(&pair));
+            if depth != Depth::Service {
+                found.extend(ca_key::damage(&pair, depth == Depth::Full));
+            }
+            if depth != Depth::Quick {
+                found.extend(applications::client_damage(&pair));
+            }
         }
         found.sort_unstable();
         found.dedup();

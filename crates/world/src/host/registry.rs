@@ -9,10 +9,12 @@ use dojo_cluster::cloud::Cluster;
 use dojo_lesson::Stage;
 use dojo_machine::ProgramCode;
 
-pub use self::lookup::{if_loaded, loaded_groups, register, register_review, register_staging};
+pub use self::lookup::{
+    if_loaded, loaded_groups, register, register_comparison, register_review, register_staging,
+};
 use super::World;
 use crate::{
-    damage::{self, ClusterPair, Damage},
+    damage::{self, ClusterPair, Comparison, Damage, Depth},
     probe::Report,
     review::{ReviewCheck, ReviewStatus},
 };
@@ -45,6 +47,17 @@ pub fn probe(world: &World, cluster: &Cluster) -> Vec<Report> {
 
 pub(crate) fn ca_key_damage(pair: &ClusterPair) -> Vec<Damage> {
     lookup::review().map_or_else(Vec::new, |code| (code.ca_key_damage)(pair))
+}
+
+type ComparisonCode = fn(Comparison, Depth) -> Vec<Damage>;
+
+fn run_comparison(worlds: Comparison, depth: Depth) -> Vec<Damage> {
+    worlds.list(depth)
+}
+
+/// Finds nothing until the code has loaded, which [`if_loaded`] treats like a missing program.
+pub(crate) fn compare(worlds: Comparison, depth: Depth) -> Vec<Damage> {
+    lookup::comparison().map_or_else(Vec::new, |code| code(worlds, depth))
 }
 
 type StagingCode = fn(&mut World, Stage) -> Option<()>;
@@ -91,6 +104,13 @@ mod lookup {
     /// Does nothing, because this build includes the readiness review.
     pub fn register_review() {}
 
+    pub(super) fn comparison() -> Option<super::ComparisonCode> {
+        Some(super::run_comparison)
+    }
+
+    /// Does nothing, because this build includes the damage comparison.
+    pub fn register_comparison() {}
+
     pub fn staging() -> Option<super::StagingCode> {
         Some(crate::host::account::complete_stage)
     }
@@ -119,6 +139,7 @@ mod lookup {
     thread_local! {
         static GROUPS: RefCell<Vec<&'static [ProgramCode]>> = const { RefCell::new(Vec::new()) };
         static REVIEW: Cell<Option<super::ReviewCode>> = const { Cell::new(None) };
+        static COMPARISON: Cell<Option<super::ComparisonCode>> = const { Cell::new(None) };
         static STAGING: Cell<Option<super::StagingCode>> = const { Cell::new(None) };
         static MISSES: Cell<u64> = const { Cell::new(0) };
     }
@@ -147,6 +168,15 @@ mod lookup {
     /// Makes the newly downloaded readiness review available to goals.
     pub fn register_review() {
         REVIEW.set(Some(super::REVIEW_CODE));
+    }
+
+    pub(super) fn comparison() -> Option<super::ComparisonCode> {
+        count_miss(COMPARISON.get())
+    }
+
+    /// Makes the newly downloaded damage comparison available to lessons.
+    pub fn register_comparison() {
+        COMPARISON.set(Some(super::run_comparison));
     }
 
     pub fn staging() -> Option<super::StagingCode> {

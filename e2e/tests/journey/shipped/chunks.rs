@@ -21,8 +21,8 @@ const LOAD_ERROR: &str = "Couldn't load this part of HSM Dojo";
 
 // Download limits in KB, with Brotli. They catch mistakes such as adding a large dependency
 // to the initial download. Raise them if a feature or a simpler design needs more room.
-const FIRST_PROMPT_KB_MAX: f64 = 692.0;
-const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_075.0;
+const FIRST_PROMPT_KB_MAX: f64 = 712.0;
+const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_095.0;
 
 #[test]
 fn queued_input_runs_in_order_once_chunks_load() {

@@ -177,8 +177,9 @@ impl Lab {
     }
 
     /// Uses the current world as the baseline, to save building it again. Only for a new lab.
-    pub(super) fn with_baseline(self) -> Self {
+    pub(super) fn with_baseline(mut self) -> Self {
         if self.checks_damage() {
+            self.damage_cache.update(&self.state.world);
             _ = self
                 .damage_cache
                 .baseline
