@@ -6,7 +6,7 @@
 use crate::{
     clock::LabTime,
     crypto::{Job, keys::Hash},
-    event::ToolEvent,
+    event::{Clue, ToolEvent},
     text::{Meaning, Text, escape_control},
 };
 
@@ -241,6 +241,11 @@ impl Console {
     /// Records an event so that the lesson can check its goals and trigger coaching messages.
     pub fn report(&mut self, event: ToolEvent) {
         self.events.push(event);
+    }
+
+    /// Records evidence about the rejection that's reported next.
+    pub fn report_clue(&mut self, clue: Clue) {
+        self.report(ToolEvent::Clue(clue));
     }
 
     /// Returns the events reported so far, oldest first.

@@ -11,6 +11,7 @@ use crate::{
     copying::CopyMistake,
     crypto::Fingerprint,
     program::InputKind,
+    reason::Reason,
     saved::{self, Value},
 };
 
@@ -150,6 +151,38 @@ pub enum ToolEvent {
         program: &'static str,
         status: i32,
     },
+    /// Evidence about the [`Self::CommandRejected`] that follows. Lessons can't match it.
+    #[strum(disabled)]
+    Clue(Clue),
+}
+
+/// The name of the events that only serve to explain a failure.
+const DIAGNOSTIC: &str = "diagnostic";
+
+/// Something that a tool knows about a failure, but that its error doesn't say.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+#[allow(missing_docs, reason = "each variant's comment explains its fields")]
+pub enum Clue {
+    /// A scheduled fault made an HSM return the error.
+    InjectedFault,
+    /// A login failed. `user_type` is CMU's name for the type, and `right_password` is `true` if
+    /// the password is correct on at least one HSM.
+    Login {
+        user_type: &'static str,
+        user: String,
+        right_password: bool,
+    },
+    /// The tool couldn't connect to any of these `(host, port)` pairs.
+    Unreachable(Vec<(String, u16)>),
+    /// The configuration file still has the installer's placeholder instead of an IP address.
+    AddressPlaceholder,
+    /// A key matches the filter, but the user can't see it.
+    HiddenKey,
+    /// The PKCS #11 library returned `code`, such as `CKR_PIN_INCORRECT`, and logged why.
+    ReturnCode { code: String, logged: String },
+    /// The more specific reason behind a general error.
+    Underlying(#[serde(skip)] Reason),
 }
 
 /// A change that a tool made on one HSM. A `placeholder` field is `true` if the learner typed a
@@ -246,7 +279,7 @@ pub struct Rejection {
     pub program: &'static str,
     /// The command's name, or an empty string if the failure isn't tied to a specific command.
     pub command: String,
-    /// The error's ID, as listed in section 4 of `docs/reference/errors.md`.
+    /// The ID of a [`Reason`].
     pub reason: &'static str,
     /// The user type specified in the command, if any.
     pub user_type: Option<String>,
@@ -260,6 +293,16 @@ pub struct Rejection {
 
 impl ToolEvent {
     /// Creates the event for a failed command that doesn't involve a user or password.
+    pub fn failed(program: &'static str, command: &str, reason: Reason) -> Self {
+        Self::CommandRejected(Rejection {
+            program,
+            command: command.to_owned(),
+            reason: reason.id(),
+            ..Rejection::default()
+        })
+    }
+
+    /// Like [`Self::failed`], for a program outside HSM Dojo that has reasons of its own.
     pub fn rejected(program: &'static str, command: &str, reason: &'static str) -> Self {
         Self::CommandRejected(Rejection {
             program,
@@ -273,6 +316,13 @@ impl ToolEvent {
     pub fn name(&self) -> &'static str {
         match self {
             Self::Changed(change, _) => change.into(),
+            Self::Clue(_) => DIAGNOSTIC,
+            Self::CommandRejected(rejection)
+                if Reason::from_id(rejection.reason)
+                    .is_some_and(|reason| !reason.is_visible_to_lessons()) =>
+            {
+                DIAGNOSTIC
+            }
             event => event.into(),
         }
     }

@@ -25,6 +25,7 @@ mod deprecated;
 pub mod diagnosis;
 pub mod event;
 pub mod program;
+pub mod reason;
 pub mod replay;
 pub mod saved;
 pub mod text;

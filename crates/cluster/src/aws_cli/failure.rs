@@ -1,7 +1,7 @@
 //! Errors from `aws` commands, and the message that each AWS CLI version prints for them
 //! (`docs/reference/host.md` §6.1, `docs/reference/cluster-setup.md` §4).
 
-use dojo_base::{SIMULATOR, clock::Era, event::ToolEvent};
+use dojo_base::{SIMULATOR, clock::Era, event::ToolEvent, reason::Reason};
 
 use super::{Context, Exit, PROGRAM, Version};
 use crate::service::ApiError;
@@ -118,17 +118,19 @@ impl Failure {
                 context.console.not_simulated(OUTDATED);
                 return exit;
             }
-            Self::Usage(_) | Self::Choice { .. } => (STATUS_USAGE, "usage"),
-            Self::Unknown(_) => (STATUS_USAGE, "unknown-option"),
-            Self::Value(_) => (STATUS_USAGE, "value"),
-            Self::NoRegion => (STATUS_CONFIGURATION, "no-region"),
-            Self::NoCredentials => (STATUS_CONFIGURATION, "no-credentials"),
+            Self::Usage(_) | Self::Choice { .. } => (STATUS_USAGE, Reason::Usage),
+            Self::Unknown(_) => (STATUS_USAGE, Reason::UnknownOption),
+            Self::Value(_) => (STATUS_USAGE, Reason::Value),
+            Self::NoRegion => (STATUS_CONFIGURATION, Reason::NoRegion),
+            Self::NoCredentials => (STATUS_CONFIGURATION, Reason::NoCredentials),
             Self::Service(_, error) | Self::OutOfRetries(_, error) => {
-                (STATUS_SERVICE_ERROR, error.reason)
+                let reason = Reason::from_id(error.reason);
+                debug_assert!(reason.is_some(), "{} isn't a Reason", error.reason);
+                (STATUS_SERVICE_ERROR, reason.unwrap_or(Reason::Other))
             }
-            Self::Other(_) => (STATUS_GENERAL_ERROR, "other"),
+            Self::Other(_) => (STATUS_GENERAL_ERROR, Reason::Other),
             Self::NotSimulated(_) | Self::NotSimulatedInQuery(_) | Self::Help(_) => {
-                (STATUS_NOT_SIMULATED, "not-yet")
+                (STATUS_NOT_SIMULATED, Reason::NotSimulated)
             }
         };
 
@@ -162,7 +164,7 @@ impl Failure {
 
         context
             .console
-            .report(ToolEvent::rejected(PROGRAM, command, reason));
+            .report(ToolEvent::failed(PROGRAM, command, reason));
         Exit {
             status,
             output,

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use dojo_base::{
     console::Console,
     event::{EventOrigin, HsmChange, ToolEvent},
+    reason::Reason,
 };
 
 use super::{
@@ -57,11 +58,11 @@ pub enum ConnectError {
 
 impl ConnectError {
     /// Returns the reason that CloudHSM CLI gives in its event for this error.
-    pub(crate) const fn id(self) -> &'static str {
+    pub(crate) const fn reason(self) -> Reason {
         match self {
-            Self::Unreachable => "no-hsm",
-            Self::WrongTrustAnchor => "wrong-certificate",
-            Self::ClientCertificateRejected => "not-mutual",
+            Self::Unreachable => Reason::NoHsm,
+            Self::WrongTrustAnchor => Reason::WrongCertificate,
+            Self::ClientCertificateRejected => Reason::NotMutual,
         }
     }
 
@@ -77,7 +78,7 @@ impl ConnectError {
             Self::ClientCertificateRejected,
         ]
         .into_iter()
-        .find(|error| error.id() == rejection.reason)
+        .find(|error| error.reason().id() == rejection.reason)
     }
 }
 

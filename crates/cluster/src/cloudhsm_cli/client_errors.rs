@@ -1,7 +1,7 @@
 //! CloudHSM CLI's messages for each [`ClientError`] (`docs/reference/cloudhsm-cli.md` §10,
 //! `docs/reference/cloudhsm-cli-keys.md` §3).
 
-use dojo_base::replay;
+use dojo_base::{reason::Reason, replay};
 
 use super::{replay::Stop, reply::CommandError};
 use crate::{client::ClientError, hsm::HsmError, inferred};
@@ -19,22 +19,25 @@ impl From<ClientError> for CommandError {
     fn from(error: ClientError) -> Self {
         match error {
             ClientError::KeyOperation(error @ HsmError::QuorumMissing) => {
-                Self::new(error.id(), "Quorum Failed")
+                Self::new(error.reason(), "Quorum Failed")
             }
             ClientError::KeyOperation(error @ HsmError::KeyAccessDenied) => {
-                Self::new(error.id(), inferred::CLI_NOT_PERMITTED)
+                Self::new(error.reason(), inferred::CLI_NOT_PERMITTED)
             }
             ClientError::Hsm(error) | ClientError::KeyOperation(error) => error.into(),
-            ClientError::KeyUnavailable => Self::new("key-unavailable", KEY_UNAVAILABLE),
-            ClientError::WeakHash => Self::new("weak-hash", inferred::CLI_INVALID_MECHANISM),
+            ClientError::KeyUnavailable => Self::new(Reason::KeyUnavailable, KEY_UNAVAILABLE),
+            ClientError::WeakHash => Self::new(Reason::WeakHash, inferred::CLI_INVALID_MECHANISM),
             ClientError::MechanismNotAllowed(error) => {
                 Self::from(error).with_notice(RSA_PKCS_DEPRECATED.to_owned())
             }
             ClientError::TooFewApprovals {
                 submitted: approvals,
                 required,
-            } => Self::new("approval-too-few", too_few_approvals(approvals, required)),
-            ClientError::InvalidApproval(error) => Self::new(error.id(), INVALID_APPROVAL),
+            } => Self::new(
+                Reason::ApprovalTooFew,
+                too_few_approvals(approvals, required),
+            ),
+            ClientError::InvalidApproval(error) => Self::new(error.reason(), INVALID_APPROVAL),
         }
     }
 }

@@ -5,7 +5,10 @@
 
 use std::mem::swap;
 
-use dojo_base::saved::{self, Value};
+use dojo_base::{
+    reason::Reason,
+    saved::{self, Value},
+};
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -130,7 +133,7 @@ impl CloudhsmCli {
                 Ok(())
             } else {
                 Err(CommandError::new(
-                    "several-clusters",
+                    Reason::SeveralClusters,
                     MULTIPLE_CLUSTERS_ERROR,
                 ))
             };
@@ -145,7 +148,7 @@ impl CloudhsmCli {
             self.rotate_clusters(context);
         }
         Err(CommandError::new(
-            "other-cluster",
+            Reason::OtherCluster,
             fill(inferred::CLI_NO_CLUSTER, &[("id", &id)]),
         ))
     }

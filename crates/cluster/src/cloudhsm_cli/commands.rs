@@ -6,6 +6,7 @@
 
 use dojo_base::{
     event::{HsmChange, ToolEvent},
+    reason::Reason,
     versions::ClientSdk,
 };
 
@@ -240,7 +241,7 @@ impl CloudhsmCli {
             .collect();
         if unactivated.is_empty() {
             return Err(CommandError::new(
-                "already-activated",
+                Reason::AlreadyActivated,
                 "Cluster has already been activated",
             ));
         }
@@ -299,11 +300,13 @@ impl CloudhsmCli {
         self.login_attempts = attempts;
 
         let factor_missing = || CommandError {
-            id: "2fa-required",
+            id: Reason::SecondFactorRequired,
             ..HsmError::LoginFailure.into()
         };
         result.map_err(|error| match error {
-            LoginError::AlreadyLoggedIn => CommandError::new("logged-in", inferred::CLI_LOGGED_IN),
+            LoginError::AlreadyLoggedIn => {
+                CommandError::new(Reason::LoggedIn, inferred::CLI_LOGGED_IN)
+            }
             LoginError::Inconsistent => inconsistent_user(),
             LoginError::Rejected(error) => error.into(),
             LoginError::SecondFactorMissing => factor_missing(),
@@ -420,7 +423,7 @@ impl CloudhsmCli {
 
 pub(super) fn inconsistent_user() -> CommandError {
     CommandError::new(
-        "user-inconsistent",
+        Reason::UserInconsistent,
         "Specified user is inconsistent across the cluster",
     )
 }

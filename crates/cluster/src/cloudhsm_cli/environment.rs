@@ -1,6 +1,7 @@
 //! The environment variables that supply login credentials in single command mode
 //! (`docs/reference/cloudhsm-cli.md` §3.2).
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use super::{Role, reply::CommandError};
@@ -115,7 +116,7 @@ fn credentials<'a>(
     let invalid = |name| {
         let variable = format!("{prefix}{name}");
         CommandError::new(
-            "environment",
+            Reason::Environment,
             fill(inferred::CLI_ENVIRONMENT, &[("name", &variable)]),
         )
     };

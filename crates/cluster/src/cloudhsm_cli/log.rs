@@ -2,7 +2,7 @@
 //!
 //! Nothing that the user types reaches this module, so the log can't contain a password.
 
-use dojo_base::console::Effect;
+use dojo_base::{console::Effect, reason::Reason};
 
 use super::{CloudhsmCli, Context};
 use crate::client::{
@@ -54,14 +54,14 @@ impl CloudhsmCli {
         self.write_log(&entries, context);
     }
 
-    /// Logs why the tool can't use a cluster. `reason` is the error's ID.
-    pub(super) fn log_failure(&self, reason: &str, message: &str, context: &mut Context) {
+    /// Logs why the tool can't use a cluster.
+    pub(super) fn log_failure(&self, reason: Reason, message: &str, context: &mut Context) {
         let text = match reason {
-            "no-hsm" => "None of the configured HSMs responded.",
-            "wrong-certificate" => {
+            Reason::NoHsm => "None of the configured HSMs responded.",
+            Reason::WrongCertificate => {
                 "The certificate in hsm_ca_file isn't the cluster's trust anchor."
             }
-            "not-mutual" => "The cluster requires a client certificate that it trusts.",
+            Reason::NotMutual => "The cluster requires a client certificate that it trusts.",
             _ => message,
         };
         self.write_log(&[explanation(Level::Error, text.to_owned())], context);

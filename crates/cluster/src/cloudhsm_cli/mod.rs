@@ -46,6 +46,7 @@ use dojo_base::{
     crypto,
     event::ToolEvent,
     program::{Event, FileRequest, InputKind, Outcome, Waiting},
+    reason::Reason,
     replay::Need,
     saved,
     versions::ClientSdk,
@@ -295,7 +296,7 @@ impl CloudhsmCli {
                 context.console.print_error(&format!("{error}\n"));
                 context
                     .console
-                    .report(ToolEvent::rejected(PROGRAM, "", "usage"));
+                    .report(ToolEvent::failed(PROGRAM, "", Reason::Usage));
                 return Outcome::Running;
             }
         };

@@ -5,6 +5,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     crypto::{KeyKind, x509::Certificate},
     diagnosis::{self, Expected},
+    reason::Reason,
     saved::{self, Value},
 };
 use serde_json::json;
@@ -42,7 +43,9 @@ impl CloudhsmCli {
             Ok(String::new())
         })?;
         if self.connections.hsm_type(context.network.cluster()) == HsmType::Hsm1 {
-            return Err(CommandError::new("older-hsm", inferred::CLI_UNSUPPORTED_ON_HSM1).into());
+            return Err(
+                CommandError::new(Reason::OlderHsm, inferred::CLI_UNSUPPORTED_ON_HSM1).into(),
+            );
         }
 
         match request.action {
@@ -81,12 +84,13 @@ impl CloudhsmCli {
         succeeded_or_already_applied(&results, HsmError::ObjectExists).map_err(
             |error| match error {
                 HsmError::ObjectExists => CommandError::new(
-                    "anchor-exists",
+                    Reason::AnchorExists,
                     "Invalid Certificate: Trust anchor already exists.",
                 ),
-                HsmError::InvalidInput => {
-                    CommandError::new("max-anchors", "Maximum number of certificates registered.")
-                }
+                HsmError::InvalidInput => CommandError::new(
+                    Reason::MaxAnchors,
+                    "Maximum number of certificates registered.",
+                ),
                 other => other.into(),
             },
         )?;
@@ -94,7 +98,7 @@ impl CloudhsmCli {
             // The trust anchor has now been added to the HSMs that lacked it, but the real tool
             // still reports an error.
             return Err(CommandError::new(
-                "anchor-exists",
+                Reason::AnchorExists,
                 "Certificate error received from Hsm. Trust anchor is already installed in Hsm.",
             )
             .into());
@@ -148,11 +152,11 @@ impl CloudhsmCli {
         let results = self.perform(&Operation::Mtls(MtlsOperation::Enforce(enforce)), context);
         all_succeeded(&results).map_err(|error| match error {
             HsmError::NotLoggedIn | HsmError::NotPermitted => CommandError::new(
-                error.id(),
+                error.reason(),
                 "An Admin must be logged in to set policy on an HSM",
             ),
             HsmError::NoCertificate => CommandError::new(
-                "not-mutual",
+                Reason::NotMutual,
                 "Failed to set the mtls enforcement. Current connection must be mtls to set this \
                  enforcement.",
             ),
@@ -225,7 +229,7 @@ fn read_anchor_file(
             )
         });
         let error = CommandError::new(
-            "long-anchor",
+            Reason::LongAnchor,
             "Oversized Certificate: Certificate is too long",
         );
         return Err(error.with_notice(notice).into());
@@ -238,7 +242,7 @@ fn read_anchor_file(
             .not_simulated("HSM Dojo supports only RSA, P-256 and P-384 certificates.");
     }
     if chain.is_empty() || !chain.iter().all(has_supported_key) {
-        let error = CommandError::new("bad-anchor", inferred::CLI_BAD_ANCHOR);
+        let error = CommandError::new(Reason::BadAnchor, inferred::CLI_BAD_ANCHOR);
         return Err(error.with_notice(diagnose()).into());
     }
     Ok(chain)

@@ -4,6 +4,7 @@ use dojo_base::{
     arguments::{self, BinName, CommandSpec, EarlyExit},
     console::{Effect, output_with_secrets},
     event::ToolEvent,
+    reason::Reason,
     versions::ClientSdk,
 };
 
@@ -110,14 +111,14 @@ fn print_early_exit(
         .first()
         .is_some_and(|word| word.contains(char::is_uppercase));
     let reason = if has_capitals {
-        "wrong-capitals"
+        Reason::WrongCapitals
     } else {
-        "usage"
+        Reason::Usage
     };
     let command = command_name(root, words);
     context
         .console
-        .report(ToolEvent::rejected(PROGRAM, &command, reason));
+        .report(ToolEvent::failed(PROGRAM, &command, reason));
     status
 }
 
@@ -128,7 +129,7 @@ fn report_not_simulated(feature: &str, context: &mut Context) -> i32 {
     ));
     context
         .console
-        .report(ToolEvent::rejected(PROGRAM, feature, "not-yet"));
+        .report(ToolEvent::failed(PROGRAM, feature, Reason::NotSimulated));
     1
 }
 

@@ -6,6 +6,7 @@
 use dojo_base::{
     bytes::Bytes,
     crypto::keys::Hash,
+    reason::Reason,
     replay::{self, Need},
 };
 use serde::{Deserialize, Serialize};
@@ -54,7 +55,7 @@ impl From<HsmError> for Stop {
 pub(super) fn read_file<'a>(replay: &mut Replay<'a>, path: &str) -> Result<&'a [u8], Stop> {
     replay
         .read(path)?
-        .ok_or_else(|| file_error("file-read", inferred::CLI_FILE_NOT_READ, path))
+        .ok_or_else(|| file_error(Reason::FileRead, inferred::CLI_FILE_NOT_READ, path))
 }
 
 /// Returns the digest of a file, or fails the command if the file can't be read.
@@ -70,7 +71,7 @@ pub(super) fn digest_file(replay: &mut Replay, path: &str, hash: Hash) -> Result
         path: path.to_owned(),
         hash,
     })?;
-    digest.ok_or_else(|| file_error("file-read", inferred::CLI_FILE_NOT_READ, path))
+    digest.ok_or_else(|| file_error(Reason::FileRead, inferred::CLI_FILE_NOT_READ, path))
 }
 
 pub(super) fn write_file(
@@ -82,7 +83,7 @@ pub(super) fn write_file(
         Ok(())
     } else {
         Err(file_error(
-            "file-write",
+            Reason::FileWrite,
             inferred::CLI_FILE_NOT_WRITTEN,
             path,
         ))
@@ -134,7 +135,7 @@ pub(super) fn once(
     Ok(text)
 }
 
-fn file_error(id: &'static str, template: &str, path: &str) -> Stop {
+fn file_error(id: Reason, template: &str, path: &str) -> Stop {
     CommandError::new(id, fill(template, &[("path", path)])).into()
 }
 

@@ -1,7 +1,7 @@
 //! The JSON object that the tool prints after each command
 //! (`docs/reference/cloudhsm-cli.md` §4 and 10).
 
-use dojo_base::{clock::LabTime, saved};
+use dojo_base::{clock::LabTime, reason::Reason, saved};
 use serde::Serialize;
 
 use crate::{
@@ -13,7 +13,7 @@ use crate::{
 #[derive(Debug)]
 pub(super) struct CommandError {
     /// A stable identifier for the error, such as `no-key`. Lessons see it in the rejection event.
-    pub id: &'static str,
+    pub id: Reason,
     /// The message that the tool prints.
     pub message: String,
     /// An explanation from the simulator, used when the real tool's message doesn't give the cause.
@@ -21,7 +21,7 @@ pub(super) struct CommandError {
 }
 
 impl CommandError {
-    pub fn new(id: &'static str, message: impl Into<String>) -> Self {
+    pub fn new(id: Reason, message: impl Into<String>) -> Self {
         Self {
             id,
             message: message.into(),
@@ -38,13 +38,13 @@ impl CommandError {
     }
 
     pub fn password_mismatch() -> Self {
-        Self::new("password-mismatch", inferred::HPSWD_MISMATCH)
+        Self::new(Reason::PasswordMismatch, inferred::HPSWD_MISMATCH)
     }
 }
 
 impl From<HsmError> for CommandError {
     fn from(error: HsmError) -> Self {
-        Self::new(error.id(), error_text(error))
+        Self::new(error.reason(), error_text(error))
     }
 }
 

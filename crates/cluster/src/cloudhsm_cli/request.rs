@@ -348,7 +348,7 @@ impl Request {
         ToolEvent::CommandRejected(Rejection {
             program,
             command: self.action.command().to_owned(),
-            reason: error.id,
+            reason: error.id.id(),
             user_type: self.role.map(|role| role.name().to_owned()),
             user: self.role.map(|_| self.username.clone()),
             placeholder: self.password.as_ref().is_some_and(Secret::is_placeholder),

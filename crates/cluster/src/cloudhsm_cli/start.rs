@@ -10,6 +10,7 @@ use dojo_base::{
     diagnosis::{self, Expected},
     event::ToolEvent,
     program::Outcome,
+    reason::Reason,
     saved,
 };
 
@@ -105,8 +106,8 @@ impl CloudhsmCli {
         let servers_by_cluster = match parsed {
             Ok(servers) => servers,
             Err(message) => {
-                self.log_failure("config-file", &message, context);
-                return fail("config-file", &message, context);
+                self.log_failure(Reason::ConfigFile, &message, context);
+                return fail(Reason::ConfigFile, &message, context);
             }
         };
 
@@ -275,7 +276,7 @@ impl CloudhsmCli {
                     UNREADABLE_FILE,
                     &[("key", key), ("path", path), ("cause", cause)],
                 );
-                Stop::from(CommandError::new("no-certificate-file", message))
+                Stop::from(CommandError::new(Reason::NoCertificateFile, message))
             })
         };
         let trust_anchor = read("hsm_ca_file", &self.cluster_config.trust_anchor)?;
@@ -323,17 +324,18 @@ impl CloudhsmCli {
         self.client(context)
             .connect(trust_anchor, issuers)
             .map_err(|error| match error {
-                ConnectError::Unreachable => CommandError::new(error.id(), UNREACHABLE),
+                ConnectError::Unreachable => CommandError::new(error.reason(), UNREACHABLE),
                 ConnectError::WrongTrustAnchor => {
                     let notice = diagnosis::explain(
                         &self.cluster_config.trust_anchor,
                         trust_anchor,
                         Expected::Certificate,
                     );
-                    CommandError::new(error.id(), UNREACHABLE).with_notice(notice)
+                    CommandError::new(error.reason(), UNREACHABLE).with_notice(notice)
                 }
                 ConnectError::ClientCertificateRejected => {
-                    CommandError::new(error.id(), NOT_ADMITTED).with_notice(client_notice.clone())
+                    CommandError::new(error.reason(), NOT_ADMITTED)
+                        .with_notice(client_notice.clone())
                 }
             })
     }
@@ -341,10 +343,10 @@ impl CloudhsmCli {
 
 /// Exits after a startup failure. The message goes to standard error, because standard output is
 /// reserved for JSON.
-fn fail(reason: &'static str, message: &str, context: &mut Context) -> Outcome {
+fn fail(reason: Reason, message: &str, context: &mut Context) -> Outcome {
     context.console.print_error(&format!("{message}\n"));
     context
         .console
-        .report(ToolEvent::rejected(PROGRAM, "", reason));
+        .report(ToolEvent::failed(PROGRAM, "", reason));
     Outcome::Exited(1)
 }

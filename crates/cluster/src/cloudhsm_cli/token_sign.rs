@@ -7,6 +7,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     diagnosis::{self, Expected},
     event::ToolEvent,
+    reason::Reason,
     saved,
     versions::ClientSdk,
 };
@@ -92,7 +93,7 @@ fn file_contents(file: &impl Serialize) -> String {
 }
 
 fn bad_token_file(notice: String) -> Stop {
-    CommandError::new("token-file", inferred::CLI_BAD_TOKEN_FILE)
+    CommandError::new(Reason::TokenFile, inferred::CLI_BAD_TOKEN_FILE)
         .with_notice(notice)
         .into()
 }
@@ -269,7 +270,7 @@ impl CloudhsmCli {
         let file: QuorumFile = read_token_file(replay, path)?;
         if file.signatures.is_empty() {
             return Err(
-                CommandError::new("approval-too-few", "No token signatures provided").into(),
+                CommandError::new(Reason::ApprovalTooFew, "No token signatures provided").into(),
             );
         }
 
@@ -313,7 +314,9 @@ impl CloudhsmCli {
             Operation::Challenge
         } else if matches!(service, Service::KeyUsage | Service::KeyManagement) {
             if request.list("filter").is_empty() {
-                return Err(CommandError::new("no-filter", inferred::CLI_TOKEN_WITHOUT_KEY).into());
+                return Err(
+                    CommandError::new(Reason::NoFilter, inferred::CLI_TOKEN_WITHOUT_KEY).into(),
+                );
             }
             let found = self.select_key(request, "filter", replay, context)?;
             let handle = found.key().handle;
@@ -324,7 +327,9 @@ impl CloudhsmCli {
             self.require_admin(context)?;
             // A rerun would find the token that the first run generated.
             if replay.is_caught_up() && self.is_at_token_limit(service, context) {
-                return Err(CommandError::new("token-exists", inferred::CLI_TOKEN_EXISTS).into());
+                return Err(
+                    CommandError::new(Reason::TokenExists, inferred::CLI_TOKEN_EXISTS).into(),
+                );
             }
             Operation::GetToken { service }
         };

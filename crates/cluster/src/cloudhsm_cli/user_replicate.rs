@@ -1,5 +1,7 @@
 //! The `user replicate` command (`docs/reference/regional-recovery.md` §2).
 
+use dojo_base::reason::Reason;
+
 use super::{
     CloudhsmCli, Context,
     commands::inconsistent_user,
@@ -93,7 +95,7 @@ impl CloudhsmCli {
         let failure = |failed: usize| {
             let total = servers.len();
             let message = format!("User replicate failed on {failed} of {total} connections");
-            CommandError::new("not-replicated", message)
+            CommandError::new(Reason::NotReplicated, message)
         };
         if !is_clone {
             return Err(failure(servers.len()));

@@ -7,6 +7,7 @@
 use dojo_base::{
     event::{HsmChange, ToolEvent},
     program::{InputKind, Outcome},
+    reason::Reason,
 };
 
 use super::{
@@ -50,7 +51,7 @@ impl Cmu {
         if command.availability == Availability::RejectedInGlobalMode && self.server_mode.is_none()
         {
             return Err(CommandError {
-                id: "server-mode-only",
+                id: Reason::ServerModeOnly,
                 reason: inferred::fill(inferred::SERVER_MODE_ONLY, &[("cmd", command.name)]),
             });
         }
@@ -60,7 +61,7 @@ impl Cmu {
         {
             let values = [("cmd", command.name), ("value", word)];
             return Err(CommandError {
-                id: "bad-server-number",
+                id: Reason::BadServerNumber,
                 reason: inferred::fill(inferred::BAD_SERVER_NUMBER, &values),
             });
         }
@@ -69,7 +70,7 @@ impl Cmu {
             let server = &self.servers()[index];
             if !command.works_unencrypted && server.is_unencrypted(context.network.cluster()) {
                 return Err(CommandError {
-                    id: "limited-mode",
+                    id: Reason::LimitedMode,
                     reason: wording::failed_line(
                         command.name,
                         inferred::NOT_ENCRYPTED,
@@ -430,7 +431,7 @@ fn enter_password(task: &mut Task, context: &mut Context) -> Next {
 
     if entries.windows(2).any(|pair| pair[0] != pair[1]) {
         let error = CommandError {
-            id: "hpswd-mismatch",
+            id: Reason::HpswdMismatch,
             reason: inferred::HPSWD_MISMATCH.to_owned(),
         };
         return commands::reject(request, &error, context);

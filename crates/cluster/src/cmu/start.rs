@@ -9,6 +9,7 @@ use dojo_base::{
     diagnosis::{self, Expected},
     event::ToolEvent,
     program::Outcome,
+    reason::Reason,
 };
 
 use super::{
@@ -27,7 +28,7 @@ impl Cmu {
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
         let [path] = arguments else {
             context.console.print_line(inferred::START_USAGE);
-            commands::report_startup_error("config-argument", context);
+            commands::report_startup_error(Reason::ConfigArgument, context);
             return Outcome::Exited(1);
         };
         self.state = State::Configuring { path: path.clone() };
@@ -53,7 +54,7 @@ impl Cmu {
             context
                 .console
                 .explain(file.and_then(|file| diagnosis::explain(path, &file, Expected::Text)));
-            commands::report_startup_error("config-file", context);
+            commands::report_startup_error(Reason::ConfigFile, context);
             return Outcome::Exited(1);
         };
 

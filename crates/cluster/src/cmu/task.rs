@@ -22,6 +22,7 @@ use dojo_base::{
     clock::LabTime,
     crypto::Job,
     program::InputKind,
+    reason::Reason,
     replay::{self, Need, Replay},
 };
 use serde::{
@@ -241,7 +242,7 @@ pub(super) enum Next {
 pub(super) struct CommandError {
     /// The stable ID that lessons use to match this error, such as `user-missing`
     /// (`docs/reference/errors.md` §4).
-    pub id: &'static str,
+    pub id: Reason,
     /// The message to print. If the failure is on a server, CMU prints the command name first.
     pub reason: String,
 }
@@ -253,7 +254,7 @@ impl From<HsmError> for CommandError {
             other => hsm_text::error_text(other),
         };
         Self {
-            id: error.id(),
+            id: error.reason(),
             reason: reason.to_owned(),
         }
     }
@@ -261,7 +262,7 @@ impl From<HsmError> for CommandError {
 
 impl CommandError {
     /// Replaces the error's ID with a more specific one (`docs/reference/errors.md` §4).
-    pub fn with_id(self, id: &'static str) -> Self {
+    pub fn with_id(self, id: Reason) -> Self {
         Self { id, ..self }
     }
 }

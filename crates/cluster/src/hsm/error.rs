@@ -2,6 +2,8 @@
 //!
 //! The messages that go with them are in [`crate::hsm_text`].
 
+use dojo_base::reason::Reason;
+
 use crate::inferred;
 
 /// Why an HSM rejected an operation.
@@ -129,42 +131,47 @@ impl HsmError {
     /// [`Self::NotEncrypted`] is `limited-mode` because CMU calls running without encryption
     /// "limited commands mode."
     pub const fn id(self) -> &'static str {
+        self.reason().id()
+    }
+
+    /// Returns the reason that a tool reports for this error.
+    pub const fn reason(self) -> Reason {
         match self {
-            Self::LoginFailure => "login-failure",
-            Self::NoSuchUser => "user-missing",
-            Self::NotLoggedIn => "not-logged-in",
-            Self::NotPermitted => "not-permitted",
-            Self::UserBusy => "user-busy",
-            Self::PasswordLength => "bad-password-length",
-            Self::UserExists => "user-exists",
-            Self::BadUserName => "bad-user-name",
-            Self::TooManyUsers => "max-users",
-            Self::InvalidInput => "invalid-input",
-            Self::NotEncrypted => "limited-mode",
-            Self::SessionLost => "connection-lost",
-            Self::UserNotInitialized => "user-not-initialized",
-            Self::BadObjectHandle => "bad-object-handle",
-            Self::PolicyViolation => "policy-violation",
-            Self::KeyAccessDenied => "key-access-denied",
-            Self::UserTypeDenied => "user-type-denied",
-            Self::QuorumMissing => "quorum-missing",
-            Self::BadUserType => "bad-user-type",
-            Self::UserOwnsKeys => "user-owns-keys",
-            Self::BadAuthenticationData => "2fa-bad-signature",
-            Self::BadAttribute => "bad-attribute",
-            Self::AttributeReadOnly => "attribute-read-only",
-            Self::ObjectExists => "object-exists",
-            Self::ForeignMaskedObject => "masked-object-foreign",
-            Self::NoCertificate => "no-certificate",
-            Self::BadSignature => "bad-signature",
-            Self::BadPublicKey => "bad-public-key",
-            Self::TwoFactorEnabled => "quorum-key-2fa",
-            Self::BadService => "bad-service",
-            Self::QuorumNotEnabled => "token-not-needed",
-            Self::TooManyTokens => "token-table-full",
-            Self::NoSuchToken => "token-missing",
-            Self::TooManyKeys => "max-keys",
-            Self::KeyUseDenied => "key-use-denied",
+            Self::LoginFailure => Reason::LoginFailure,
+            Self::NoSuchUser => Reason::UserMissing,
+            Self::NotLoggedIn => Reason::NotLoggedIn,
+            Self::NotPermitted => Reason::NotPermitted,
+            Self::UserBusy => Reason::UserBusy,
+            Self::PasswordLength => Reason::BadPasswordLength,
+            Self::UserExists => Reason::UserExists,
+            Self::BadUserName => Reason::BadUserName,
+            Self::TooManyUsers => Reason::MaxUsers,
+            Self::InvalidInput => Reason::InvalidInput,
+            Self::NotEncrypted => Reason::LimitedMode,
+            Self::SessionLost => Reason::ConnectionLost,
+            Self::UserNotInitialized => Reason::UserNotInitialized,
+            Self::BadObjectHandle => Reason::BadObjectHandle,
+            Self::PolicyViolation => Reason::PolicyViolation,
+            Self::KeyAccessDenied => Reason::KeyAccessDenied,
+            Self::UserTypeDenied => Reason::UserTypeDenied,
+            Self::QuorumMissing => Reason::QuorumMissing,
+            Self::BadUserType => Reason::BadUserType,
+            Self::UserOwnsKeys => Reason::UserOwnsKeys,
+            Self::BadAuthenticationData => Reason::BadSecondFactor,
+            Self::BadAttribute => Reason::BadAttribute,
+            Self::AttributeReadOnly => Reason::AttributeReadOnly,
+            Self::ObjectExists => Reason::ObjectExists,
+            Self::ForeignMaskedObject => Reason::MaskedObjectForeign,
+            Self::NoCertificate => Reason::NoCertificate,
+            Self::BadSignature => Reason::BadSignature,
+            Self::BadPublicKey => Reason::BadPublicKey,
+            Self::TwoFactorEnabled => Reason::QuorumKeyWithSecondFactor,
+            Self::BadService => Reason::BadService,
+            Self::QuorumNotEnabled => Reason::TokenNotNeeded,
+            Self::TooManyTokens => Reason::TokenTableFull,
+            Self::NoSuchToken => Reason::TokenMissing,
+            Self::TooManyKeys => Reason::MaxKeys,
+            Self::KeyUseDenied => Reason::KeyUseDenied,
         }
     }
 

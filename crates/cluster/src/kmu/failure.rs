@@ -1,6 +1,6 @@
 //! Describes why a KMU command failed and what to print as a result.
 
-use dojo_base::{console::Console, replay::Stop};
+use dojo_base::{console::Console, reason::Reason, replay::Stop};
 
 use super::{
     table::Request,
@@ -15,7 +15,7 @@ use crate::{
 #[derive(Debug)]
 pub struct Failure {
     /// The error ID to report in events, such as `no-daemon`.
-    pub reason: &'static str,
+    pub reason: Reason,
     output: Output,
     notice: Option<Notice>,
 }
@@ -41,7 +41,7 @@ impl From<Failure> for Stop<Failure> {
 }
 
 impl Failure {
-    pub fn new(reason: &'static str, text: String) -> Self {
+    pub fn new(reason: Reason, text: String) -> Self {
         Self {
             reason,
             output: Output::Text(text),
@@ -52,8 +52,8 @@ impl Failure {
     /// Reports `error` as the result of the library call `function`, such as `ListUsers`.
     pub fn from_error(function: &'static str, error: DaemonError) -> Self {
         let reason = match error {
-            DaemonError::NotConnected => "no-daemon",
-            DaemonError::Rejected(error) | DaemonError::Failed(error, _) => error.id(),
+            DaemonError::NotConnected => Reason::NoDaemon,
+            DaemonError::Rejected(error) | DaemonError::Failed(error, _) => error.reason(),
         };
         Self {
             reason,
@@ -82,7 +82,7 @@ impl Failure {
             format!("HSM Dojo doesn't simulate {feature} in key_mgmt_util. Nothing was changed.");
         Self {
             notice: Some(Notice::NotSimulated(notice)),
-            ..Self::new("not-yet", String::new())
+            ..Self::new(Reason::NotSimulated, String::new())
         }
     }
 
@@ -95,15 +95,15 @@ impl Failure {
     }
 
     pub(super) fn usage(message: &str, request: &Request) -> Self {
-        Self::new("usage", wording::error(message) + &request.help())
+        Self::new(Reason::Usage, wording::error(message) + &request.help())
     }
 
     pub(super) fn help(request: &Request) -> Self {
-        Self::new("usage", request.help())
+        Self::new(Reason::Usage, request.help())
     }
 
     /// Reports that the file at `path` couldn't be opened.
-    pub fn file(reason: &'static str, path: &str) -> Self {
+    pub fn file(reason: Reason, path: &str) -> Self {
         let message = fill(inferred::FILE_NOT_OPENED, &[("path", path)]);
         Self::new(reason, format!("\n{message}\n"))
     }

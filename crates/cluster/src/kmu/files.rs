@@ -2,6 +2,7 @@
 
 use dojo_base::{
     crypto::keys::Hash,
+    reason::Reason,
     replay::{Need, RecordedResponse, Stop},
 };
 
@@ -10,7 +11,7 @@ use super::{Replay, failure::Failure};
 pub(super) fn read<'a>(path: &str, replay: &mut Replay<'a>) -> Result<&'a [u8], Stop<Failure>> {
     replay
         .read(path)?
-        .ok_or_else(|| Failure::file("file-read", path).into())
+        .ok_or_else(|| Failure::file(Reason::FileRead, path).into())
 }
 
 /// Hashes a file of any size without reading it into KMU's saved state.
@@ -25,13 +26,13 @@ pub(super) fn digest<'a>(
             path: path.to_owned(),
             hash,
         })?
-        .ok_or_else(|| Failure::file("file-read", path).into())
+        .ok_or_else(|| Failure::file(Reason::FileRead, path).into())
 }
 
 pub(super) fn write(path: &str, bytes: Vec<u8>, replay: &mut Replay) -> Result<(), Stop<Failure>> {
     if replay.write(path, bytes)? {
         Ok(())
     } else {
-        Err(Failure::file("file-write", path).into())
+        Err(Failure::file(Reason::FileWrite, path).into())
     }
 }

@@ -1,7 +1,10 @@
 //! Commands that generate keys: `genSymKey`, `genRSAKeyPair`, and `genECCKeyPair`
 //! (`docs/reference/kmu.md` §6.8 to 6.11).
 
-use dojo_base::crypto::keys::{Algorithm, Curve};
+use dojo_base::{
+    crypto::keys::{Algorithm, Curve},
+    reason::Reason,
+};
 
 use super::{
     CommandResult, Context, Kmu, Replay,
@@ -37,7 +40,7 @@ impl Kmu {
             Some(TYPE_GENERIC_SECRET) => Algorithm::GenericSecret,
             Some(TYPE_RC4) => {
                 return Err(Failure::new(
-                    HsmError::PolicyViolation.id(),
+                    HsmError::PolicyViolation.reason(),
                     wording::RC4_NOT_ALLOWED.to_owned(),
                 )
                 .into());
@@ -77,7 +80,7 @@ impl Kmu {
             .filter(|bits| (2_048..=4_096).contains(bits) && bits.is_multiple_of(256))
         else {
             return Err(Failure::new(
-                "usage",
+                Reason::Usage,
                 format!(
                     "\nIncorrect Modulus Length for FIPS mode\n{}",
                     request.help()

@@ -5,6 +5,7 @@ use dojo_base::{
     bytes::to_hex,
     diagnosis::{self, Cause, Expected},
     event::ToolEvent,
+    reason::Reason,
 };
 
 use super::{
@@ -219,7 +220,7 @@ impl Kmu {
         }
         match parse_decimal(replay.line(wording::ENTER_BOOLEAN)?.trim()) {
             None => {
-                return Err(Failure::new("usage", wording::INVALID_NUMBER.to_owned()).into());
+                return Err(Failure::new(Reason::Usage, wording::INVALID_NUMBER.to_owned()).into());
             }
             Some(1) => {}
             Some(_) => return Err(bad_attribute().into()),
@@ -249,7 +250,7 @@ impl Kmu {
                 Failure::from_error(FUNCTION, DaemonError::Failed(error, Vec::new()))
             }
             DaemonError::Failed(error, nodes) if context.wording == Wording::Late => {
-                Failure::new(error.id(), wording::late_delete_failure(&nodes))
+                Failure::new(error.reason(), wording::late_delete_failure(&nodes))
             }
             // KMU looks the key up first, so a missing key is reported as a failed search.
             _ => Failure::from_error(FIND_KEY, error),

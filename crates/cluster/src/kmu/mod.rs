@@ -30,6 +30,7 @@ use dojo_base::{
     console::{Console, Prompt},
     event::ToolEvent,
     program::{Event, InputKind, Outcome, Waiting},
+    reason::Reason,
     replay::{self, Need, RecordedResponse},
 };
 use failure::Failure;
@@ -265,7 +266,7 @@ impl Kmu {
             context.console.print(wording::NO_DAEMON);
             context
                 .console
-                .report(ToolEvent::rejected(PROGRAM, "", "no-daemon"));
+                .report(ToolEvent::failed(PROGRAM, "", Reason::NoDaemon));
             return Outcome::Exited(NO_DAEMON);
         }
         context
@@ -304,7 +305,7 @@ impl Kmu {
                 let command = table::find(name).map_or("", |command| command.name);
                 context
                     .console
-                    .report(ToolEvent::rejected(PROGRAM, command, reason));
+                    .report(ToolEvent::failed(PROGRAM, command, reason));
             }
             Parsed::NotSimulated => {
                 context.console.not_simulated(format!(
@@ -313,7 +314,7 @@ impl Kmu {
                 ));
                 context
                     .console
-                    .report(ToolEvent::rejected(PROGRAM, name, "not-yet"));
+                    .report(ToolEvent::failed(PROGRAM, name, Reason::NotSimulated));
             }
         }
         self.finish_command(false, context)
@@ -349,7 +350,7 @@ impl Kmu {
             }
             Err(replay::Stop::Ended(failure)) => {
                 failure.print(context.wording, context.console);
-                context.console.report(ToolEvent::rejected(
+                context.console.report(ToolEvent::failed(
                     PROGRAM,
                     &request.command,
                     failure.reason,

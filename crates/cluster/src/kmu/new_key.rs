@@ -4,6 +4,7 @@
 use dojo_base::{
     bytes::Bytes,
     crypto::keys::{Algorithm, KeyMaterial},
+    reason::Reason,
 };
 
 use super::{
@@ -116,7 +117,11 @@ pub(super) fn report(
 
     let min_copies = min_copies(request);
     if created.rolled_back {
-        Err(Failure::new("key-unavailable", text + &wording::rolled_back(min_copies)).into())
+        Err(Failure::new(
+            Reason::KeyUnavailable,
+            text + &wording::rolled_back(min_copies),
+        )
+        .into())
     } else if min_copies > created.targets {
         Ok(text + &wording::too_few_servers(created.targets))
     } else {

@@ -53,7 +53,7 @@ impl Kmu {
 
         let nodes = result.map_err(|error| match (context.wording, error) {
             (Wording::Late, DaemonError::Rejected(error @ HsmError::LoginFailure)) => {
-                Failure::new(error.id(), wording::late_login_failure())
+                Failure::new(error.reason(), wording::late_login_failure())
             }
             (_, error @ DaemonError::NotConnected) => Failure::from_error(FUNCTION, error),
             (form, error) => Failure::from_error(FUNCTION, error).in_session_style(form),

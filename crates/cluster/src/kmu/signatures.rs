@@ -101,7 +101,7 @@ fn read_message(request: &Request, replay: &mut Replay) -> Result<Message, Stop<
 }
 
 fn mismatch(scheme: Scheme) -> Failure {
-    let failure = Failure::new(HsmError::BadSignature.id(), wording::bad_signature());
+    let failure = Failure::new(HsmError::BadSignature.reason(), wording::bad_signature());
     match scheme {
         Scheme::RsaPss(_, salt_bytes) => failure.explained(format!(
             "If the message and key are right, check that the salt is {salt_bytes} bytes. With \

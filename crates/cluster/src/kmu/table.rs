@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeMap, ops::Range};
 
-use dojo_base::text;
+use dojo_base::{reason::Reason, text};
 use serde::{Deserialize, Serialize};
 
 use super::{CommandResult, Context, Kmu, Replay, failure::Failure, wording};
@@ -454,7 +454,7 @@ pub(super) enum Parsed {
     /// An unknown command or a usage error. `text` is the message to print, and `reason` is the
     /// error's identifier in the event that KMU reports.
     Invalid {
-        reason: &'static str,
+        reason: Reason,
         text: String,
     },
     /// A real KMU command that HSM Dojo doesn't simulate.
@@ -464,7 +464,7 @@ pub(super) enum Parsed {
 impl Parsed {
     fn usage_error(text: String) -> Self {
         Self::Invalid {
-            reason: "usage",
+            reason: Reason::Usage,
             text,
         }
     }
@@ -487,7 +487,7 @@ pub(super) fn parse(words: &[&str], salt: &Salt) -> Parsed {
             return Parsed::NotSimulated;
         }
         return Parsed::Invalid {
-            reason: "unknown-command",
+            reason: Reason::UnknownCommand,
             text: wording::HELP.to_owned(),
         };
     };

@@ -3,6 +3,7 @@
 
 use std::{fmt, num::NonZeroU32};
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use super::{Account, ApiError, Service};
@@ -29,7 +30,7 @@ impl ApiFaultKind {
         ApiError {
             code,
             message: message.to_owned(),
-            reason: "fault",
+            reason: Reason::Fault.id(),
             notice: Some("This error was injected with 'hsm-dojo fault'.".to_owned()),
         }
     }

@@ -1,6 +1,6 @@
 //! API operations for backups and their resource policies (`docs/reference/lifecycle.md` §12).
 
-use dojo_base::clock::LabTime;
+use dojo_base::{clock::LabTime, reason::Reason};
 use serde_json::{Value, json};
 
 use super::{
@@ -68,7 +68,7 @@ impl Call<'_> {
                 inferred::API_BACKUP_STATE,
                 &[("id", &backup.id), ("state", state)],
             );
-            return Err(invalid_request("wrong-state", message));
+            return Err(invalid_request(Reason::WrongState, message));
         }
         Ok(index)
     }
@@ -168,7 +168,7 @@ pub(super) fn copy(call: &mut Call) -> ApiResult {
         |region: &str| ["cn-", "eusc-", "us-gov-"].map(|prefix| region.starts_with(prefix));
     if region == call.region || !is_region(region) || partition(region) != partition(call.region) {
         return Err(invalid_request(
-            "region",
+            Reason::Region,
             fill(inferred::API_REGION, &[("region", region)]),
         ));
     }
@@ -201,7 +201,7 @@ pub(super) fn put_policy(call: &mut Call) -> ApiResult {
     let index = call.ready_backup("ResourceArn")?;
     let policy = call.get_str("Policy").unwrap_or_default();
     if !dojo_base::saved::parse(policy).is_ok_and(|policy| policy.get("Statement").is_some()) {
-        return Err(invalid_request("policy", inferred::API_POLICY));
+        return Err(invalid_request(Reason::Policy, inferred::API_POLICY));
     }
     call.account.backups[index].policy = Some(policy.to_owned());
     Ok(json!({ "ResourceArn": call.account.backups[index].arn(), "Policy": policy }))

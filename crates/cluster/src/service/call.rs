@@ -4,6 +4,7 @@
 use dojo_base::{
     clock::LabTime,
     crypto::{Job, JobOutput},
+    reason::Reason,
     replay::{self, Need},
 };
 use serde_json::{Map, Value};
@@ -73,25 +74,21 @@ pub struct Call<'a> {
 }
 
 /// Returns the CloudHSM error for a request that's well formed but can't be carried out.
-pub(super) fn invalid_request(reason: &'static str, message: impl Into<String>) -> Stop {
+pub(super) fn invalid_request(reason: Reason, message: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
         code: INVALID_REQUEST,
         message: message.into(),
-        reason,
+        reason: reason.id(),
         notice: None,
     })
 }
 
 /// Returns an [`invalid_request`] error with a simulator notice that explains the cause.
-pub(super) fn invalid_request_with_notice(
-    reason: &'static str,
-    message: &str,
-    notice: String,
-) -> Stop {
+pub(super) fn invalid_request_with_notice(reason: Reason, message: &str, notice: String) -> Stop {
     Stop::Ended(ApiError {
         code: INVALID_REQUEST,
         message: message.to_owned(),
-        reason,
+        reason: reason.id(),
         notice: Some(notice),
     })
 }
@@ -101,7 +98,7 @@ pub(super) fn not_found(message: String) -> Stop {
     Stop::Ended(ApiError {
         code: "CloudHsmResourceNotFoundException",
         message,
-        reason: "not-found",
+        reason: Reason::NotFound.id(),
         notice: None,
     })
 }
@@ -116,7 +113,7 @@ pub(super) fn not_simulated(feature: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
         code: NOT_SIMULATED,
         message: feature.into(),
-        reason: "not-yet",
+        reason: Reason::NotSimulated.id(),
         notice: None,
     })
 }
@@ -183,7 +180,7 @@ impl<'a> Call<'a> {
     /// is the cluster's index in the account.
     pub(super) fn wrong_state(&self, index: usize) -> Stop {
         let id = self.account.clusters[index].cluster.id();
-        invalid_request("wrong-state", fill(inferred::API_STATE, &[("id", id)]))
+        invalid_request(Reason::WrongState, fill(inferred::API_STATE, &[("id", id)]))
     }
 
     pub(super) fn time_after(&self, micros: u64) -> LabTime {
@@ -221,7 +218,7 @@ impl<'a> Call<'a> {
         for (name, _) in self.filters() {
             if !supported.contains(&name.as_str()) {
                 return Err(invalid_request(
-                    "filter",
+                    Reason::Filter,
                     fill(inferred::API_FILTER, &[("name", name)]),
                 ));
             }

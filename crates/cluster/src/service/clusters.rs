@@ -3,7 +3,7 @@
 
 use std::ops::RangeInclusive;
 
-use dojo_base::clock::Era;
+use dojo_base::{clock::Era, reason::Reason};
 use serde_json::{Value, json};
 
 use super::{
@@ -41,11 +41,11 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
                 "{current} in this scenario, which is set in 2023. Use the empty-account scenario"
             )));
         }
-        return Err(invalid_request("hsm-type", UNSUPPORTED_TYPE));
+        return Err(invalid_request(Reason::HsmType, UNSUPPORTED_TYPE));
     }
     if call.account.era >= Era::Y2026 && mode.is_none() {
         return Err(invalid_request(
-            "no-mode",
+            Reason::NoMode,
             "Mode is a required argument for this hsm type.",
         ));
     }
@@ -63,7 +63,7 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
                 "dual-stack clusters. Use the IPV4 network type",
             ));
         }
-        return Err(invalid_request("network-type", inferred::API_NO_IPV6));
+        return Err(invalid_request(Reason::NetworkType, inferred::API_NO_IPV6));
     }
 
     let source = if call.get_str("SourceBackupId").is_some() {
@@ -75,13 +75,13 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     if let Some(backup) = &source
         && mode.is_some_and(|mode| backup.mode != mode)
     {
-        return Err(invalid_request("mode", inferred::API_MODE_MISMATCH));
+        return Err(invalid_request(Reason::Mode, inferred::API_MODE_MISMATCH));
     }
     if call.clusters().count() >= CLUSTERS_MAX {
         return Err(Stop::Ended(ApiError {
             code: "CloudHsmServiceException",
             message: "Cluster limit reached for the account.".to_owned(),
-            reason: "quota",
+            reason: Reason::Quota.id(),
             notice: Some(format!(
                 "The default quota is {CLUSTERS_MAX} clusters in each Region."
             )),
@@ -141,14 +141,14 @@ fn requested_subnets(call: &Call) -> Result<(Placement, Vec<String>), Stop> {
             .iter()
             .any(|other| other.placement != subnet.placement)
         {
-            return Err(invalid_request("subnets", inferred::API_TWO_VPCS));
+            return Err(invalid_request(Reason::Subnets, inferred::API_TWO_VPCS));
         }
         if subnets.contains(&subnet) {
             continue;
         }
         if subnets.iter().any(|other| other.zone == subnet.zone) {
             let message = fill(inferred::API_TWO_SUBNETS, &[("zone", &subnet.zone)]);
-            return Err(invalid_request("subnets", message));
+            return Err(invalid_request(Reason::Subnets, message));
         }
         subnets.push(subnet);
     }
@@ -172,7 +172,7 @@ fn requested_retention_days(call: &Call) -> Result<Option<u16>, Stop> {
     }
     match policy["Value"].as_str().unwrap_or_default().parse() {
         Ok(days) if RETENTION_DAYS.contains(&days) => Ok(Some(days)),
-        _ => Err(invalid_request("retention", inferred::API_RETENTION)),
+        _ => Err(invalid_request(Reason::Retention, inferred::API_RETENTION)),
     }
 }
 
@@ -233,7 +233,7 @@ pub(super) fn modify(call: &mut Call) -> ApiResult {
     let retention_days = requested_retention_days(call)?;
     let index = call.cluster()?;
     let Some(retention_days) = retention_days else {
-        return Err(invalid_request("no-change", inferred::API_NO_CHANGE));
+        return Err(invalid_request(Reason::NoChange, inferred::API_NO_CHANGE));
     };
     if call.account.clusters[index].due.is_some() {
         return Err(call.wrong_state(index));
@@ -252,7 +252,7 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
     let record = &mut call.account.clusters[index];
     if record.hsm_count() > 0 {
         let message = fill(inferred::API_HSMS_LEFT, &[("id", record.cluster.id())]);
-        return Err(invalid_request("hsms-left", message));
+        return Err(invalid_request(Reason::HsmsLeft, message));
     }
 
     record.cluster.set_state(ClusterState::DeleteInProgress);

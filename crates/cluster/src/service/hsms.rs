@@ -1,5 +1,6 @@
 //! The operations that create and delete HSMs (`docs/reference/lifecycle.md` §5.2, 5.5 and 5.6).
 
+use dojo_base::reason::Reason;
 use serde_json::json;
 
 use super::{
@@ -28,17 +29,20 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     if state != ClusterState::Active && record.hsm_count() > 0 {
         let message =
             format!("Cluster '{id}' already contains an HSM but has not yet been fully activated");
-        return Err(invalid_request("not-activated", message));
+        return Err(invalid_request(Reason::NotActivated, message));
     }
 
     let Some(subnet) = call.account.network.subnet_in(record, zone) else {
         let message = fill(inferred::API_NO_SUBNET, &[("id", id), ("zone", zone)]);
-        return Err(invalid_request("no-subnet", message));
+        return Err(invalid_request(Reason::NoSubnet, message));
     };
     let address = choose_address(call, subnet)?;
     let hsm_count: usize = call.clusters().map(ClusterRecord::hsm_count).sum();
     if hsm_count >= HSMS_MAX {
-        return Err(invalid_request("quota", quota_message("HSMs", HSMS_MAX)));
+        return Err(invalid_request(
+            Reason::Quota,
+            quota_message("HSMs", HSMS_MAX),
+        ));
     }
 
     // The new HSM is restored from a snapshot taken now, so it misses changes that tools make while
@@ -93,7 +97,7 @@ fn choose_address(call: &Call, subnet: &Subnet) -> Result<String, Stop> {
             ("address", requested.unwrap_or_default()),
             ("subnet", &subnet.id),
         ];
-        invalid_request("address", fill(inferred::API_ADDRESS, &values))
+        invalid_request(Reason::Address, fill(inferred::API_ADDRESS, &values))
     })
 }
 
@@ -118,7 +122,7 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
         .filter_map(|member| Some((member, call.get_str(member)?)))
         .collect();
     let [(member, value)] = selectors[..] else {
-        return Err(invalid_request("which-hsm", inferred::API_WHICH_HSM));
+        return Err(invalid_request(Reason::WhichHsm, inferred::API_WHICH_HSM));
     };
     let is_target = |id: &str, address: &str| match member {
         "HsmId" => id == value,
@@ -164,7 +168,7 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
             HsmPhase::Uninitialized | HsmPhase::Degraded | HsmPhase::Replacing(_)
         ) {
             let message = fill(inferred::API_HSM_STATE, &[("id", &hsm.id)]);
-            return Err(invalid_request("wrong-state", message));
+            return Err(invalid_request(Reason::WrongState, message));
         }
         // In an uninitialized cluster, this HSM holds the private key for the cluster's CSR.
         // Discard the CSR so that the next HSM gets a new one.

@@ -8,6 +8,7 @@ use dojo_base::{
         KeyKind,
         x509::{self, Certificate, ChainError, Kind, Name, Task},
     },
+    reason::Reason,
 };
 use serde_json::json;
 
@@ -34,7 +35,7 @@ pub(super) fn initialize(call: &mut Call) -> ApiResult {
         (ClusterState::Uninitialized, Some(identity)) => identity,
         (ClusterState::Uninitialized, None) => {
             return Err(invalid_request(
-                "no-hsm",
+                Reason::NoHsm,
                 fill(inferred::API_NO_HSM, &[("id", record.cluster.id())]),
             ));
         }
@@ -47,7 +48,7 @@ pub(super) fn initialize(call: &mut Call) -> ApiResult {
         Some(certificate) if !anchors.is_empty() => certificate,
         _ => {
             return Err(invalid_request(
-                "no-certificate",
+                Reason::NoCertificate,
                 inferred::API_BAD_CERTIFICATE,
             ));
         }
@@ -60,7 +61,10 @@ pub(super) fn initialize(call: &mut Call) -> ApiResult {
         .iter()
         .all(|csr| csr.public_key != certificate.public_key)
     {
-        return Err(invalid_request("other-key", inferred::API_KEY_MISMATCH));
+        return Err(invalid_request(
+            Reason::OtherKey,
+            inferred::API_KEY_MISMATCH,
+        ));
     }
     if anchors.len() > CHAIN_CERTIFICATES_MAX || anchor.len() > CHAIN_KILOBYTES_MAX * 1_024 {
         return Err(invalid_anchor(format!(
@@ -117,7 +121,11 @@ fn check_anchors(anchors: &[Certificate]) -> Result<(), Stop> {
 }
 
 fn invalid_anchor(notice: impl Into<String>) -> Stop {
-    invalid_request_with_notice("trust-anchor", inferred::API_TRUST_ANCHOR, notice.into())
+    invalid_request_with_notice(
+        Reason::TrustAnchor,
+        inferred::API_TRUST_ANCHOR,
+        notice.into(),
+    )
 }
 
 /// Checks that `anchors` lists exactly the issuers in the verified `chain`, in the same order.
@@ -169,12 +177,18 @@ fn check_chain(
         .find(|(_, error)| !matches!(error, ChainError::NotYetValid | ChainError::Expired));
     match first_error {
         None => check_order(&chain.subjects, anchors),
-        Some((0, _)) => Err(invalid_request("other-ca", inferred::API_ISSUER_MISMATCH)),
+        Some((0, _)) => Err(invalid_request(
+            Reason::OtherCa,
+            inferred::API_ISSUER_MISMATCH,
+        )),
         Some((_, ChainError::NoIssuer)) => Err(invalid_anchor(
             "The trust anchor doesn't lead to a root certificate. Pass one file that has the \
              intermediate CA, followed by each issuer up to the root.",
         )),
-        Some(_) => Err(invalid_request("trust-anchor", inferred::API_TRUST_ANCHOR)),
+        Some(_) => Err(invalid_request(
+            Reason::TrustAnchor,
+            inferred::API_TRUST_ANCHOR,
+        )),
     }
 }
 
@@ -221,7 +235,7 @@ fn check_dates(
     }
     if let Some(notice) = date_notice(certificate, "signed certificate") {
         return Err(invalid_request_with_notice(
-            "expired",
+            Reason::Expired,
             inferred::API_BAD_CERTIFICATE,
             notice,
         ));

@@ -2,7 +2,7 @@
 //! (`docs/reference/cluster-setup.md` §11.4).
 
 use base64::{Engine, engine::general_purpose::STANDARD};
-use dojo_base::bytes::to_hex;
+use dojo_base::{bytes::to_hex, reason::Reason};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
@@ -123,7 +123,7 @@ fn invalid_token(operation: &Operation) -> Stop {
     Stop::Ended(ApiError {
         code,
         message: inferred::API_TOKEN.to_owned(),
-        reason: "malformed",
+        reason: Reason::Malformed.id(),
         notice: None,
     })
 }

@@ -1,5 +1,6 @@
 //! API operations for tagging clusters and backups (`docs/reference/cluster-setup.md` §3.4).
 
+use dojo_base::reason::Reason;
 use serde_json::json;
 
 use super::{
@@ -22,7 +23,7 @@ pub(super) fn is_reserved(key: &str) -> bool {
 fn check_key(key: &str) -> Result<(), Stop> {
     if is_reserved(key) {
         return Err(invalid_request(
-            "malformed",
+            Reason::Malformed,
             fill(inferred::API_RESERVED_TAG, &[("id", key)]),
         ));
     }
@@ -45,7 +46,7 @@ pub(super) fn merge_requested(call: &Call, mut tags: Tags) -> Result<Tags, Stop>
         return Err(Stop::Ended(ApiError {
             code: "CloudHsmResourceLimitExceededException",
             message: quota_message("tags", TAGS_MAX),
-            reason: "quota",
+            reason: Reason::Quota.id(),
             notice: None,
         }));
     }

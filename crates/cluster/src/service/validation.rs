@@ -3,7 +3,7 @@
 //! [`violations`] finds every constraint violation. A client reports the ones that an AWS SDK would
 //! catch before sending the request, and the service reports the rest.
 
-use dojo_base::clock::Era;
+use dojo_base::{clock::Era, reason::Reason};
 use serde_json::{Map, Value};
 
 use super::{
@@ -272,10 +272,10 @@ pub(super) fn missing_member(service: Service, name: &'static str) -> Stop {
 
 fn rejection(service: Service, sentences: &[String]) -> Stop {
     let (code, reason) = match service {
-        Service::CloudHsm => ("CloudHsmInvalidRequestException", "malformed"),
-        Service::Kms | Service::Sts => ("ValidationException", "malformed"),
-        Service::Logs => ("InvalidParameterException", "malformed"),
-        Service::Ec2 => ("InvalidParameterValue", "ec2"),
+        Service::CloudHsm => ("CloudHsmInvalidRequestException", Reason::Malformed),
+        Service::Kms | Service::Sts => ("ValidationException", Reason::Malformed),
+        Service::Logs => ("InvalidParameterException", Reason::Malformed),
+        Service::Ec2 => ("InvalidParameterValue", Reason::Ec2),
     };
     let noun = if sentences.len() == 1 {
         "error"
@@ -290,7 +290,7 @@ fn rejection(service: Service, sentences: &[String]) -> Stop {
     Stop::Ended(ApiError {
         code,
         message,
-        reason,
+        reason: reason.id(),
         notice: None,
     })
 }

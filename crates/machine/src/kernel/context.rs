@@ -9,6 +9,7 @@ use dojo_base::{
     console::{Console, Effect},
     event::ToolEvent,
     program::{FileFailure, FileRequest},
+    reason::Reason,
     saved::Value,
 };
 
@@ -334,8 +335,14 @@ impl ProgramContext<'_> {
         }
     }
 
-    /// Records a failure event for `command` that lessons can match. `reason` is a code such as
-    /// `no-such-file`. Nothing is printed.
+    /// Records a failure event for `command` that lessons can match. Nothing is printed.
+    pub fn reject(&mut self, command: &str, reason: Reason) {
+        self.console
+            .report(ToolEvent::failed("shell", command, reason));
+    }
+
+    /// Like [`Self::reject`], for a program outside HSM Dojo that has reasons of its own.
+    #[allow(clippy::disallowed_methods, reason = "this method is banned too")]
     pub fn report_rejection(&mut self, command: &str, reason: &'static str) {
         self.console
             .report(ToolEvent::rejected("shell", command, reason));
@@ -371,7 +378,7 @@ impl ProgramContext<'_> {
             )
         };
         self.console.not_simulated(notice);
-        self.report_rejection(name, "not-yet");
+        self.reject(name, Reason::NotSimulated);
         STATUS_NOT_FOUND
     }
 
@@ -381,7 +388,7 @@ impl ProgramContext<'_> {
         self.console.not_simulated(format!(
             "{SIMULATOR} doesn't simulate {feature}. The output might be incomplete."
         ));
-        self.report_rejection(feature, "not-yet");
+        self.reject(feature, Reason::NotSimulated);
         STATUS_NOT_FOUND
     }
 
@@ -407,7 +414,7 @@ impl ProgramContext<'_> {
             "In {SIMULATOR}, {name} is only available on your local computer, but you're \
              currently on the client instance. Nothing was run."
         ));
-        self.report_rejection(name, "not-yet");
+        self.reject(name, Reason::NotSimulated);
         STATUS_NOT_FOUND
     }
 

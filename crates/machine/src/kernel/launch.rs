@@ -1,5 +1,7 @@
 //! Resolves a Linux command to a program or script and starts it.
 
+use dojo_base::reason::Reason;
+
 use super::{
     context::{Launch, PipelineStage, ProgramContext},
     installed,
@@ -74,13 +76,13 @@ impl LaunchError {
     }
 
     /// Returns the reason code for this error's rejection event. Lessons can match on the code.
-    pub fn reason(self) -> &'static str {
+    pub fn reason(self) -> Reason {
         match self {
-            Self::NotFound => "command-not-found",
-            Self::File(FileError::Denied) | Self::InvalidFormat => "permission-denied",
-            Self::File(FileError::IsADirectory) => "is-a-folder",
-            Self::File(_) => "no-such-file",
-            Self::Unsupported(_) | Self::OtherMachine => "not-yet",
+            Self::NotFound => Reason::CommandNotFound,
+            Self::File(FileError::Denied) | Self::InvalidFormat => Reason::PermissionDenied,
+            Self::File(FileError::IsADirectory) => Reason::IsADirectory,
+            Self::File(_) => Reason::NoSuchFile,
+            Self::Unsupported(_) | Self::OtherMachine => Reason::NotSimulated,
         }
     }
 }
@@ -123,7 +125,7 @@ pub fn start(
                 context.report_missing_system_path(name);
             }
             context.print_error_line(&format_error(name, error));
-            context.report_rejection(name, error.reason());
+            context.reject(name, error.reason());
             error.status()
         }
     }

@@ -3,6 +3,7 @@
 use dojo_base::{
     bytes::Bytes,
     program::{Event, Outcome},
+    reason::Reason,
 };
 use serde::{Deserialize, Serialize};
 
@@ -244,6 +245,6 @@ fn load_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
         ),
     };
     context.print_error_line(&format!("bash: {file}: {message}"));
-    context.report_rejection("bash", "no-such-file");
+    context.reject("bash", Reason::NoSuchFile);
     Err(status)
 }

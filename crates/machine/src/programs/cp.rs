@@ -1,5 +1,6 @@
 //! `cp`: copies files and directories (`docs/reference/host.md` §5).
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -57,7 +58,7 @@ impl Location {
 
 impl FileOperation for Cp {
     const NAME: &'static str = "cp";
-    const REJECTION_REASON: &'static str = "not-copied";
+    const REJECTION_REASON: Reason = Reason::NotCopied;
 
     fn start(
         &mut self,

@@ -6,6 +6,7 @@ use std::fmt::Write;
 use dojo_base::{
     console::Prompt,
     program::{Event, Outcome, Waiting},
+    reason::Reason,
 };
 use serde::{Deserialize, Serialize};
 
@@ -138,7 +139,7 @@ impl Dnf {
             _ => return Err(context.report_unsupported(format!("dnf {command}").trim_end())),
         }
         if context.user != "root" {
-            context.report_rejection("dnf", "permission-denied");
+            context.reject("dnf", Reason::PermissionDenied);
             let message = "Error: This command has to be run with superuser privileges (under the \
                            root user on most systems).";
             return Err(fail(message, context));
@@ -297,12 +298,12 @@ impl Dnf {
             (Some(package), _) => package.full_name(),
             (None, Some((_, version))) => format!("{name}-{version}.x86_64"),
             (None, None) if name.ends_with(".rpm") => {
-                context.report_rejection("dnf", "no-such-file");
+                context.reject("dnf", Reason::NoSuchFile);
                 let message = format!("Can not load RPM file: {name}.\nCould not open: {name}");
                 return Err(fail(&message, context));
             }
             (None, None) => {
-                context.report_rejection("dnf", "no-such-package");
+                context.reject("dnf", Reason::NoSuchPackage);
                 let message =
                     format!("No match for argument: {name}\nError: Unable to find a match: {name}");
                 return Err(fail(&message, context));

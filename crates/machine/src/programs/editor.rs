@@ -6,6 +6,7 @@
 use dojo_base::{
     SIMULATOR,
     program::{Event, Outcome, Waiting},
+    reason::Reason,
 };
 use serde::{Deserialize, Serialize};
 
@@ -108,7 +109,7 @@ impl<const KIND: char> Editor<KIND> {
         context
             .console
             .notice(format!("Couldn't open {}. {problem}", &self.path));
-        context.report_rejection(Self::NAME, "no-permission");
+        context.reject(Self::NAME, Reason::NoPermission);
         Outcome::Exited(1)
     }
 
@@ -138,7 +139,7 @@ impl<const KIND: char> Editor<KIND> {
         context.console.notice(format!(
             "{message}\nYour changes weren't saved. The editor is still open."
         ));
-        context.report_rejection(Self::NAME, "no-permission");
+        context.reject(Self::NAME, Reason::NoPermission);
         false
     }
 }

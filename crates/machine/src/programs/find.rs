@@ -6,7 +6,10 @@
 
 use std::collections::VecDeque;
 
-use dojo_base::program::{Event, Outcome};
+use dojo_base::{
+    program::{Event, Outcome},
+    reason::Reason,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -134,7 +137,7 @@ impl Find {
             }
             Err(ParseError::Invalid(message)) => {
                 context.print_error_line(&format!("find: {message}"));
-                context.report_rejection("find", "usage");
+                context.reject("find", Reason::Usage);
                 return Err(1);
             }
         }

@@ -3,6 +3,7 @@
 use dojo_base::{
     event::ToolEvent,
     program::{Event, Outcome},
+    reason::Reason,
 };
 use serde::{Deserialize, Serialize};
 
@@ -44,7 +45,7 @@ impl Run for Mstsc {
         // Linux and Windows.
         context
             .console
-            .report(ToolEvent::rejected("ssh", "ssh", "no-such-host"));
+            .report(ToolEvent::failed("ssh", "ssh", Reason::NoSuchHost));
         Outcome::Exited(1)
     }
 }

@@ -6,6 +6,7 @@
 use dojo_base::{
     console::Prompt,
     program::{Event, Outcome, Waiting},
+    reason::Reason,
     saved::Value,
 };
 use serde::{Deserialize, Serialize};
@@ -35,7 +36,7 @@ impl Run for Su {
             Event::ChildrenExited(status) => Outcome::Exited(status),
             Event::Line(_) | Event::EndOfInput => {
                 context.print_error_line("\nsu: Authentication failure");
-                context.report_rejection("su", "permission-denied");
+                context.reject("su", Reason::PermissionDenied);
                 Outcome::Exited(1)
             }
             _ => Outcome::Exited(INTERRUPTED),

@@ -1,7 +1,7 @@
 //! `sudo`: runs a command as root or another user (`docs/reference/host.md` §4). Every account can
 //! use it without a password.
 
-use dojo_base::saved::Value;
+use dojo_base::{reason::Reason, saved::Value};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -82,7 +82,7 @@ impl SimpleProgram for Sudo {
                 return 0;
             }
             context.print_error_line(USAGE);
-            context.report_rejection("sudo", "usage");
+            context.reject("sudo", Reason::Usage);
             return 1;
         }
 

@@ -1,6 +1,6 @@
 //! `systemctl`: starts, stops, enables, and inspects services (`docs/reference/host.md` §10).
 
-use dojo_base::clock::LabTime;
+use dojo_base::{clock::LabTime, reason::Reason};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -121,7 +121,7 @@ fn report_missing_service_name(command: &str, context: &mut ProgramContext) -> i
         return report_unknown_command(command, context);
     }
     context.print_error_line("Too few arguments.");
-    context.report_rejection(command, "usage");
+    context.reject(command, Reason::Usage);
     1
 }
 
@@ -227,7 +227,7 @@ fn run_command(command: &str, name: &str, applies_now: bool, context: &mut Progr
             }
             _ => format!("Failed to {command} {name}.service: Unit not found."),
         });
-        context.report_rejection("systemctl", "no-such-service");
+        context.reject("systemctl", Reason::NoSuchService);
         return EXIT_NOT_INSTALLED;
     };
     if context.user != "root" {
@@ -235,7 +235,7 @@ fn run_command(command: &str, name: &str, applies_now: bool, context: &mut Progr
             "Failed to {command} {name}.service: Interactive authentication required.\n\
              See system logs and 'systemctl status {name}.service' for details."
         ));
-        context.report_rejection("systemctl", "permission-denied");
+        context.reject("systemctl", Reason::PermissionDenied);
         return EXIT_NO_PERMISSION;
     }
 

@@ -1,6 +1,7 @@
 //! `unzip`: extracts the mock archives that come with the lab (`docs/reference/host.md` §7.6). Real
 //! ZIP files aren't supported.
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -37,7 +38,7 @@ impl SimpleProgram for Unzip {
             context.print_error_line(&format!(
                 "unzip:  cannot find or open {operand}, {operand}.zip or {operand}.ZIP."
             ));
-            context.report_rejection("unzip", "no-such-file");
+            context.reject("unzip", Reason::NoSuchFile);
             return EXIT_NOT_FOUND;
         };
         let Some((name, text)) = archive::member(&file, context) else {

@@ -1,6 +1,7 @@
 //! `wget`: downloads the simulator's packages (`docs/reference/host.md` §8.2). No other URLs are
 //! reachable.
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -72,7 +73,7 @@ impl SimpleProgram for Wget {
                 &format!("403 Forbidden\n{time} ERROR 403: Forbidden.\n\n"),
                 context,
             );
-            context.report_rejection("wget", "no-such-file");
+            context.reject("wget", Reason::NoSuchFile);
             return EXIT_SERVER_ERROR;
         };
 

@@ -6,6 +6,7 @@ use std::fmt::Write;
 use dojo_base::{
     console::Prompt,
     program::{Event, Outcome, Waiting},
+    reason::Reason,
     versions::AmazonLinux,
 };
 use serde::{Deserialize, Serialize};
@@ -135,7 +136,7 @@ impl Yum {
         context.print_line(PLUGINS);
         if context.user != "root" {
             context.print_error_line("You need to be root to perform this command.");
-            context.report_rejection("yum", "permission-denied");
+            context.reject("yum", Reason::PermissionDenied);
             return Err(1);
         }
         if names.is_empty() {

@@ -20,6 +20,7 @@ mod redirection;
 use dojo_base::{
     console::Console,
     program::{InputKind, Waiting},
+    reason::Reason,
     saved::Value,
 };
 use serde::{Deserialize, Serialize};
@@ -318,15 +319,9 @@ impl Shell {
 
     /// Sets the exit status and reports the failed `command` as an event that lessons can match.
     /// This doesn't print an error message.
-    fn reject(
-        &mut self,
-        command: &str,
-        reason: &'static str,
-        status: i32,
-        context: &mut ProgramContext,
-    ) {
+    fn reject(&mut self, command: &str, reason: Reason, status: i32, context: &mut ProgramContext) {
         self.status = status;
-        context.report_rejection(command, reason);
+        context.reject(command, reason);
     }
 
     /// Shows a notice that `name` isn't simulated, and sets the exit status.

@@ -6,6 +6,7 @@ use std::collections::VecDeque;
 use dojo_base::{
     console::Prompt,
     program::{Event, Outcome, Waiting},
+    reason::Reason,
 };
 use serde::{Deserialize, Serialize};
 
@@ -22,7 +23,7 @@ pub trait FileOperation {
 
     /// The reason code to report when the operation fails on a file. Lessons use it to detect the
     /// failure.
-    const REJECTION_REASON: &'static str = "not-done";
+    const REJECTION_REASON: Reason = Reason::NotDone;
 
     /// Parses the arguments and returns the files to process, in order.
     ///
@@ -128,7 +129,7 @@ impl<W: FileOperation> EachFile<W> {
         if let Err(message) = self.operation.apply(&file, context) {
             if !message.is_empty() {
                 context.print_error_line(&format!("{}: {message}", W::NAME));
-                context.report_rejection(W::NAME, W::REJECTION_REASON);
+                context.reject(W::NAME, W::REJECTION_REASON);
             }
             context.report_missing_system_path(&file);
             self.status = 1;

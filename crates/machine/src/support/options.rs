@@ -5,6 +5,8 @@
 
 use std::slice::Iter;
 
+use dojo_base::reason::Reason;
+
 use crate::kernel::context::ProgramContext;
 
 /// The definition of a command-line option: its short and long names, and whether it takes a value.
@@ -175,7 +177,7 @@ impl OptionError {
                 context.print_error_line(&format!(
                     "{program}: {message}\n{usage}Try '{program} --help' for more information."
                 ));
-                context.report_rejection(program, "usage");
+                context.reject(program, Reason::Usage);
                 1
             }
         }

@@ -1,7 +1,7 @@
 //! Simulated downloads. Only the simulator's packages can be downloaded
 //! (`docs/reference/host.md` §8.1).
 
-use dojo_base::SIMULATOR;
+use dojo_base::{SIMULATOR, reason::Reason};
 
 use super::packages::Package;
 use crate::{files::Contents, kernel::context::ProgramContext, support::wording};
@@ -50,7 +50,7 @@ pub fn report_unsupported_url(url: &str, context: &mut ProgramContext) -> i32 {
     context.console.not_simulated(format!(
         "{SIMULATOR} isn't connected to the internet, so it can't download {url}.{hint}"
     ));
-    context.report_rejection("wget", "not-yet");
+    context.reject("wget", Reason::NotSimulated);
     NETWORK_FAILURE
 }
 

@@ -5,6 +5,7 @@ use dojo_base::{
     bytes::Bytes,
     crypto::keys::{Algorithm, ImportFormat, KeyMaterial, Task, TaskOutput},
     diagnosis::{self, Expected},
+    reason::Reason,
     saved::Value,
 };
 use serde_json::json;
@@ -78,7 +79,10 @@ impl Template {
             .option(&format!("{prefix}label"))
             .unwrap_or_default();
         if label.len() > LABEL_MAX {
-            return Err(CommandError::new("long-label", inferred::CLI_LONG_LABEL));
+            return Err(CommandError::new(
+                Reason::LongLabel,
+                inferred::CLI_LONG_LABEL,
+            ));
         }
 
         let changes = request
@@ -145,13 +149,13 @@ fn key_quorum(
 
     if management < 2 || usage < 2 {
         return Err(CommandError::new(
-            "key-quorum",
+            Reason::KeyQuorum,
             "The manage key and use key quorum values must be set to a value greater than 1",
         ));
     }
     if management.max(usage) > user_count {
         return Err(CommandError::new(
-            "key-quorum",
+            Reason::KeyQuorum,
             "Invalid quorum value provided.",
         ));
     }
@@ -169,7 +173,7 @@ fn initial_change(setting: &Setting, class: Class) -> Result<Change, CommandErro
     let is_allowed = match *attribute {
         Attribute::Token => {
             let message = "Token key attribute cannot be supplied via optional attributes";
-            return Err(CommandError::new(HsmError::BadAttribute.id(), message));
+            return Err(CommandError::new(HsmError::BadAttribute.reason(), message));
         }
         Attribute::Flag(
             Flag::AlwaysSensitive | Flag::NeverExtractable | Flag::Local | Flag::Trusted,
@@ -186,7 +190,7 @@ fn initial_change(setting: &Setting, class: Class) -> Result<Change, CommandErro
         Ok(setting.change())
     } else {
         Err(CommandError::new(
-            HsmError::AttributeReadOnly.id(),
+            HsmError::AttributeReadOnly.reason(),
             setting.not_allowed_message(),
         ))
     }

@@ -4,6 +4,7 @@
 use dojo_base::{
     crypto::keys::{Algorithm, KeyFile, Task, TaskOutput},
     event::HsmChange,
+    reason::Reason,
 };
 
 use super::{attributes::Setting, run_task};
@@ -42,7 +43,7 @@ impl CloudhsmCli {
         let found = self.select_key(request, "filter", replay, context)?;
         if request.role != Some(Role::CryptoUser) {
             return Err(
-                CommandError::new("share-with-admin", inferred::CLI_SHARE_WITH_ADMIN).into(),
+                CommandError::new(Reason::ShareWithAdmin, inferred::CLI_SHARE_WITH_ADMIN).into(),
             );
         }
 
@@ -66,7 +67,7 @@ impl CloudhsmCli {
         let name = request.option("name").unwrap_or_default();
         let value = request.list("value").join(" ");
         let setting = Setting::new(name, &value)
-            .map_err(|message| CommandError::new(HsmError::BadAttribute.id(), message))?;
+            .map_err(|message| CommandError::new(HsmError::BadAttribute.reason(), message))?;
         let found = self.select_key(request, "filter", replay, context)?;
 
         let key = found.key();
@@ -86,7 +87,7 @@ impl CloudhsmCli {
             .change_key(&found, &change, approvals.as_ref())
             .map_err(|error| match error {
                 ClientError::KeyOperation(error @ HsmError::AttributeReadOnly) => {
-                    CommandError::new(error.id(), setting.not_allowed_message())
+                    CommandError::new(error.reason(), setting.not_allowed_message())
                 }
                 other => other.into(),
             })?;
@@ -103,7 +104,7 @@ impl CloudhsmCli {
         let key = found.key();
 
         let wrong_encoding =
-            || CommandError::new("other-encoding", inferred::CLI_WRONG_ENCODING).into();
+            || CommandError::new(Reason::OtherEncoding, inferred::CLI_WRONG_ENCODING).into();
         let form = match (request.option("encoding"), key.class) {
             (Some("pem"), Class::Public) => KeyFile::Public,
             (Some("reference-pem"), Class::Private) => KeyFile::Reference(key.handle),

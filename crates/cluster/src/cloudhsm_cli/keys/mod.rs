@@ -20,6 +20,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     bytes::{Bytes, from_hex, to_hex},
     crypto::keys::{Hash, Task, TaskOutput},
+    reason::Reason,
 };
 
 use super::{
@@ -80,9 +81,9 @@ impl CloudhsmCli {
             }
 
             let id = if keys.is_empty() {
-                "no-key"
+                Reason::NoKey
             } else {
-                "several-keys"
+                Reason::SeveralKeys
             };
             let message = format!(
                 "Key selection criteria matched {} keys. Refine selection criteria to select a \
@@ -149,7 +150,7 @@ fn input_bytes(request: &Request, name: &str, replay: &mut Replay) -> Result<Byt
     BASE64_STANDARD
         .decode(request.option(name).unwrap_or_default())
         .map(Bytes)
-        .map_err(|_| CommandError::new("not-base64", inferred::CLI_NOT_BASE64).into())
+        .map_err(|_| CommandError::new(Reason::NotBase64, inferred::CLI_NOT_BASE64).into())
 }
 
 /// Parses `--hash-function`. Fails if `--mgf` specifies a different hash function.
@@ -159,7 +160,10 @@ fn hash_function(request: &Request) -> Result<Hash, CommandError> {
         .option("mgf")
         .is_some_and(|mgf| mgf.strip_prefix("mgf1-") != Some(name))
     {
-        return Err(CommandError::new("other-mgf", inferred::CLI_MGF_MISMATCH));
+        return Err(CommandError::new(
+            Reason::OtherMgf,
+            inferred::CLI_MGF_MISMATCH,
+        ));
     }
 
     Ok(match name {

@@ -1,6 +1,7 @@
 //! The `key replicate` command, which copies a key to a cloned cluster
 //! (`docs/reference/cloudhsm-cli-keys.md` §4.14).
 
+use dojo_base::reason::Reason;
 use serde_json::json;
 
 use crate::{
@@ -29,7 +30,7 @@ impl CloudhsmCli {
         if found.servers() != self.connections.connected() || found.copies().any(|copy| copy != key)
         {
             return Err(CommandError::new(
-                "key-inconsistent",
+                Reason::KeyInconsistent,
                 "The selected key is not synchronized throughout the cluster",
             )
             .into());
@@ -106,7 +107,7 @@ impl CloudhsmCli {
             failed = total;
         }
         let message = format!("Key replicate failed on {failed} of {total} connections");
-        Err(CommandError::new("not-replicated", message)
+        Err(CommandError::new(Reason::NotReplicated, message)
             .with_notice(has_conflict.then(|| CONFLICT.to_owned()))
             .into())
     }

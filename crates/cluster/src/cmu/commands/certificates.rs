@@ -1,7 +1,7 @@
 //! The `getCert` command, which saves one of the selected server's certificates to a file
 //! (`docs/reference/cmu.md` §9.22).
 
-use dojo_base::event::ToolEvent;
+use dojo_base::{event::ToolEvent, reason::Reason};
 
 use super::{file_error, param, reject};
 use crate::{
@@ -85,7 +85,11 @@ fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
     }
 
     if !replay.write(path, bytes)? {
-        return Ok(reject(request, &file_error("file-write", path), context));
+        return Ok(reject(
+            request,
+            &file_error(Reason::FileWrite, path),
+            context,
+        ));
     }
     context.console.print_line(wording::GET_CERT_SUCCESS);
     context.console.report(ToolEvent::CertificateSaved {

@@ -4,6 +4,7 @@
 use dojo_base::{
     diagnosis::{self, Expected},
     event::ToolEvent,
+    reason::Reason,
 };
 
 use super::report_rejected_request;
@@ -91,7 +92,7 @@ pub fn encrypt(
 pub fn report_outcome(request: &Request, failed: bool, context: &mut Context) {
     if failed {
         context.console.print_line(wording::ENABLING_FAILED);
-        report_rejected_request(request, "certificate", context);
+        report_rejected_request(request, Reason::Certificate, context);
     } else {
         context.console.report(ToolEvent::E2eEnabled);
     }

@@ -1,7 +1,7 @@
 //! Commands for logins, modes, and connections: `info`, `server`, `exit`, `quit`, `loginHSM`, and
 //! `logoutHSM` (`docs/reference/cmu.md` §9.2 to 9.5, 9.7 and 9.8).
 
-use dojo_base::{event::ToolEvent, program::Outcome};
+use dojo_base::{event::ToolEvent, program::Outcome, reason::Reason};
 
 use super::{
     SERVER_PARAM, TWO_FACTOR_PARAM, blank_line_header, param, password_param, two_factor, users,
@@ -226,7 +226,7 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
         && user.has_password(password)
     {
         return Err(CommandError::from(HsmError::LoginFailure)
-            .with_id("2fa-required")
+            .with_id(Reason::SecondFactorRequired)
             .into());
     }
 

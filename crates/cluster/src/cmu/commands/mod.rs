@@ -18,6 +18,7 @@ pub(super) mod users;
 use dojo_base::{
     console::{Effect, output_with_secrets},
     event::{Rejection, ToolEvent},
+    reason::Reason,
     replay::Replay,
 };
 
@@ -80,14 +81,14 @@ pub(super) fn print_unknown(word: &str, context: &mut Context) {
         .emit(Effect::Print(output_with_secrets(&message, passwords)));
 
     let (command, reason) = match table::find_name_ignoring_case(word) {
-        Some(name) if name == word => (name, "unknown-command"),
-        Some(name) => (name, "wrong-capitals"),
-        None => ("", "unknown-command"),
+        Some(name) if name == word => (name, Reason::UnknownCommand),
+        Some(name) => (name, Reason::WrongCapitals),
+        None => ("", Reason::UnknownCommand),
     };
     report_rejection(command, reason, None, context);
 }
 
-pub(super) fn report_startup_error(reason: &'static str, context: &mut Context) {
+pub(super) fn report_startup_error(reason: Reason, context: &mut Context) {
     report_rejection("", reason, None, context);
 }
 
@@ -98,14 +99,14 @@ pub(super) fn print_ambiguous(word: &str, candidates: &[&str], context: &mut Con
     for name in candidates {
         context.console.print_line(name);
     }
-    report_rejection("", "ambiguous-command", None, context);
+    report_rejection("", Reason::AmbiguousCommand, None, context);
 }
 
 pub(super) fn print_usage(command: &CmuCommand, context: &mut Context) {
     context
         .console
         .print_line(&fill(inferred::USAGE, &[("syntax", &command.syntax())]));
-    report_rejection(command.name, "usage", None, context);
+    report_rejection(command.name, Reason::Usage, None, context);
 }
 
 /// Prints and reports an error that aborts the whole command, as opposed to a per-server failure.
@@ -116,7 +117,7 @@ pub(super) fn reject(request: &Request, error: &CommandError, context: &mut Cont
 }
 
 /// Returns the error for a file that can't be opened. `id` is `file-read` or `file-write`.
-fn file_error(id: &'static str, path: &str) -> CommandError {
+fn file_error(id: Reason, path: &str) -> CommandError {
     CommandError {
         id,
         reason: fill(inferred::FILE_NOT_OPENED, &[("path", path)]),
@@ -126,29 +127,25 @@ fn file_error(id: &'static str, path: &str) -> CommandError {
 fn read_file<'a>(replay: &mut Replay<'a, TaskInput>, path: &str) -> Result<&'a [u8], Stop> {
     replay
         .read(path)?
-        .ok_or_else(|| file_error("file-read", path).into())
+        .ok_or_else(|| file_error(Reason::FileRead, path).into())
 }
 
 fn write_file(replay: &mut Replay<TaskInput>, path: &str, bytes: Vec<u8>) -> Result<(), Stop> {
     if replay.write(path, bytes)? {
         Ok(())
     } else {
-        Err(file_error("file-write", path).into())
+        Err(file_error(Reason::FileWrite, path).into())
     }
 }
 
 /// Reports an event for a rejected request, without printing anything.
-pub(super) fn report_rejected_request(
-    request: &Request,
-    reason: &'static str,
-    context: &mut Context,
-) {
+pub(super) fn report_rejected_request(request: &Request, reason: Reason, context: &mut Context) {
     report_rejection(request.command.name, reason, Some(request), context);
 }
 
 fn report_rejection(
     command: &str,
-    reason: &'static str,
+    reason: Reason,
     request: Option<&Request>,
     context: &mut Context,
 ) {
@@ -157,7 +154,7 @@ fn report_rejection(
         .report(ToolEvent::CommandRejected(Rejection {
             program: PROGRAM,
             command: command.to_owned(),
-            reason,
+            reason: reason.id(),
             user_type: request.and_then(|request| request.words.first().cloned()),
             user: request.and_then(|request| request.words.get(1).cloned()),
             placeholder: request
@@ -236,7 +233,7 @@ mod tests {
 
     fn prepare(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
         task.replay().read("first")?.ok_or(CommandError {
-            id: "file-read",
+            id: Reason::FileRead,
             reason: "no file".into(),
         })?;
         Ok(Next::Done)
@@ -275,7 +272,7 @@ mod tests {
             return Ok(reject(
                 &task.request,
                 &CommandError {
-                    id: "stopped",
+                    id: Reason::Other,
                     reason: "stopped".into(),
                 },
                 context,
@@ -561,7 +558,7 @@ mod tests {
         assert!(matches!(
             fixture.last_event(),
             ToolEvent::CommandRejected(Rejection {
-                reason: "stopped",
+                reason: "other",
                 ..
             })
         ));

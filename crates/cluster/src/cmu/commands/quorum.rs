@@ -4,6 +4,7 @@
 use dojo_base::{
     diagnosis::{self, Expected},
     event::{HsmChange, ToolEvent},
+    reason::Reason,
 };
 use sha2::{Digest, Sha256};
 
@@ -159,7 +160,7 @@ fn read_registration(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Ne
     if token.len() > MAX_REGISTRATION_TOKEN_SIZE {
         let reason = inferred::REGISTRATION_TOKEN_TOO_LONG.to_owned();
         return Err(CommandError {
-            id: "token-file-too-long",
+            id: Reason::TokenFileTooLong,
             reason,
         }
         .into());
@@ -286,7 +287,7 @@ fn read_approvals(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result
             .console
             .explain(diagnosis::explain(path, bytes, Expected::Text));
         return Err(CommandError {
-            id: "approval-file",
+            id: Reason::ApprovalFile,
             reason: inferred::BAD_APPROVAL_FILE.to_owned(),
         }
         .into());
@@ -354,8 +355,8 @@ fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Resul
         }
     }
     response.map_err(|error| match error {
-        HsmError::NoSuchUser => CommandError::from(error).with_id("approver-unknown"),
-        HsmError::QuorumMissing => CommandError::from(error).with_id("approval-too-few"),
+        HsmError::NoSuchUser => CommandError::from(error).with_id(Reason::ApproverUnknown),
+        HsmError::QuorumMissing => CommandError::from(error).with_id(Reason::ApprovalTooFew),
         _ => error.into(),
     })?;
 
@@ -434,7 +435,7 @@ fn set_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> R
 
     let response = target.perform(&Operation::SetMValue { service, value }, context);
     response.map_err(|error| match error {
-        HsmError::InvalidInput => CommandError::from(error).with_id("bad-m-value"),
+        HsmError::InvalidInput => CommandError::from(error).with_id(Reason::BadMValue),
         _ => error.into(),
     })?;
 

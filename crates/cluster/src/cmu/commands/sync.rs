@@ -5,7 +5,10 @@
 //! two servers, so it isn't a good model for a new command. It uses `Run::Once`, and it simulates
 //! latency by advancing the clock directly instead of waiting for a timer.
 
-use dojo_base::event::{HsmChange, ToolEvent};
+use dojo_base::{
+    event::{HsmChange, ToolEvent},
+    reason::Reason,
+};
 
 use super::{SERVER_PARAM, param};
 use crate::{
@@ -57,7 +60,7 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Ne
             context.console.print_line(wording::NOT_INSERTED);
             let reason = inferred::NOT_SYNCED.to_owned();
             Err(CommandError {
-                id: "user-exists-on-destination",
+                id: Reason::UserExistsOnDestination,
                 reason,
             }
             .into())
@@ -79,7 +82,7 @@ pub(super) fn source_and_destination(
         Some((from, to)) if from == to => {
             let reason = fill(inferred::BAD_SERVER_NUMBER, &[("value", request.word(1))]);
             Err(CommandError {
-                id: "bad-server-number",
+                id: Reason::BadServerNumber,
                 reason,
             })
         }

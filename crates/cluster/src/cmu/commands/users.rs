@@ -1,7 +1,10 @@
 //! Commands that manage users: `createUser`, `deleteUser`, and `changePswd`
 //! (`docs/reference/cmu.md` §9.10 to 9.12).
 
-use dojo_base::event::{HsmChange, ToolEvent};
+use dojo_base::{
+    event::{HsmChange, ToolEvent},
+    reason::Reason,
+};
 
 use super::{TWO_FACTOR_PARAM, param, password_param, two_factor};
 use crate::{
@@ -264,7 +267,7 @@ fn new_second_factor(
     if user_type == UserType::Cu {
         target.require_login(true, context)?;
         return Err(CommandError::from(HsmError::InvalidInput)
-            .with_id("2fa-not-co")
+            .with_id(Reason::SecondFactorForCu)
             .into());
     }
     two_factor::proof(target, task, None).map(Some)

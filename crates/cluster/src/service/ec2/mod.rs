@@ -10,6 +10,7 @@ pub(super) mod subnets;
 pub(super) mod tags;
 pub(super) mod vpcs;
 
+use dojo_base::reason::Reason;
 use serde_json::{Value, json};
 
 pub(super) use self::rules::{authorize, revoke};
@@ -30,7 +31,7 @@ fn error(code: &'static str, message: String) -> Stop {
     Stop::Ended(ApiError {
         code,
         message,
-        reason: "ec2",
+        reason: Reason::Ec2.id(),
         notice: None,
     })
 }
@@ -72,7 +73,7 @@ fn invalid_value_with_notice(message: String, cause: impl Into<String>) -> Stop 
     Stop::Ended(ApiError {
         code: "InvalidParameterValue",
         message,
-        reason: "ec2",
+        reason: Reason::Ec2.id(),
         notice: Some(cause.into()),
     })
 }

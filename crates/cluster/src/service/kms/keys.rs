@@ -7,6 +7,7 @@ use dojo_base::{
     bytes::{Bytes, to_hex},
     clock::LabTime,
     crypto::keys::{self, Algorithm, Task},
+    reason::Reason,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -90,7 +91,7 @@ impl KmsKey {
         if self.deletion_time().is_some() {
             return Err(error(
                 "KMSInvalidStateException",
-                "wrong-state",
+                Reason::WrongState,
                 inferred::KMS_PENDING,
                 &self.arn(),
             ));
@@ -222,7 +223,7 @@ fn check_key_type(call: &Call) -> Result<(), Stop> {
     if is_unsupported {
         return Err(error(
             "UnsupportedOperationException",
-            "key-type",
+            Reason::KeyType,
             inferred::KMS_KEY_TYPE,
             "",
         ));
@@ -234,7 +235,7 @@ fn requested_tags(call: &Call) -> Result<Tags, Stop> {
     let requested = call.get("Tags").as_array().map_or(&[][..], Vec::as_slice);
     if requested.len() > TAGS_MAX {
         let message = quota_message("tags", TAGS_MAX);
-        return Err(error("LimitExceededException", "quota", &message, ""));
+        return Err(error("LimitExceededException", Reason::Quota, &message, ""));
     }
 
     let mut tags = Tags::new();
@@ -243,7 +244,7 @@ fn requested_tags(call: &Call) -> Result<Tags, Stop> {
         if is_reserved(key) {
             return Err(error(
                 "TagException",
-                "malformed",
+                Reason::Malformed,
                 inferred::API_RESERVED_TAG,
                 key,
             ));
@@ -251,7 +252,7 @@ fn requested_tags(call: &Call) -> Result<Tags, Stop> {
         if tags.iter().any(|(other, _)| other == key) {
             return Err(error(
                 "TagException",
-                "malformed",
+                Reason::Malformed,
                 inferred::KMS_DUPLICATE_TAG,
                 key,
             ));
@@ -346,7 +347,7 @@ fn find_key(call: &Call) -> Result<(usize, usize), Stop> {
     }
     Err(error(
         "NotFoundException",
-        "not-found",
+        Reason::NotFound,
         inferred::KMS_NO_KEY,
         name,
     ))
@@ -381,7 +382,7 @@ pub fn get_policy(call: &mut Call) -> ApiResult {
     {
         return Err(error(
             "NotFoundException",
-            "not-found",
+            Reason::NotFound,
             inferred::KMS_NO_POLICY,
             "",
         ));
@@ -445,7 +446,7 @@ pub fn cancel_deletion(call: &mut Call) -> ApiResult {
     if key.deletion_time().is_none() {
         return Err(error(
             "KMSInvalidStateException",
-            "wrong-state",
+            Reason::WrongState,
             inferred::KMS_NOT_PENDING,
             &key.arn(),
         ));

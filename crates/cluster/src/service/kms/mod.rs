@@ -4,7 +4,7 @@
 pub(super) mod keys;
 pub(super) mod stores;
 
-use dojo_base::{bytes::to_hex, clock::LabTime};
+use dojo_base::{bytes::to_hex, clock::LabTime, reason::Reason};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -134,7 +134,7 @@ impl KeyStore {
     fn wrong_state(&self) -> Stop {
         error(
             "CustomKeyStoreInvalidStateException",
-            "wrong-state",
+            Reason::WrongState,
             inferred::KMS_STATE,
             &self.id,
         )
@@ -164,23 +164,23 @@ fn lineage(cluster: &Cluster) -> String {
 }
 
 /// Builds a KMS error from the message template `text`, substituting `id` for `{id}`.
-fn error(code: &'static str, reason: &'static str, text: &str, id: &str) -> Stop {
+fn error(code: &'static str, reason: Reason, text: &str, id: &str) -> Stop {
     Stop::Ended(ApiError {
         code,
         message: fill(text, &[("id", id)]),
-        reason,
+        reason: reason.id(),
         notice: None,
     })
 }
 
 fn validation_error(text: &str) -> Stop {
-    error("ValidationException", "malformed", text, "")
+    error("ValidationException", Reason::Malformed, text, "")
 }
 
 fn store_not_found(id: &str) -> Stop {
     error(
         "CustomKeyStoreNotFoundException",
-        "not-found",
+        Reason::NotFound,
         inferred::KMS_NO_STORE,
         id,
     )
@@ -203,7 +203,7 @@ fn check_zones(cluster: &Cluster) -> Result<(), Stop> {
     let text = "CloudHSM cluster must contain active HSMs in at least two Availability Zones";
     Err(error(
         "CloudHsmClusterInvalidConfigurationException",
-        "one-zone",
+        Reason::OneZone,
         text,
         "",
     ))

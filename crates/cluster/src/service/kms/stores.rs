@@ -4,6 +4,7 @@
 use dojo_base::{
     bytes::to_hex,
     clock::{Era, LabTime},
+    reason::Reason,
 };
 use serde_json::{Value, json};
 
@@ -36,7 +37,7 @@ fn check_name_is_free(call: &Call, name: &str) -> Result<(), Stop> {
     if call.stores().any(|store| store.name == name) {
         return Err(error(
             "CustomKeyStoreNameInUseException",
-            "name-in-use",
+            Reason::NameInUse,
             inferred::KMS_NAME,
             name,
         ));
@@ -48,7 +49,7 @@ fn active_cluster<'a>(call: &'a Call, id: &str) -> Result<&'a Cluster, Stop> {
     let Some(index) = call.existing_cluster(id) else {
         return Err(error(
             "CloudHsmClusterNotFoundException",
-            "not-found",
+            Reason::NotFound,
             inferred::KMS_NO_CLUSTER,
             id,
         ));
@@ -57,7 +58,7 @@ fn active_cluster<'a>(call: &'a Call, id: &str) -> Result<&'a Cluster, Stop> {
     if cluster.state() != ClusterState::Active {
         return Err(error(
             "CloudHsmClusterNotActiveException",
-            "wrong-state",
+            Reason::WrongState,
             inferred::API_STATE,
             id,
         ));
@@ -85,7 +86,7 @@ pub fn create(call: &mut Call) -> ApiResult {
     if call.stores().any(|store| store.lineage == lineage) {
         return Err(error(
             "CloudHsmClusterInUseException",
-            "cluster-in-use",
+            Reason::ClusterInUse,
             inferred::KMS_CLUSTER_IN_USE,
             cluster_id,
         ));
@@ -94,7 +95,7 @@ pub fn create(call: &mut Call) -> ApiResult {
     if !cluster.is_owned_by(trust_anchor.as_bytes()) {
         return Err(error(
             "IncorrectTrustAnchorException",
-            "trust-anchor",
+            Reason::TrustAnchor,
             inferred::API_TRUST_ANCHOR,
             "",
         ));
@@ -326,7 +327,7 @@ pub fn update(call: &mut Call) -> ApiResult {
     if store.lineage.clone().or_else(from_backup) != Some(lineage(cluster)) {
         return Err(error(
             "CloudHsmClusterNotRelatedException",
-            "not-related",
+            Reason::NotRelated,
             inferred::KMS_NOT_RELATED,
             &cluster_id,
         ));
@@ -359,7 +360,7 @@ pub fn delete(call: &mut Call) -> ApiResult {
     if !store.keys().is_empty() {
         return Err(error(
             "CustomKeyStoreHasCMKsException",
-            "has-keys",
+            Reason::HasKeys,
             inferred::KMS_HAS_KEYS,
             &store.id,
         ));

@@ -9,6 +9,7 @@ use archive::Stream;
 use dojo_base::{
     SIMULATOR,
     clock::{Era, LabTime},
+    reason::Reason,
 };
 use pattern::FilterPattern;
 use serde_json::{Value, json};
@@ -28,7 +29,7 @@ fn invalid(message: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
         code: "InvalidParameterException",
         message: message.into(),
-        reason: "malformed",
+        reason: Reason::Malformed.id(),
         notice: None,
     })
 }
@@ -65,7 +66,7 @@ fn selected_streams(call: &Call, limit: usize) -> Result<Vec<Stream>, Stop> {
         return Err(Stop::Ended(ApiError {
             code: "ResourceNotFoundException",
             message: inferred::LOGS_NO_GROUP.to_owned(),
-            reason: "no-log-group",
+            reason: Reason::NoLogGroup.id(),
             notice: None,
         }));
     }

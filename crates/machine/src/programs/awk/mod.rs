@@ -14,7 +14,7 @@ mod value;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_base::SIMULATOR;
+use dojo_base::{SIMULATOR, reason::Reason};
 use serde::{Deserialize, Serialize};
 
 use self::{
@@ -313,7 +313,7 @@ impl Awk {
         context.print_error_line(&format!(
             "{prefix}{source_line}\n{prefix}{padding}^ {message}"
         ));
-        context.report_rejection(Self::NAME, "usage");
+        context.reject(Self::NAME, Reason::Usage);
         1
     }
 

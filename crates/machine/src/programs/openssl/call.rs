@@ -11,6 +11,7 @@ use dojo_base::{
     clock::LabTime,
     crypto::{Job, JobOutput, RsaKeySearch},
     event::ToolEvent,
+    reason::Reason,
     replay::{self, RecordedResponse, Replay},
     versions::OpenSsl,
 };
@@ -171,17 +172,17 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Like [`Self::fail`], but also reports a rejection event. `reason` is an ID, such as
     /// `key-mismatch`, that lessons can match.
-    pub fn reject(&mut self, reason: &'static str, lines: &str) -> Stop {
+    pub fn reject(&mut self, reason: Reason, lines: &str) -> Stop {
         let stop = self.fail(lines);
         self.context
             .console
-            .report(ToolEvent::rejected("openssl", self.name, reason));
+            .report(ToolEvent::failed("openssl", self.name, reason));
         stop
     }
 
     /// Like [`Self::fail`], but also reports a rejection event with the reason `usage`.
     pub fn usage_error(&mut self, message: &str) -> Stop {
-        self.context.report_rejection("openssl", "usage");
+        self.context.reject("openssl", Reason::Usage);
         self.fail(message)
     }
 

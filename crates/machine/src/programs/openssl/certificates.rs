@@ -14,6 +14,7 @@ use dojo_base::{
         },
     },
     event::ToolEvent,
+    reason::Reason,
 };
 
 use super::{
@@ -109,7 +110,7 @@ impl Call<'_, '_> {
                 )
             }
         };
-        Err(self.reject("no-certificate", &message))
+        Err(self.reject(Reason::NoCertificate, &message))
     }
 
     /// Reads the first CSR from the `-in` file, or from standard input if there's no `-in`.
@@ -142,7 +143,7 @@ impl Call<'_, '_> {
             (Err(error), false) if is_req => messages::open_error_with_summary(file, "r", error),
             (Err(error), false) => format!("{file}: {}", wording::linux_error(error)),
         };
-        Err(self.reject("no-request", &message))
+        Err(self.reject(Reason::NoRequest, &message))
     }
 
     /// Writes `preamble` (the output of display options such as `-text`), followed by the encoded
@@ -292,7 +293,7 @@ impl Call<'_, '_> {
             error_lines(&[messages::KEY_MISMATCH])
         };
         self.reject(
-            "key-mismatch",
+            Reason::KeyMismatch,
             &format!("CA certificate and CA private key do not match\n{details}"),
         )
     }

@@ -3,6 +3,7 @@
 use dojo_base::{
     bytes::Bytes,
     crypto::{self, Encryption, Job, JobError, JobOutput, KeyFormat, KeyKind},
+    reason::Reason,
 };
 
 use super::{
@@ -102,12 +103,15 @@ impl Call<'_, '_> {
             } else {
                 messages::bad_decrypt(&bytes)
             };
-            ("wrong-passphrase", details)
+            (Reason::WrongPassphrase, details)
         } else if self.is_v3() || (is_public && self.name == "dgst") {
             // In OpenSSL 1.0.2, `dgst` gives no details when it can't load a public key.
-            ("no-key", String::new())
+            (Reason::NoKey, String::new())
         } else {
-            ("no-key", messages::invalid_key(&bytes, is_der, is_public))
+            (
+                Reason::NoKey,
+                messages::invalid_key(&bytes, is_der, is_public),
+            )
         };
         Err(self.reject(reason, format!("{summary}\n{details}").trim_end()))
     }

@@ -38,6 +38,7 @@ use dojo_base::{
     crypto::{Job, JobOutput},
     event::ToolEvent,
     program::{Event, Outcome, Waiting},
+    reason::Reason,
     versions::OpenSsl,
 };
 use serde::{Deserialize, Serialize};
@@ -258,7 +259,7 @@ fn reject_command(name: &str, context: &mut ProgramContext) -> i32 {
         return context.report_unsupported(&format!("openssl {name}"));
     }
 
-    context.report_rejection("openssl", "usage");
+    context.reject("openssl", Reason::Usage);
     if is_version_3 {
         context.print_error_line(&format!(
             "Invalid command '{name}'; type \"help\" for a list."

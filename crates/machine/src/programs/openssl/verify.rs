@@ -4,6 +4,7 @@
 use dojo_base::{
     crypto::x509::{Certificate, Chain, ChainError, Extension, Kind, Task, TaskOutput},
     event::ToolEvent,
+    reason::Reason,
 };
 
 use super::{
@@ -156,7 +157,7 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
             root: root.common_name().to_owned(),
             length: chain.subjects.len(),
         },
-        _ => ToolEvent::rejected("openssl", "verify", "broken-chain"),
+        _ => ToolEvent::failed("openssl", "verify", Reason::BrokenChain),
     };
     call.context.console.report(event);
     is_valid

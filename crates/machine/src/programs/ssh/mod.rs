@@ -11,6 +11,7 @@ use dojo_base::{
     console::Prompt,
     event::ToolEvent,
     program::{Event, InputKind, Outcome, Waiting},
+    reason::Reason,
 };
 use serde::{Deserialize, Serialize};
 
@@ -153,7 +154,7 @@ impl Ssh {
             Ok(options) => options,
             Err(OptionError::Usage) => {
                 context.print_error_line(USAGE);
-                return fail(context, "usage");
+                return fail(context, Reason::Usage);
             }
             Err(OptionError::Unsupported(option)) => {
                 return Err(Outcome::Exited(
@@ -267,9 +268,9 @@ impl Ssh {
         }
         context.print_error_line("Permission denied (publickey,gssapi-keyex,gssapi-with-mic).");
         let reason = if self.unprotected_key.is_some() {
-            "unprotected-key"
+            Reason::UnprotectedKey
         } else {
-            "permission-denied"
+            Reason::PermissionDenied
         };
         fail(context, reason)
     }
@@ -299,7 +300,7 @@ fn has_valid_credentials(options: &Options, context: &ProgramContext) -> bool {
 
 fn reject_host_key(context: &mut ProgramContext) -> Handshake {
     context.print_error_line("Host key verification failed.");
-    fail(context, "host-key")
+    fail(context, Reason::HostKey)
 }
 
 fn report_unreachable(host: &str, port: u16, context: &mut ProgramContext) -> Handshake {
@@ -307,19 +308,19 @@ fn report_unreachable(host: &str, port: u16, context: &mut ProgramContext) -> Ha
         context.print_error_line(&format!(
             "ssh: connect to host {host} port {port}: Connection timed out"
         ));
-        fail(context, "timed-out")
+        fail(context, Reason::TimedOut)
     } else {
         context.print_error_line(&format!(
             "ssh: Could not resolve hostname {host}: Name or service not known"
         ));
-        fail(context, "no-such-host")
+        fail(context, Reason::NoSuchHost)
     }
 }
 
 /// Reports the failed connection as an event that lessons can match, and exits.
-fn fail(context: &mut ProgramContext, reason: &'static str) -> Handshake {
+fn fail(context: &mut ProgramContext, reason: Reason) -> Handshake {
     context
         .console
-        .report(ToolEvent::rejected("ssh", "ssh", reason));
+        .report(ToolEvent::failed("ssh", "ssh", reason));
     Err(Outcome::Exited(EXIT_ERROR))
 }

@@ -1,6 +1,6 @@
 //! The Windows `certutil` command. Only `-hashfile`, `-encode`, and `-decode` are simulated.
 
-use dojo_base::bytes::to_hex;
+use dojo_base::{bytes::to_hex, reason::Reason};
 use md5::Md5;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256, Sha384, Sha512};
@@ -109,7 +109,7 @@ impl SimpleProgram for Certutil {
                     "CertUtil: -{command} command FAILED: 0x{code:08x} ({name})\n\
                      CertUtil: {message}"
                 ));
-                context.report_rejection("certutil", "not-done");
+                context.reject("certutil", Reason::NotDone);
                 code.cast_signed()
             }
             Err(Error::Unsupported) => 1,

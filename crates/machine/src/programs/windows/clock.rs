@@ -4,6 +4,7 @@
 use dojo_base::{
     console::Prompt,
     program::{Event, Outcome, Waiting},
+    reason::Reason,
 };
 use serde::{Deserialize, Serialize};
 
@@ -75,7 +76,7 @@ fn handle_event(
             context
                 .console
                 .not_simulated("You can't change the date or time in a lab.");
-            context.report_rejection(command, "not-yet");
+            context.reject(command, Reason::NotSimulated);
             Outcome::Exited(1)
         }
         Event::EndOfInput => Outcome::Exited(0),

@@ -1,6 +1,7 @@
 //! The cmd built-in `copy`, which copies files or concatenates them with `+`
 //! (`docs/reference/host.md` §14.4).
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use super::{Arguments, target::Target};
@@ -33,7 +34,7 @@ pub struct Copy {
 
 impl FileOperation for Copy {
     const NAME: &'static str = "copy";
-    const REJECTION_REASON: &'static str = "not-copied";
+    const REJECTION_REASON: Reason = Reason::NotCopied;
 
     fn start(
         &mut self,
@@ -56,7 +57,7 @@ impl FileOperation for Copy {
             2 => operands.remove(1),
             _ => {
                 context.print_error_line(INCORRECT_SYNTAX);
-                context.report_rejection(Self::NAME, "usage");
+                context.reject(Self::NAME, Reason::Usage);
                 return Err(1);
             }
         };
@@ -115,7 +116,7 @@ impl FileOperation for Copy {
 
         self.skip_summary = message != ACCESS_DENIED;
         context.print_error_line(message);
-        context.report_rejection(Self::NAME, Self::REJECTION_REASON);
+        context.reject(Self::NAME, Self::REJECTION_REASON);
         Err(String::new())
     }
 

@@ -1,5 +1,6 @@
 //! The cmd built-in `del` (or `erase`), which deletes files.
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use super::{Arguments, find_recursively};
@@ -88,7 +89,7 @@ impl FileOperation for Del {
         if found.is_empty() && !is_directory {
             let display_path = context.files().style().display(&path);
             context.print_error_line(&format!("Could Not Find {display_path}"));
-            context.report_rejection(Self::NAME, "no-such-file");
+            context.reject(Self::NAME, Reason::NoSuchFile);
             // The real `del` exits with status 0 even if it can't find the file.
             return Ok(());
         }
@@ -101,7 +102,7 @@ impl FileOperation for Del {
                     "{display_path}\n{}",
                     wording::windows_error(error)
                 ));
-                context.report_rejection(Self::NAME, Self::REJECTION_REASON);
+                context.reject(Self::NAME, Self::REJECTION_REASON);
                 return Err(String::new());
             }
             if self.is_recursive {

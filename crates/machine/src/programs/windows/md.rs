@@ -1,5 +1,6 @@
 //! The cmd built-in `md` (or `mkdir`), which creates directories, including any missing parents.
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -31,7 +32,7 @@ fn create(operand: &str, context: &mut ProgramContext) -> i32 {
     let now = context.now();
     if context.files().find(&path, &user).is_ok() {
         context.print_error_line(&format!("A subdirectory or file {operand} already exists."));
-        context.report_rejection("md", "not-done");
+        context.reject("md", Reason::NotDone);
         return 1;
     }
 
@@ -49,7 +50,7 @@ fn create(operand: &str, context: &mut ProgramContext) -> i32 {
             .create_directory(directory, 0o755, &user, now)
         {
             context.print_error_line(wording::windows_error(error));
-            context.report_rejection("md", "not-done");
+            context.reject("md", Reason::NotDone);
             return 1;
         }
     }

@@ -28,6 +28,8 @@ pub mod tasklist;
 pub mod r#type;
 pub mod r#where;
 
+use dojo_base::reason::Reason;
+
 use crate::{kernel::context::ProgramContext, support::wildcards::matches};
 
 /// A command's arguments, separated into switches and operands.
@@ -73,7 +75,7 @@ impl Arguments {
                 }
                 if !supported.contains(&name.as_str()) {
                     context.print_error_line(&format!("Invalid switch - \"{switch}\"."));
-                    context.report_rejection(command, "usage");
+                    context.reject(command, Reason::Usage);
                     return Err(1);
                 }
                 parsed.switches.push(name + value);

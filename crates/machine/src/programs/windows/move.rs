@@ -1,5 +1,6 @@
 //! The cmd built-in `move`, which moves or renames files and directories.
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use super::{Arguments, target::Target};
@@ -36,7 +37,7 @@ impl FileOperation for Move {
             [source, target] => (source.clone(), target.as_str()),
             _ => {
                 context.print_error_line(INCORRECT_SYNTAX);
-                context.report_rejection(Self::NAME, "usage");
+                context.reject(Self::NAME, Reason::Usage);
                 return Err(1);
             }
         };
@@ -87,7 +88,7 @@ impl FileOperation for Move {
         if let Err(message) = result {
             self.has_failed = true;
             context.print_error_line(message);
-            context.report_rejection(Self::NAME, Self::REJECTION_REASON);
+            context.reject(Self::NAME, Self::REJECTION_REASON);
             return Err(String::new());
         }
 

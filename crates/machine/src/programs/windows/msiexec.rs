@@ -1,6 +1,7 @@
 //! The Windows `msiexec /i` command, which installs one of the simulator's packages
 //! (`docs/reference/host.md` §14.3).
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -33,7 +34,7 @@ impl SimpleProgram for Msiexec {
             context.console.notice(format!(
                 "{file} doesn't exist or isn't an installer package. Nothing was installed."
             ));
-            context.report_rejection("msiexec", "no-such-file");
+            context.reject("msiexec", Reason::NoSuchFile);
             return PACKAGE_OPEN_FAILED;
         };
 

@@ -1,6 +1,7 @@
 //! The Windows `net start` and `net stop` commands, which list, start, and stop services
 //! (`docs/reference/host.md` §14.3).
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
@@ -90,6 +91,6 @@ fn fail(message: &str, help_number: u16, context: &mut ProgramContext) -> i32 {
     context.print_error_line(&format!(
         "{message}\n\nMore help is available by typing NET HELPMSG {help_number}.\n"
     ));
-    context.report_rejection("net", "service");
+    context.reject("net", Reason::Service);
     2
 }

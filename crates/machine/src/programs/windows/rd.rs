@@ -54,7 +54,7 @@ impl FileOperation for Rd {
             return Ok(());
         };
         context.print_error_line(message);
-        context.report_rejection(Self::NAME, Self::REJECTION_REASON);
+        context.reject(Self::NAME, Self::REJECTION_REASON);
         Err(String::new())
     }
 }

@@ -1,5 +1,6 @@
 //! The cmd built-in `ren` (or `rename`), which renames files within their directory.
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -19,7 +20,7 @@ impl SimpleProgram for Ren {
         let Err(message) = result else { return 0 };
 
         context.print_error_line(message);
-        context.report_rejection("ren", "not-done");
+        context.reject("ren", Reason::NotDone);
         1
     }
 }

@@ -1,5 +1,6 @@
 //! The Windows `sc` command, which queries, starts, and stops services.
 
+use dojo_base::reason::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -80,7 +81,7 @@ fn control_service(command: &str, name: &str, context: &mut ProgramContext) -> i
 /// Prints the error for a failed Windows API call and returns `code` as the exit status.
 fn fail(api_call: &str, code: u16, message: &str, context: &mut ProgramContext) -> i32 {
     context.print_error_line(&format!("[SC] {api_call} FAILED {code}:\n\n{message}\n"));
-    context.report_rejection("sc", "service");
+    context.reject("sc", Reason::Service);
     i32::from(code)
 }
 

@@ -1,6 +1,6 @@
 //! Decides where a script continues after a step stops early.
 
-use dojo_base::SIMULATOR;
+use dojo_base::{SIMULATOR, reason::Reason};
 
 use super::{Expander, Halt, Mode, Shell, Version, frame::Frame, script::Step};
 use crate::kernel::context::ProgramContext;
@@ -97,7 +97,7 @@ impl Shell {
     pub(super) fn abort_with_notice(&mut self, reason: &str, context: &mut ProgramContext) {
         let notice = format!("{reason} The command wasn't run.");
         context.console.not_simulated(notice);
-        context.report_rejection("", "not-yet");
+        context.reject("", Reason::NotSimulated);
         self.abort(1, context);
     }
 

@@ -1,6 +1,6 @@
 //! Expands and opens a command's redirections.
 
-use dojo_base::event::ToolEvent;
+use dojo_base::{event::ToolEvent, reason::Reason};
 
 use super::{Expander, Halt, Shell, Version};
 use crate::{
@@ -199,7 +199,7 @@ impl Shell {
         if error == FileError::Missing {
             context.report_missing_system_path(path);
         }
-        self.reject(path, "redirection", 1, context);
+        self.reject(path, Reason::Redirection, 1, context);
     }
 }
 
@@ -280,6 +280,6 @@ fn expand_target(expander: &mut Expander, word: &str) -> Result<Option<String>, 
     }
     let Expander { shell, context, .. } = expander;
     shell.print_error(&format!("{word}: ambiguous redirect"), context);
-    shell.reject(word, "redirection", 1, context);
+    shell.reject(word, Reason::Redirection, 1, context);
     Ok(None)
 }

@@ -1,6 +1,6 @@
 //! Reports the errors that the parser finds.
 
-use dojo_base::SIMULATOR;
+use dojo_base::{SIMULATOR, reason::Reason};
 
 use super::{
     Expander, Mode, Shell, Version,
@@ -26,10 +26,10 @@ impl Shell {
         self.print_parse_error(&error, text, context);
         if matches!(error, ParseError::Unsupported(_)) {
             self.status = SYNTAX_ERROR;
-            context.report_rejection("", "not-yet");
+            context.reject("", Reason::NotSimulated);
         } else {
             self.status = self.syntax_error_status(&error, version);
-            context.report_rejection("", "syntax");
+            context.reject("", Reason::Syntax);
             self.warn_about_unread_document(text, context);
         }
         if version == Version::V5_2 && !self.bash.exits_on_error() {

@@ -1,6 +1,7 @@
 //! The `set /a` command.
 
 use brush_parser::ast::{ArithmeticExpr, ArithmeticTarget};
+use dojo_base::reason::Reason;
 
 use super::{Interpreter, set_variable, variable};
 use crate::shell::arithmetic::{self, Evaluator, MathError};
@@ -21,12 +22,17 @@ impl Interpreter<'_, '_> {
             Ok(Err(MathError::DivisionByZero)) => {
                 self.fail(
                     "set",
-                    "usage",
+                    Reason::Usage,
                     DIVIDE_BY_ZERO_STATUS,
                     "Divide by zero error.",
                 );
             }
-            _ => self.fail("set", "usage", MISSING_OPERAND_STATUS, "Missing operand."),
+            _ => self.fail(
+                "set",
+                Reason::Usage,
+                MISSING_OPERAND_STATUS,
+                "Missing operand.",
+            ),
         }
     }
 }

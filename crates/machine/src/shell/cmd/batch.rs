@@ -2,6 +2,8 @@
 
 use std::{iter, rc::Rc};
 
+use dojo_base::reason::Reason;
+
 use super::{
     Interpreter, expansion,
     parser::{self, ParseError},
@@ -51,7 +53,7 @@ impl Interpreter<'_, '_> {
                  Recursion Count={CALL_DEPTH_MAX}, Stack Usage=90 percent\n\
                  ******       B A T C H   PROCESSING IS   A B O R T E D       ******"
             );
-            self.fail("", "syntax", 1, &message);
+            self.fail("", Reason::Syntax, 1, &message);
             return;
         }
 
@@ -138,7 +140,7 @@ impl Interpreter<'_, '_> {
     pub fn call_label(&mut self, label: &str, tail: &str) {
         let Some(batch) = self.shell.cmd.current_batch() else {
             let message = "Invalid attempt to call batch label outside of batch script.";
-            self.fail("call", "usage", 1, message);
+            self.fail("call", Reason::Usage, 1, message);
             return;
         };
         let Some(next) = find_label(batch, label) else {
@@ -158,7 +160,7 @@ impl Interpreter<'_, '_> {
     fn report_missing_label(&mut self, command: &str, label: &str) {
         let name = label.trim_start_matches(':');
         let message = format!("The system cannot find the batch label specified - {name}");
-        self.fail(command, "usage", 1, &message);
+        self.fail(command, Reason::Usage, 1, &message);
     }
 }
 

@@ -4,6 +4,8 @@
 //! cmd's other built-ins, such as `dir`, are implemented as ordinary programs. In this module,
 //! `tail` is the text that follows the command's name.
 
+use dojo_base::reason::Reason;
+
 use super::{
     Interpreter, expansion,
     parser::{LINE_MAX, ParseError},
@@ -41,7 +43,7 @@ impl Interpreter<'_, '_> {
             "c:" => {}
             drive if drive.len() == 2 && drive.ends_with(':') => {
                 let message = "The system cannot find the drive specified.";
-                self.fail(drive, "no-such-file", 1, message);
+                self.fail(drive, Reason::NoSuchFile, 1, message);
             }
             command if tail == "/?" && self.context.is_built_in(command) => {
                 self.shell
@@ -113,7 +115,7 @@ impl Interpreter<'_, '_> {
                 FileError::Missing | FileError::IsADirectory => PATH_NOT_FOUND,
                 _ => ACCESS_DENIED,
             };
-            self.fail("cd", "no-such-file", 1, message);
+            self.fail("cd", Reason::NoSuchFile, 1, message);
         }
     }
 
@@ -138,7 +140,7 @@ impl Interpreter<'_, '_> {
             _ => {
                 let assignment = strip_outer_quotes(tail);
                 match assignment.split_once('=') {
-                    Some(("", _)) => self.fail("set", "usage", 1, INCORRECT_SYNTAX),
+                    Some(("", _)) => self.fail("set", Reason::Usage, 1, INCORRECT_SYNTAX),
                     Some((name, value)) => set_variable(self.shell, name, value, self.context),
                     None => self.list_variables(assignment.trim()),
                 }
@@ -163,7 +165,7 @@ impl Interpreter<'_, '_> {
             .collect();
         if lines.is_empty() {
             let message = format!("Environment variable {prefix} not defined");
-            self.fail("set", "usage", 1, &message);
+            self.fail("set", Reason::Usage, 1, &message);
         } else {
             self.context.print_line(&lines.join("\n"));
         }
@@ -177,7 +179,7 @@ impl Interpreter<'_, '_> {
                 self.shell.cmd.pending_prompt =
                     Some(PendingPrompt::Variable(name.to_owned(), text));
             }
-            _ => self.fail("set", "usage", 1, INCORRECT_SYNTAX),
+            _ => self.fail("set", Reason::Usage, 1, INCORRECT_SYNTAX),
         }
     }
 

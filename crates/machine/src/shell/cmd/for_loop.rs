@@ -2,6 +2,8 @@
 
 use std::{iter, ops::RangeInclusive};
 
+use dojo_base::reason::Reason;
+
 use super::{
     Interpreter,
     ast::{ForKind, Node},
@@ -216,7 +218,7 @@ impl Interpreter<'_, '_> {
         } else {
             match self.read_files(set) {
                 Ok(text) => self.loop_over_lines(&text, &options, variable, body),
-                Err(message) => self.fail("for", "no-such-file", 1, &message),
+                Err(message) => self.fail("for", Reason::NoSuchFile, 1, &message),
             }
         }
     }

@@ -20,6 +20,7 @@ mod words;
 use dojo_base::{
     SIMULATOR,
     program::{Event, Outcome},
+    reason::Reason,
 };
 
 pub(super) use self::state::Cmd;
@@ -194,7 +195,7 @@ impl<'a, 'b> Interpreter<'a, 'b> {
                     self.push(Task::RestoreStreams(outer));
                     self.push(Task::Run(*node));
                 }
-                Err(message) => self.fail("", "no-such-file", 1, message),
+                Err(message) => self.fail("", Reason::NoSuchFile, 1, message),
             },
             Node::If {
                 condition,
@@ -392,31 +393,31 @@ impl<'a, 'b> Interpreter<'a, 'b> {
         match error {
             ParseError::Unexpected(token) => {
                 let message = format!("{token} was unexpected at this time.");
-                self.fail("", "syntax", 255, &message);
+                self.fail("", Reason::Syntax, 255, &message);
             }
             ParseError::Incomplete | ParseError::Syntax => {
-                self.fail("", "syntax", 255, INCORRECT_SYNTAX);
+                self.fail("", Reason::Syntax, 255, INCORRECT_SYNTAX);
             }
-            ParseError::TooLong => self.fail("", "syntax", 1, "The input line is too long."),
+            ParseError::TooLong => self.fail("", Reason::Syntax, 1, "The input line is too long."),
             ParseError::Unsupported(feature) => {
                 self.context.console.not_simulated(format!(
                     "{SIMULATOR} doesn't simulate {feature} in Command Prompt. Nothing was run."
                 ));
-                self.reject("", "not-yet", 1);
+                self.reject("", Reason::NotSimulated, 1);
             }
         }
     }
 
     /// Prints `message` to standard error, marks the current command as failed, and sets
     /// `%ERRORLEVEL%` to `status`. `command` and `reason` go into an event that lessons can match.
-    fn fail(&mut self, command: &str, reason: &'static str, status: i32, message: &str) {
+    fn fail(&mut self, command: &str, reason: Reason, status: i32, message: &str) {
         self.context.print_error_line(message);
         self.reject(command, reason, status);
     }
 
     /// Marks the current command as failed and sets `%ERRORLEVEL%` to `status`, without printing
     /// anything. `command` and `reason` go into an event that lessons can match.
-    fn reject(&mut self, command: &str, reason: &'static str, status: i32) {
+    fn reject(&mut self, command: &str, reason: Reason, status: i32) {
         self.shell.reject(command, reason, status, self.context);
         self.shell.cmd.has_failed = true;
     }

@@ -1,5 +1,7 @@
 //! Resolves a cmd command name to a program, a batch file, or another shell, and starts it.
 
+use dojo_base::reason::Reason;
+
 use super::{
     Interpreter,
     ast::Node,
@@ -119,7 +121,7 @@ impl Interpreter<'_, '_> {
             .find(|argument| argument.parse::<u32>().is_ok())
         else {
             let message = "ERROR: Invalid syntax.\nType \"TIMEOUT /?\" for usage.";
-            self.fail("timeout", "usage", 1, message);
+            self.fail("timeout", Reason::Usage, 1, message);
             return;
         };
 
@@ -207,7 +209,7 @@ impl Interpreter<'_, '_> {
             self.shell.report_other_machine(command, self.context);
         } else if command.contains('\\') && !self.can_enter(&self.context.resolve(command).parent())
         {
-            self.fail(command, "command-not-found", 1, PATH_NOT_FOUND);
+            self.fail(command, Reason::CommandNotFound, 1, PATH_NOT_FOUND);
         } else {
             let quote = if line.quoted { "\"" } else { "" };
             let message = format!(
@@ -216,7 +218,7 @@ impl Interpreter<'_, '_> {
             );
             self.fail(
                 command,
-                "command-not-found",
+                Reason::CommandNotFound,
                 NOT_RECOGNIZED_STATUS,
                 &message,
             );

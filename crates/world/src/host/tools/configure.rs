@@ -1,6 +1,7 @@
 //! The Client SDK 3 `configure` tool. Only the options that set which HSMs the client connects to
 //! are simulated (`docs/reference/cmu.md` §2.3, `docs/reference/host.md` §9).
 
+use dojo_base::reason::Reason;
 use dojo_cluster::{client::CMU_PORT, inferred, inferred::fill};
 use dojo_machine::{ProgramContext, SimpleProgram};
 use serde::{Deserialize, Serialize};
@@ -35,7 +36,7 @@ impl SimpleProgram for Configure {
                 "HSM Dojo doesn't simulate configure --ssl. {consequence}."
             ));
             if words.is_empty() {
-                context.report_rejection("configure", "not-yet");
+                context.reject("configure", Reason::NotSimulated);
                 return 1;
             }
         }
@@ -110,7 +111,7 @@ fn configure_from_cluster(address: &str, context: &mut ProgramContext) -> Result
         Some(index) if can_connect => index,
         _ => {
             context.console.explain(explain_trust_anchor(world));
-            context.report_rejection("configure", "no-hsm");
+            context.reject("configure", Reason::NoHsm);
             return Err(fill(inferred::CONFIGURE_NO_HSM, &[("value", address)]));
         }
     };
@@ -171,7 +172,7 @@ fn write_config(path: &str, text: String, context: &mut ProgramContext) -> Resul
         .files_mut()
         .write_as(&resolved, text.into_bytes(), &user, now);
     result.map_err(|_| {
-        context.report_rejection("configure", "no-permission");
+        context.reject("configure", Reason::NoPermission);
         fill(inferred::CONFIGURE_DENIED, &[("path", path)])
     })
 }

@@ -5,6 +5,7 @@ use dojo_base::{
     arguments,
     arguments::{BinName, CommandSpec, EarlyExit, Matches, Opt, Value},
     diagnosis::{self, Expected},
+    reason::Reason,
     saved,
 };
 use dojo_cluster::{
@@ -123,7 +124,7 @@ impl Component {
             }
             Err(EarlyExit { text, status }) => {
                 context.print_error(&text);
-                context.report_rejection(self.table.name, "usage");
+                context.reject(self.table.name, Reason::Usage);
                 return status;
             }
         };
@@ -176,7 +177,7 @@ impl Component {
     /// Prints a "not simulated" notice, reports the rejected command, and returns exit status 1.
     fn reject_unsupported(&self, notice: String, context: &mut ProgramContext) -> i32 {
         context.console.not_simulated(notice);
-        context.report_rejection(self.table.name, "not-yet");
+        context.reject(self.table.name, Reason::NotSimulated);
         1
     }
 
@@ -195,12 +196,12 @@ impl Component {
         };
         if !has_role(context) {
             context.print_error_line(NO_CREDENTIALS);
-            context.report_rejection(self.table.name, "no-credentials");
+            context.reject(self.table.name, Reason::NoCredentials);
             return Err(1);
         }
         if matches.has("a") {
             context.print_error_line(inferred::CONFIGURE_ADDRESS_AND_CLUSTER);
-            context.report_rejection(self.table.name, "usage");
+            context.reject(self.table.name, Reason::Usage);
             return Err(2);
         }
 
@@ -253,7 +254,7 @@ impl Component {
                     self.table.name
                 ));
             }
-            context.report_rejection(self.table.name, "no-hsm");
+            context.reject(self.table.name, Reason::NoHsm);
             return Err(1);
         }
         Ok(addresses)
@@ -277,7 +278,7 @@ impl Component {
                 context.console.notice(error.notice.unwrap_or_default());
             }
         }
-        context.report_rejection(self.table.name, "fault");
+        context.reject(self.table.name, Reason::Fault);
         Err(1)
     }
 
@@ -320,7 +321,7 @@ impl Component {
 
         if let Some(entries) = file["clusters"].as_array_mut() {
             self.change_clusters(entries, blank_entry, matches, addresses)
-                .inspect_err(|_| context.report_rejection(self.table.name, "several-clusters"))?;
+                .inspect_err(|_| context.reject(self.table.name, Reason::SeveralClusters))?;
         }
         for (option, field) in [
             ("log-type", "log_type"),
@@ -339,7 +340,7 @@ impl Component {
         let bytes = saved::write_pretty(&file).into_bytes();
         let result = context.files_mut().write_as(&resolved, bytes, &user, now);
         result.map_err(|_| {
-            context.report_rejection(self.table.name, "no-permission");
+            context.reject(self.table.name, Reason::NoPermission);
             fill(inferred::CONFIGURE_DENIED, &[("path", path)])
         })
     }

@@ -19,6 +19,7 @@ use dojo_base::{
     SIMULATOR,
     bytes::Bytes,
     program::{Event, Outcome},
+    reason::Reason,
 };
 use serde::{Deserialize, Serialize};
 
@@ -82,7 +83,7 @@ impl Run for Cmdlet {
                 if !self.call.is_silent() {
                     self.call.print_error(&failure, definition.name, context);
                 }
-                context.report_rejection(definition.name, "not-done");
+                context.reject(definition.name, Reason::NotDone);
                 Outcome::Exited(1)
             }
         }
@@ -94,7 +95,7 @@ pub fn report_unsupported(what: &str, context: &mut ProgramContext) -> i32 {
     context.console.not_simulated(format!(
         "{SIMULATOR} doesn't simulate {what} in PowerShell. Nothing was run."
     ));
-    context.report_rejection(what, "not-yet");
+    context.reject(what, Reason::NotSimulated);
     1
 }
 

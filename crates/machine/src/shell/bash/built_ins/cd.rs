@@ -1,5 +1,7 @@
 //! `cd`, which changes the shell's working directory.
 
+use dojo_base::reason::Reason;
+
 use super::{Invocation, flags::Flags};
 use crate::{
     files::FileError,
@@ -47,7 +49,7 @@ impl Shell {
                 Expander::new(self, context).warn("cd through a deleted or inaccessible directory");
             }
             context.report_missing_system_path(&target);
-            context.report_rejection("cd", "no-such-file");
+            context.reject("cd", Reason::NoSuchFile);
             let reason = wording::linux_error(error);
             return Err(Halt::Error(format!("{target}: {reason}")));
         }

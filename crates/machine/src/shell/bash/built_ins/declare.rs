@@ -1,5 +1,7 @@
 //! `declare` and its relatives `typeset`, `local`, `readonly`, and `export`.
 
+use dojo_base::reason::Reason;
+
 use super::{Invocation, listing};
 use crate::{
     kernel::context::ProgramContext,
@@ -120,7 +122,7 @@ impl Shell {
             let Some(declaration) = declaration else {
                 status =
                     self.report_failure(command, Halt::invalid_identifier(operand), context)?;
-                context.report_rejection(command, "usage");
+                context.reject(command, Reason::Usage);
                 continue;
             };
             if changes.on.contains('x') && ["BASHOPTS", "SHELLOPTS"].contains(&declaration.name) {

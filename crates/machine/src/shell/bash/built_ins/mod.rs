@@ -21,6 +21,8 @@ mod unset;
 use std::collections::BTreeMap;
 
 pub use self::{options::report_no_effect, read::PendingRead};
+use dojo_base::reason::Reason;
+
 use super::{
     Expander, Halt, Shell, Version, arithmetic,
     assignment::Elements,
@@ -342,7 +344,7 @@ impl Shell {
     fn run_exit(&mut self, name: &str, arguments: &[String], context: &mut ProgramContext) -> Flow {
         if name == "logout" && !self.can_log_out() {
             self.print_error("logout: not login shell: use `exit'", context);
-            self.reject(name, "usage", 1, context);
+            self.reject(name, Reason::Usage, 1, context);
             return Flow::Continue;
         }
 
@@ -361,7 +363,7 @@ impl Shell {
         };
         if !extra.is_empty() {
             self.print_error("exit: too many arguments", context);
-            self.reject("exit", "usage", 1, context);
+            self.reject("exit", Reason::Usage, 1, context);
             self.unwind_to_top_level(context);
             return Flow::Continue;
         }

@@ -1,5 +1,7 @@
 //! `source` and `eval`, which run commands in the current shell.
 
+use dojo_base::reason::Reason;
+
 use super::Invocation;
 use crate::{
     files::FileError,
@@ -61,7 +63,7 @@ impl Shell {
             Err(error) => {
                 let message = format!("{file}: {}", wording::linux_error(error));
                 report_missing_startup_file(&file, context);
-                context.report_rejection(name, "no-such-file");
+                context.reject(name, Reason::NoSuchFile);
                 if self.bash.exits_on_error() {
                     return Err(Halt::Strict(message));
                 }

@@ -8,6 +8,8 @@
 mod expression;
 mod parser;
 
+use dojo_base::reason::Reason;
+
 use self::expression::{Assignment, Word, is_expression};
 use super::{
     Interpreter,
@@ -50,7 +52,12 @@ impl Interpreter<'_, '_> {
             Err(ParseError::Incomplete) if !is_final => self.shell.cmd.pending_input = Some(text),
             Err(ParseError::Unexpected(token)) => self.report_unexpected_token(&token),
             Err(ParseError::Unsupported(feature)) => self.report_unsupported_in_powershell(feature),
-            Err(_) => self.fail("", "syntax", 1, "The string is missing the terminator."),
+            Err(_) => self.fail(
+                "",
+                Reason::Syntax,
+                1,
+                "The string is missing the terminator.",
+            ),
         }
     }
 
@@ -93,7 +100,7 @@ impl Interpreter<'_, '_> {
              ParentContainsErrorRecordException\
              \n    + FullyQualifiedErrorId : {id}\n"
         );
-        self.fail("", "syntax", 1, &message);
+        self.fail("", Reason::Syntax, 1, &message);
     }
 
     /// Runs one pipeline stage, which can be an assignment, an expression, or a command.
@@ -221,7 +228,7 @@ impl Interpreter<'_, '_> {
         {
             let failure = ErrorRecord::path_not_found(&style.display(&directory));
             call.print_error(&failure, "Set-Location", self.context);
-            self.reject("cd", "no-such-file", 1);
+            self.reject("cd", Reason::NoSuchFile, 1);
         }
     }
 
@@ -266,7 +273,7 @@ impl Interpreter<'_, '_> {
                  See \"get-help about_Command_Precedence\" for more details."
             ));
         }
-        self.reject(command, "command-not-found", 1);
+        self.reject(command, Reason::CommandNotFound, 1);
     }
 }
 

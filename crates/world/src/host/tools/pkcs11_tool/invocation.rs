@@ -4,6 +4,7 @@ use std::mem;
 
 use dojo_base::{
     event::ToolEvent,
+    reason::Reason,
     replay::{RecordedResponse, Stop},
 };
 use dojo_cluster::hsm::Client;
@@ -161,7 +162,7 @@ impl<'a, 'w> Invocation<'a, 'w> {
     fn fail(&mut self, function: &str, error: &Error) -> Stop<i32> {
         let stop = self.abort(&failure(function, error.code));
         let console = &mut *self.context.console;
-        console.report(ToolEvent::rejected(PROGRAM, function, "call-failed"));
+        console.report(ToolEvent::failed(PROGRAM, function, Reason::CallFailed));
         if error.is_not_simulated {
             console.not_simulated(&error.explanation);
         }

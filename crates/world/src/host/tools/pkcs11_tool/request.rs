@@ -1,6 +1,6 @@
 //! Parses the command line.
 
-use dojo_base::bytes::from_hex;
+use dojo_base::{bytes::from_hex, reason::Reason};
 use dojo_machine::{
     ProgramContext,
     options::{self, Opt, Options, flag, value},
@@ -146,7 +146,7 @@ impl Request {
             .map_err(|status| if status == 1 { USAGE } else { status })?;
         Self::new(&options).map_err(|(message, status)| {
             context.print_error_line(&message);
-            context.report_rejection(PROGRAM, "usage");
+            context.reject(PROGRAM, Reason::Usage);
             status
         })
     }
