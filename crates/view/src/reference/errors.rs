@@ -52,12 +52,60 @@ pub struct Cause {
     /// The rejection reasons that this cause can explain. It's empty if the cause isn't simulated.
     #[serde(default)]
     pub(super) reasons: Vec<String>,
+    /// Limits the cause to these programs. By default, it applies to the HSM tools and `aws`.
+    #[serde(default)]
+    pub(super) programs: Vec<String>,
+    /// Limits the cause to these commands. An empty string stands for the tool's startup.
+    #[serde(default)]
+    pub(super) commands: Vec<String>,
+    /// What the lab must show for the cause to apply.
+    pub(super) when: Option<Finding>,
+    /// For a PKCS #11 return code, a phrase in the explanation that the library logs.
+    pub(super) logged: Option<String>,
     /// How to tell this cause from the others, as a phrase with no final period.
     pub sign: String,
     /// What's wrong, in one sentence.
     pub cause: String,
     /// What to do about it.
     pub fix: String,
+}
+
+impl Cause {
+    /// Returns the IDs of the rejection reasons that this cause can explain.
+    pub fn reasons(&self) -> &[String] {
+        &self.reasons
+    }
+}
+
+/// Something about a lab that tells one cause from its siblings.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Finding {
+    AddressPlaceholder,
+    AlreadyActivated,
+    ClosedPort,
+    DaemonStopped,
+    HiddenKey,
+    HsmDown,
+    HsmNotReady,
+    InjectedFault,
+    KeyStore,
+    LockedOut,
+    NoMutualTls,
+    NoUser,
+    NotActivated,
+    OneHsm,
+    PasswordDiffers,
+    ShellCommand,
+    SomeHsms,
+    ToolCommand,
+    ToolElsewhere,
+    ToolMissing,
+    ToolPath,
+    WrongAddress,
+    WrongPassword,
+    WrongPort,
+    WrongType,
 }
 
 /// Returns the whole catalog, which is parsed on first use.
