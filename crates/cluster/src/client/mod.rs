@@ -39,6 +39,7 @@ pub use probe::{Probe, ProbeError};
 pub use quorum::Approvals;
 pub use responses::{Responses, all_succeeded, succeeded_or_already_applied};
 pub use server::{CMU_PORT, SDK_PORT, Server, is_valid_host};
+pub(crate) use session::login_clue;
 pub use session::{ClientOptions, ClusterClient, ConnectError, Login, LoginError, SecondFactors};
 
 #[doc(hidden)]

@@ -1,6 +1,6 @@
 //! A tool's route to the cluster that it's configured for.
 
-use dojo_base::clock::LabTime;
+use dojo_base::{clock::LabTime, console::Console, event::Clue};
 
 use super::{Connections, Server};
 use crate::{
@@ -13,6 +13,8 @@ use crate::{
 pub struct Network<'a> {
     clusters: &'a mut Clusters,
     target: ClusterIndex,
+    /// How many failures were scheduled when the tool started to handle its current event.
+    scheduled_failures: u64,
     /// The simulated clock, which advances as operations run.
     pub clock: &'a mut LabTime,
     /// Identifies the tool's process as the owner of any sessions it opens.
@@ -25,6 +27,7 @@ impl<'a> Network<'a> {
     pub fn new(clusters: &'a mut Clusters, clock: &'a mut LabTime, client: Client) -> Self {
         Self {
             target: clusters.current_index(),
+            scheduled_failures: clusters.scheduled_failures(),
             clusters,
             clock,
             client,
@@ -37,6 +40,7 @@ impl<'a> Network<'a> {
         Network {
             clusters: self.clusters,
             target: self.target,
+            scheduled_failures: self.scheduled_failures,
             clock: self.clock,
             client: self.client,
         }
@@ -74,6 +78,13 @@ impl<'a> Network<'a> {
     pub fn select_id(&mut self, id: &str) {
         if let Some(index) = self.clusters.index_of(id) {
             self.set_target(index);
+        }
+    }
+
+    /// Reports a clue if a scheduled fault has rejected an operation during the current event.
+    pub(crate) fn report_injected_fault(&self, console: &mut Console) {
+        if self.clusters.scheduled_failures() < self.scheduled_failures {
+            console.report_clue(Clue::InjectedFault);
         }
     }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use dojo_base::{
     console::Console,
-    event::{EventOrigin, HsmChange, ToolEvent},
+    event::{Clue, EventOrigin, HsmChange, ToolEvent},
     reason::Reason,
 };
 
@@ -95,6 +95,24 @@ pub struct Login<'a> {
     pub password: &'a Secret,
     /// The second-factor signatures. Empty for a user without two-factor authentication.
     pub factors: &'a SecondFactors,
+}
+
+/// Describes a failed login for a rejection that might not name the user.
+pub(crate) fn login_clue(
+    user_type: UserType,
+    name: &str,
+    password: &Secret,
+    cluster: &Cluster,
+) -> Clue {
+    Clue::Login {
+        user_type: crate::hsm_text::user_type_name(user_type),
+        user: name.to_owned(),
+        right_password: cluster
+            .nodes()
+            .iter()
+            .filter_map(|node| node.hsm().user(user_type, name))
+            .any(|user| user.has_password(password)),
+    }
 }
 
 impl Login<'_> {

@@ -19,7 +19,8 @@ use super::{
 };
 use crate::{
     client::{
-        Login, LoginError, Responses, SecondFactors, all_succeeded, succeeded_or_already_applied,
+        Login, LoginError, Responses, SecondFactors, all_succeeded, login_clue,
+        succeeded_or_already_applied,
     },
     hsm::{Hsm, HsmError, KeyChange, Operation, UserType},
     inferred,
@@ -298,6 +299,10 @@ impl CloudhsmCli {
         let mut attempts = self.login_attempts;
         let result = self.client(context).log_in(&login, &mut attempts);
         self.login_attempts = attempts;
+        if result.is_err() {
+            let clue = login_clue(login.user_type, name, password, context.network.cluster());
+            context.console.report_clue(clue);
+        }
 
         let factor_missing = || CommandError {
             id: Reason::SecondFactorRequired,

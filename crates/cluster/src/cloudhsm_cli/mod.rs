@@ -387,6 +387,10 @@ impl CloudhsmCli {
         match result {
             Ok(output) => context.console.print_line(&output),
             Err(error) => {
+                context.network.report_injected_fault(context.console);
+                if let Some(clue) = error.clue.clone() {
+                    context.console.report_clue(clue);
+                }
                 let event = request.rejection_event(PROGRAM, &error, context.network.cluster());
                 context.console.report(event);
                 context.console.print_line(&reply::failure(&error));

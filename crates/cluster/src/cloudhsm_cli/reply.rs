@@ -1,7 +1,7 @@
 //! The JSON object that the tool prints after each command
 //! (`docs/reference/cloudhsm-cli.md` §4 and 10).
 
-use dojo_base::{clock::LabTime, reason::Reason, saved};
+use dojo_base::{clock::LabTime, event::Clue, reason::Reason, saved};
 use serde::Serialize;
 
 use crate::{
@@ -18,6 +18,7 @@ pub(super) struct CommandError {
     pub message: String,
     /// An explanation from the simulator, used when the real tool's message doesn't give the cause.
     pub notice: Option<String>,
+    pub clue: Option<Clue>,
 }
 
 impl CommandError {
@@ -26,6 +27,7 @@ impl CommandError {
             id,
             message: message.into(),
             notice: None,
+            clue: None,
         }
     }
 
@@ -33,6 +35,13 @@ impl CommandError {
     pub fn with_notice(self, notice: impl Into<Option<String>>) -> Self {
         Self {
             notice: notice.into(),
+            ..self
+        }
+    }
+
+    pub fn with_clue(self, clue: impl Into<Option<Clue>>) -> Self {
+        Self {
+            clue: clue.into(),
             ..self
         }
     }

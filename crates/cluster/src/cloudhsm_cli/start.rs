@@ -8,7 +8,7 @@ use dojo_base::{
     arguments::BinName,
     clock::LabTime,
     diagnosis::{self, Expected},
-    event::ToolEvent,
+    event::{Clue, ToolEvent},
     program::Outcome,
     reason::Reason,
     saved,
@@ -107,6 +107,9 @@ impl CloudhsmCli {
             Ok(servers) => servers,
             Err(message) => {
                 self.log_failure(Reason::ConfigFile, &message, context);
+                if message.contains(config::ADDRESS_PLACEHOLDER) {
+                    context.console.report_clue(Clue::AddressPlaceholder);
+                }
                 return fail(Reason::ConfigFile, &message, context);
             }
         };
@@ -186,6 +189,9 @@ impl CloudhsmCli {
             }),
             Err(Stop::Ended(error)) => {
                 self.close(CloseReason::Quit, context);
+                if let Some(clue) = error.clue {
+                    context.console.report_clue(clue);
+                }
                 let outcome = fail(error.id, &error.message, context);
                 context.console.explain(error.notice);
                 outcome
@@ -276,7 +282,10 @@ impl CloudhsmCli {
                     UNREADABLE_FILE,
                     &[("key", key), ("path", path), ("cause", cause)],
                 );
-                Stop::from(CommandError::new(Reason::NoCertificateFile, message))
+                let clue = CLIENT_FILE_KEYS
+                    .contains(&key)
+                    .then_some(Clue::Underlying(Reason::FileRead));
+                Stop::from(CommandError::new(Reason::NoCertificateFile, message).with_clue(clue))
             })
         };
         let trust_anchor = read("hsm_ca_file", &self.cluster_config.trust_anchor)?;
@@ -321,10 +330,16 @@ impl CloudhsmCli {
             context.console.notice(warning);
         }
         self.log_attempts(context);
+        let tried = self
+            .servers()
+            .iter()
+            .map(|server| (server.hostname.clone(), server.port))
+            .collect();
         self.client(context)
             .connect(trust_anchor, issuers)
             .map_err(|error| match error {
-                ConnectError::Unreachable => CommandError::new(error.reason(), UNREACHABLE),
+                ConnectError::Unreachable => CommandError::new(error.reason(), UNREACHABLE)
+                    .with_clue(Clue::Unreachable(tried)),
                 ConnectError::WrongTrustAnchor => {
                     let notice = diagnosis::explain(
                         &self.cluster_config.trust_anchor,

@@ -7,7 +7,7 @@
 
 use dojo_base::{
     diagnosis::{self, Expected},
-    event::ToolEvent,
+    event::{Clue, ToolEvent},
     program::Outcome,
     reason::Reason,
 };
@@ -97,6 +97,9 @@ impl Cmu {
             context
                 .console
                 .print(&wording::connection_failed(server, cause));
+            let tried = vec![(server.hostname.clone(), server.port)];
+            context.console.report_clue(Clue::Unreachable(tried));
+            commands::report_startup_error(Reason::ServerUnreachable, context);
             self.connections
                 .close(CloseReason::Quit, &mut context.network);
             return Outcome::Exited(1);

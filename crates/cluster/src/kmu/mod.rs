@@ -350,6 +350,7 @@ impl Kmu {
             }
             Err(replay::Stop::Ended(failure)) => {
                 failure.print(context.wording, context.console);
+                context.network.report_injected_fault(context.console);
                 context.console.report(ToolEvent::failed(
                     PROGRAM,
                     &request.command,

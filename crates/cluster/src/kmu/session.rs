@@ -10,7 +10,7 @@ use super::{
     wording::{self, Wording},
 };
 use crate::{
-    client::{DaemonClient, DaemonError},
+    client::{DaemonClient, DaemonError, login_clue},
     hsm::HsmError,
     hsm_text::{hardware_lines, parse_user_type},
 };
@@ -50,6 +50,11 @@ impl Kmu {
             self.client(context)
                 .log_in(user_type, request.text("-s"), password, &mut attempts);
         self.login_attempts = attempts;
+        if result.is_err() {
+            let cluster = context.network.cluster();
+            let clue = login_clue(user_type, request.text("-s"), password, cluster);
+            context.console.report_clue(clue);
+        }
 
         let nodes = result.map_err(|error| match (context.wording, error) {
             (Wording::Late, DaemonError::Rejected(error @ HsmError::LoginFailure)) => {

@@ -6,7 +6,7 @@ use std::{
 };
 
 use super::Account;
-use crate::cloud::Cluster;
+use crate::cloud::{Cluster, Fault};
 
 /// All of a lab's clusters.
 ///
@@ -67,6 +67,19 @@ impl IndexMut<ClusterIndex> for Clusters {
 }
 
 impl Clusters {
+    /// Counts the operations that scheduled faults have yet to reject, on all HSMs.
+    #[doc(hidden)]
+    pub fn scheduled_failures(&self) -> u64 {
+        self.all()
+            .flat_map(Cluster::nodes)
+            .flat_map(|node| node.faults().list())
+            .map(|fault| match fault {
+                Fault::Fails { times, .. } => u64::from(*times),
+                _ => 0,
+            })
+            .sum()
+    }
+
     /// Returns the cluster to use when the user hasn't named one, or [`Cluster::none`] if there
     /// are no clusters. Call this once, where a request starts, and pass the result along.
     pub fn current(&self) -> &Cluster {

@@ -25,6 +25,8 @@ mod world;
 
 pub use change::{NodeChange, Unchanged};
 #[doc(hidden)]
+pub use client::daemon::state as daemon_state;
+#[doc(hidden)]
 pub use client::{ClientConfig, ClientEntry};
 pub use client::{
     ClientFiles, ClientPaths, StandaloneDaemon,

@@ -20,6 +20,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     bytes::{Bytes, from_hex, to_hex},
     crypto::keys::{Hash, Task, TaskOutput},
+    event::Clue,
     reason::Reason,
 };
 
@@ -31,9 +32,21 @@ use super::{
 };
 use crate::{
     client::{Approvals, FoundKey},
-    hsm::{HsmError, Key, UserType},
+    hsm::{Hsm, HsmError, HsmType, Key, UserType},
     inferred,
 };
+
+fn key_filter(filter: &[String], hsm_type: HsmType) -> impl Fn(&Key) -> bool {
+    let criteria: Vec<_> = filter
+        .iter()
+        .filter_map(|text| Criterion::parse(text).ok())
+        .collect();
+    move |key| {
+        criteria
+            .iter()
+            .all(|criterion| criterion.matches(key, hsm_type))
+    }
+}
 
 impl CloudhsmCli {
     /// Returns the keys that match every criterion in `filter`. The logged-in user must be a crypto
@@ -44,17 +57,23 @@ impl CloudhsmCli {
         allow_admins: bool,
         context: &mut Context,
     ) -> Result<Vec<FoundKey>, CommandError> {
-        let criteria: Vec<_> = filter
-            .iter()
-            .filter_map(|text| Criterion::parse(text).ok())
-            .collect();
         let hsm_type = self.connections.hsm_type(context.network.cluster());
-        let is_match = |key: &Key| {
-            criteria
-                .iter()
-                .all(|criterion| criterion.matches(key, hsm_type))
-        };
+        let is_match = key_filter(filter, hsm_type);
         Ok(self.client(context).find_keys(allow_admins, is_match)?)
+    }
+
+    fn matches_another_users_key(&self, filter: &[String], context: &Context) -> bool {
+        let cluster = context.network.cluster();
+        let Some(user) = self.connections.user(cluster) else {
+            return false;
+        };
+        let is_match = key_filter(filter, self.connections.hsm_type(cluster));
+        self.connections
+            .connected()
+            .into_iter()
+            .filter_map(|index| self.hsm(index, context))
+            .flat_map(Hsm::keys)
+            .any(|key| key.is_token() && !key.is_owned_by(user.name()) && is_match(key))
     }
 
     /// Returns the one key that matches the filter given in `option`, such as `key-filter`. The
@@ -90,7 +109,9 @@ impl CloudhsmCli {
                  single key.",
                 keys.len()
             );
-            Err(CommandError::new(id, message))
+            let is_hidden =
+                keys.is_empty() && self.matches_another_users_key(request.list(option), context);
+            Err(CommandError::new(id, message).with_clue(is_hidden.then_some(Clue::HiddenKey)))
         })?;
 
         let handle = handle.parse().map_err(|_| HsmError::BadObjectHandle)?;

@@ -3,7 +3,7 @@
 
 use dojo_base::{
     diagnosis::{self, Expected},
-    event::ToolEvent,
+    event::{Clue, ToolEvent},
     reason::Reason,
 };
 
@@ -71,6 +71,10 @@ pub fn encrypt(
         }
     };
     context.console.print(&lines);
+    if encryption != Encryption::Established {
+        let reason = file.map_or(Reason::NoCertificateFile, |_| Reason::WrongCertificate);
+        context.console.report_clue(Clue::Underlying(reason));
+    }
 
     // Explain a bad file only once, even if several servers use it.
     let path = &server.owner_cert_path;

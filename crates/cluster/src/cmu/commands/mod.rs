@@ -149,6 +149,7 @@ fn report_rejection(
     request: Option<&Request>,
     context: &mut Context,
 ) {
+    context.network.report_injected_fault(context.console);
     context
         .console
         .report(ToolEvent::CommandRejected(Rejection {

@@ -1,13 +1,13 @@
 //! The Client SDK 3 `configure` tool. Only the options that set which HSMs the client connects to
 //! are simulated (`docs/reference/cmu.md` §2.3, `docs/reference/host.md` §9).
 
-use dojo_base::reason::Reason;
+use dojo_base::{event::Clue, reason::Reason};
 use dojo_cluster::{client::CMU_PORT, inferred, inferred::fill};
 use dojo_machine::{ProgramContext, SimpleProgram};
 use serde::{Deserialize, Serialize};
 
 use super::{explain_trust_anchor, lab_world_mut};
-use crate::host::ClientFiles;
+use crate::host::{ClientFiles, ClientPaths, World};
 
 /// The Client SDK 3 tool that writes HSM addresses to the daemon and CMU configuration files.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -51,9 +51,11 @@ impl SimpleProgram for Configure {
             ["-m"] => configure_from_daemon("1", context),
             ["-m", "-i", daemon] if is_daemon_id(daemon) => configure_from_daemon(daemon, context),
             [option @ ("-a" | "--cmu")] => {
+                context.reject("configure", Reason::ConfigureArguments);
                 Err(fill(inferred::CONFIGURE_NO_VALUE, &[("option", option)]))
             }
             _ => {
+                context.reject("configure", Reason::ConfigureArguments);
                 context.print(SYNTAX);
                 return 1;
             }
@@ -86,7 +88,7 @@ fn without_ssl<'a>(mut words: &[&'a str]) -> Vec<&'a str> {
 /// Handles `-a`, which points the daemon and CMU at one HSM. It doesn't contact the HSM, so any
 /// well-formed address is accepted.
 fn configure_address(address: &str, context: &mut ProgramContext) -> Result<(), String> {
-    validate_address(address)?;
+    validate_address(address, context)?;
     let machine = context.machine();
     let daemon_config = machine.daemon_config_for(address);
     let cmu_config = machine.cmu_config_for(&[address]);
@@ -97,7 +99,7 @@ fn configure_address(address: &str, context: &mut ProgramContext) -> Result<(), 
 /// Handles `--cmu`, which contacts one HSM and writes every HSM in its cluster to CMU's
 /// configuration. The server list starts with the contacted HSM and wraps around in cluster order.
 fn configure_from_cluster(address: &str, context: &mut ProgramContext) -> Result<(), String> {
-    validate_address(address)?;
+    validate_address(address, context)?;
     let world = lab_world_mut(context.world);
     world.cluster.select_by_address([address].into_iter());
     world.clock = world
@@ -111,6 +113,7 @@ fn configure_from_cluster(address: &str, context: &mut ProgramContext) -> Result
         Some(index) if can_connect => index,
         _ => {
             context.console.explain(explain_trust_anchor(world));
+            context.console.report_clue(connection_clue(address, world));
             context.reject("configure", Reason::NoHsm);
             return Err(fill(inferred::CONFIGURE_NO_HSM, &[("value", address)]));
         }
@@ -138,8 +141,11 @@ fn configure_from_daemon(daemon: &str, context: &mut ProgramContext) -> Result<(
     let cluster_info = context
         .read(path)
         .ok()
-        .and_then(|bytes| std::str::from_utf8(bytes).ok())
-        .ok_or_else(|| fill(inferred::CONFIGURE_NO_CLUSTER, &[("path", path)]))?;
+        .and_then(|bytes| std::str::from_utf8(bytes).ok());
+    let Some(cluster_info) = cluster_info else {
+        context.reject("configure", Reason::NoClusterInfo);
+        return Err(fill(inferred::CONFIGURE_NO_CLUSTER, &[("path", path)]));
+    };
     let addresses: Vec<&str> = cluster_info.split_whitespace().collect();
 
     let text = machine.cmu_config_for(&addresses);
@@ -150,9 +156,10 @@ fn configure_from_daemon(daemon: &str, context: &mut ProgramContext) -> Result<(
 }
 
 /// Checks that `address` looks like an IP address or a hostname.
-fn validate_address(address: &str) -> Result<(), String> {
+fn validate_address(address: &str, context: &mut ProgramContext) -> Result<(), String> {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | ':');
     if address.is_empty() || address.starts_with('-') || !address.chars().all(is_allowed) {
+        context.reject("configure", Reason::ConfigureArguments);
         return Err(fill(inferred::CONFIGURE_BAD_ADDRESS, &[("value", address)]));
     }
     Ok(())
@@ -175,4 +182,15 @@ fn write_config(path: &str, text: String, context: &mut ProgramContext) -> Resul
         context.reject("configure", Reason::NoPermission);
         fill(inferred::CONFIGURE_DENIED, &[("path", path)])
     })
+}
+
+fn connection_clue(address: &str, world: &World) -> Clue {
+    let machine = &world.instance;
+    if !world.cluster.current().can_connect(address, CMU_PORT) {
+        Clue::Unreachable(vec![(address.to_owned(), CMU_PORT)])
+    } else if machine.read_file(machine.flavour.customer_ca()).is_some() {
+        Clue::Underlying(Reason::WrongCertificate)
+    } else {
+        Clue::Underlying(Reason::NoCertificateFile)
+    }
 }

@@ -5,6 +5,7 @@ use dojo_base::{
     arguments,
     arguments::{BinName, CommandSpec, EarlyExit, Matches, Opt, Value},
     diagnosis::{self, Expected},
+    event::Clue,
     reason::Reason,
     saved,
 };
@@ -321,7 +322,14 @@ impl Component {
 
         if let Some(entries) = file["clusters"].as_array_mut() {
             self.change_clusters(entries, blank_entry, matches, addresses)
-                .inspect_err(|_| context.reject(self.table.name, Reason::SeveralClusters))?;
+                .inspect_err(|_| {
+                    if matches.command() == REMOVE_CLUSTER.name {
+                        context
+                            .console
+                            .report_clue(Clue::Underlying(Reason::OtherCluster));
+                    }
+                    context.reject(self.table.name, Reason::SeveralClusters);
+                })?;
         }
         for (option, field) in [
             ("log-type", "log_type"),

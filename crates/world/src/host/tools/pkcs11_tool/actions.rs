@@ -1,6 +1,6 @@
 //! Selects a slot, logs in, and runs the requested actions.
 
-use dojo_base::replay::Stop;
+use dojo_base::{reason::Reason, replay::Stop};
 use dojo_pkcs11::{
     ObjectHandle, SessionHandle, SessionRequest, SlotId, UserKind,
     attribute::{Attribute, AttributeType, ObjectClass},
@@ -120,6 +120,7 @@ fn select_slot(choice: &SlotChoice, slots: &[SlotId], tool: &mut Invocation) -> 
                     return Ok(*slot);
                 }
             }
+            tool.context.reject(super::PROGRAM, Reason::NoSlot);
             Err(tool.exit(&format!("No slot with token named \"{label}\" found")))
         }
     }
@@ -184,7 +185,7 @@ fn named_object(
     let (id, label) = (request.id.as_deref(), request.label.as_deref());
     let objects = find(request.class, id, label, session, tool)?;
     let object = objects.first().copied();
-    object.ok_or_else(|| tool.abort("object not found"))
+    object.ok_or_else(|| tool.not_found("object not found"))
 }
 
 fn set_id(request: &Request, session: SessionHandle, tool: &mut Invocation) -> Step {

@@ -3,7 +3,7 @@
 use std::mem;
 
 use dojo_base::{
-    event::ToolEvent,
+    event::{Clue, ToolEvent},
     reason::Reason,
     replay::{RecordedResponse, Stop},
 };
@@ -85,6 +85,12 @@ impl<'a, 'w> Invocation<'a, 'w> {
         self.exit(&format!("error: {message}\nAborting."))
     }
 
+    /// Aborts because a search found no object.
+    pub fn not_found(&mut self, message: &str) -> Stop<i32> {
+        self.context.reject(PROGRAM, Reason::NoObject);
+        self.abort(message)
+    }
+
     pub fn unsupported(&mut self, feature: &str) -> Stop<i32> {
         let name = format!("{PROGRAM} {feature}");
         Stop::Ended(self.context.report_unsupported(&name))
@@ -107,6 +113,7 @@ impl<'a, 'w> Invocation<'a, 'w> {
         };
         if let Some(problem) = problem {
             self.print_error(&format!("sc_dlopen failed: {path}: {problem}"));
+            self.context.reject(PROGRAM, Reason::NoModule);
             return Err(self.abort("Failed to load pkcs11 module"));
         }
 
@@ -161,7 +168,18 @@ impl<'a, 'w> Invocation<'a, 'w> {
 
     fn fail(&mut self, function: &str, error: &Error) -> Stop<i32> {
         let stop = self.abort(&failure(function, error.code));
+        let scheduled = lab_world(self.context.world).cluster.scheduled_failures();
         let console = &mut *self.context.console;
+        console.report_clue(if error.is_not_simulated {
+            Clue::Underlying(Reason::NotSimulated)
+        } else if self.library.0.clusters.scheduled_failures() < scheduled {
+            Clue::InjectedFault
+        } else {
+            Clue::ReturnCode {
+                code: error.code.to_string(),
+                logged: error.explanation.clone(),
+            }
+        });
         console.report(ToolEvent::failed(PROGRAM, function, Reason::CallFailed));
         if error.is_not_simulated {
             console.not_simulated(&error.explanation);

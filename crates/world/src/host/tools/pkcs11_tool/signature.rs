@@ -64,7 +64,7 @@ fn read(path: Option<&str>, option: &str, tool: &mut Invocation) -> Step<Vec<u8>
 
 pub(super) fn sign(request: &Request, session: SessionHandle, tool: &mut Invocation) -> Step {
     let key = signature_key(request, ObjectClass::PRIVATE_KEY, session, tool)?
-        .ok_or_else(|| tool.abort("Private key not found"))?;
+        .ok_or_else(|| tool.not_found("Private key not found"))?;
     let mechanism = signature_mechanism(request, tool)?;
     let data = read(request.input.as_deref(), "--input-file", tool)?;
     let start = |tool: &mut Invocation| {
@@ -109,7 +109,7 @@ pub(super) fn sign(request: &Request, session: SessionHandle, tool: &mut Invocat
 
 pub(super) fn verify(request: &Request, session: SessionHandle, tool: &mut Invocation) -> Step {
     let key = signature_key(request, ObjectClass::PUBLIC_KEY, session, tool)?
-        .ok_or_else(|| tool.abort("Public key nor certificate not found"))?;
+        .ok_or_else(|| tool.not_found("Public key nor certificate not found"))?;
     let mechanism = signature_mechanism(request, tool)?;
     if request.signature.is_none() {
         return Err(tool.abort("No file with signature provided. Use --signature-file"));
