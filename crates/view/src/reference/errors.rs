@@ -49,7 +49,7 @@ pub struct Wording {
 pub struct Cause {
     /// A name that's unique within the entry.
     pub id: String,
-    /// The rejection reasons that this cause can explain. It's empty if the cause isn't simulated.
+    /// The rejection reasons that this cause can explain. It's empty if a lab can't report it.
     #[serde(default)]
     pub(super) reasons: Vec<String>,
     /// Limits the cause to these programs. By default, it applies to the HSM tools and `aws`.
@@ -71,6 +71,12 @@ pub struct Cause {
 }
 
 impl Cause {
+    /// Looks up a cause by its entry's ID and its own.
+    pub fn find(entry: &str, cause: &str) -> Option<&'static Self> {
+        let entry = errors().iter().find(|it| it.id == entry)?;
+        entry.causes.iter().find(|it| it.id == cause)
+    }
+
     /// Returns the IDs of the rejection reasons that this cause can explain.
     pub fn reasons(&self) -> &[String] {
         &self.reasons
@@ -91,7 +97,6 @@ pub(super) enum Finding {
     InjectedFault,
     KeyStore,
     LockedOut,
-    NoMutualTls,
     NoUser,
     NotActivated,
     OneHsm,
