@@ -8,6 +8,7 @@
     reason = "tests may use files, clocks, and environment variables, unlike the simulator"
 )]
 
+mod diagnosis;
 mod keys;
 mod runbooks;
 mod why;
