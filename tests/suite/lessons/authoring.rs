@@ -498,3 +498,22 @@ example = ["^before users", "changePswd CO admin Own-Passw0rd", "y", "logoutHSM"
         assert!(failures.is_empty(), "{id}: {failures:?}");
     }
 }
+
+#[test]
+fn unknown_rejection_reason_is_a_warning_with_a_suggestion() {
+    let check = |reason: &str| {
+        let goal = format!(r#"event = "command-refused", reason = "{reason}""#);
+        let text = TEMPLATE.replace(r#"event = "connected""#, &goal);
+        authoring::check("lesson.toml", &text)
+    };
+    assert!(check("login-failure").warnings.is_empty());
+
+    let checked = check("login-falure");
+    assert!(checked.errors.is_empty());
+    assert_eq!(checked.warnings.len(), 1);
+    assert!(
+        checked.warnings[0]
+            .message
+            .ends_with(r#"(did you mean "login-failure"?)"#)
+    );
+}

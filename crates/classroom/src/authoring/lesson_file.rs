@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use dojo_base::text::escape_control;
+use dojo_base::{reason::Reason, text::escape_control};
 use dojo_lab::{
     course::{self, Exercise},
     lab::CustomLesson,
 };
 use dojo_lesson::{
-    did_you_mean,
+    Goal, did_you_mean,
     loader::{self, LessonError, LoadedLesson, Problems},
 };
 use dojo_world::host::{Preset, Software};
@@ -117,6 +117,12 @@ pub fn check(file: &str, text: &str) -> CheckedFile {
     let mut versions = Vec::new();
     for (index, authored) in report.versions.into_iter().enumerate() {
         let other_host = (index > 0).then(|| authored.lesson.host.clone());
+        for condition in &authored.conditions {
+            for message in unknown_reasons(&condition.goal) {
+                let warning = error_at(condition.line, format!("{}: {message}", condition.field));
+                report.warnings.add(warning, other_host.as_deref());
+            }
+        }
         let mut on_error = |line, message| {
             report
                 .errors
@@ -133,6 +139,25 @@ pub fn check(file: &str, text: &str) -> CheckedFile {
         errors: list(report.errors),
         warnings: list(report.warnings),
     }
+}
+
+/// Describes each rejection reason in `goal` that no command reports.
+fn unknown_reasons(goal: &Goal) -> Vec<String> {
+    let known = || {
+        Reason::ALL
+            .iter()
+            .filter(|reason| reason.is_visible_to_lessons())
+            .map(|reason| reason.id())
+    };
+    goal.event_patterns()
+        .into_iter()
+        .flat_map(|pattern| &pattern.fields)
+        .filter(|(field, value)| field == "reason" && !known().any(|id| id == value))
+        .map(|(_, value)| {
+            let suggestion = did_you_mean(value, known());
+            format!("no command fails with the reason \"{value}\"{suggestion}")
+        })
+        .collect()
 }
 
 /// Prepares problems for display by escaping them and limiting their number.
