@@ -6,6 +6,7 @@ use dojo_base::{
 };
 use dojo_classroom::results::ReplayRunner;
 use dojo_cluster::{cmu, kmu};
+use dojo_lab::course::Scene;
 
 use super::{StepRun, coach};
 use crate::Status;
@@ -165,12 +166,18 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .notices
             .iter()
             .rfind(|notice| !notice.starts_with(TIME_SKIPPED));
-        let explanation = miscopied
-            .or(silent_failure)
-            .or(rejection.and_then(coach::explain))
-            .map(str::to_owned)
-            .or_else(|| notice.map(|notice| self.mask(notice)))
-            .unwrap_or_else(|| "The command ended with an error.".into());
+        let scene = Scene::new(self.state.lab.world(), self.session());
+        let diagnosis = rejection.and_then(|it| coach::explain(it, &trace.events, &scene));
+        // A notice can add details that the catalog doesn't have, such as a file's encoding.
+        let details = notice
+            .filter(|_| diagnosis.is_none() || !rejection.is_some_and(coach::is_always_wrong))
+            .map(|notice| self.mask(notice));
+        let explanation = match (miscopied.or(silent_failure), diagnosis, details) {
+            (Some(mistake), ..) => mistake.to_owned(),
+            (None, Some(diagnosis), Some(details)) => format!("{diagnosis} {details}"),
+            (None, Some(text), None) | (None, None, Some(text)) => text,
+            (None, None, None) => "The command ended with an error.".into(),
+        };
         self.report_failure(
             explanation,
             miscopied.is_some()
