@@ -242,12 +242,13 @@ fn every_simulated_option_in_the_configure_cli_help_is_completed() {
     let mut shell = active_cluster();
     let (help, _) = shell.run_with_status("/opt/cloudhsm/bin/configure-cli --help");
     let options: Vec<&str> = help
-        .split([' ', '[', ']'])
+        .split([' ', '\n'])
         .filter(|word| word.starts_with("--") && *word != "--version")
         .collect();
-    assert!(options.contains(&"--cluster-id"), "{help}");
+    assert!(options.contains(&"--client-key-hsm-tls-file"), "{help}");
+    assert!(help.contains("add-cluster"), "{help}");
     for option in options {
-        let is_simulated = !["--endpoint", "--server-client", "validate-key"]
+        let is_simulated = !["--endpoint", "retry-mode", "validate-key"]
             .iter()
             .any(|part| option.contains(part));
         let is_offered = offers(&shell, "configure-cli ", option);

@@ -36,6 +36,8 @@ pub use dojo_machine::{Flavour, LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRE
 pub use preset::Preset;
 pub use session::Session;
 pub use software::Software;
-pub use tools::{CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, TOOL_CODE, Tool};
+pub use tools::{
+    CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, TOOL_CODE, Tool, configure_help::configure_tables,
+};
 pub use unsupported::{UnsupportedCall, UnsupportedCalls};
 pub use world::World;

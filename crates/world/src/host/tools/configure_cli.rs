@@ -4,24 +4,26 @@
 use dojo_base::{
     arguments::{CommandSpec, Opt},
     completion::Completions,
+    versions::ClientSdk,
 };
 use dojo_machine::{Flavour, PartialCommand, ProgramContext, SimpleProgram};
 use serde::{Deserialize, Serialize};
 
 use super::{
     configure_completion,
+    configure_help::CLI_HELP,
     configure_sdk5::{
         ADD_CLUSTER, ADDRESSES, CLIENT_CERTIFICATE, CLIENT_KEY, CLUSTER_ID, Component, LOG_LEVEL,
         LOG_TYPE, REMOVE_CLUSTER, RETRY_MODE, option, switch,
     },
 };
-use crate::host::ClientPaths;
+use crate::host::{ClientPaths, cli_release};
 
 /// The Client SDK 5 tool that sets CloudHSM CLI's HSM addresses, certificates, and logging options.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ConfigureCli;
 
-/// The published usage text for all of the Client SDK 5 configure tools, with trailing spaces
+/// The published usage text for all of the Client SDK 5.8 configure tools, with trailing spaces
 /// removed (`docs/reference/cloudhsm-cli.md` §2.3).
 const SYNTAX: &str = "\
 configure-[ pkcs11 | dyn | jce | cli ][ .exe ]
@@ -72,11 +74,11 @@ static TABLE: CommandSpec = CommandSpec {
     ],
     subcommands: &[ADD_CLUSTER, REMOVE_CLUSTER],
     version: "5.8.0",
-    help: Some(SYNTAX),
+    help: Some(CLI_HELP),
     ..CommandSpec::PLAIN
 };
 
-static COMPONENT: Component = Component {
+pub(super) static COMPONENT: Component = Component {
     table: &TABLE,
     config_path: Flavour::cli_config,
     log_path: Flavour::cli_log,
@@ -107,6 +109,14 @@ static COMPONENT: Component = Component {
     ],
 };
 
+static COMPONENT_5_8: Component = Component {
+    table: &CommandSpec {
+        help: Some(SYNTAX),
+        ..TABLE
+    },
+    ..COMPONENT
+};
+
 impl SimpleProgram for ConfigureCli {
     fn argument_completions(&self, command: PartialCommand) -> Completions {
         configure_completion::complete(&COMPONENT, command)
@@ -116,6 +126,9 @@ impl SimpleProgram for ConfigureCli {
         if super::try_print_version(TABLE.name, arguments, context) {
             return 0;
         }
-        COMPONENT.run(arguments, context)
+        match cli_release(context.machine()) {
+            ClientSdk::V5_8 => COMPONENT_5_8.run(arguments, context),
+            _ => COMPONENT.run(arguments, context),
+        }
     }
 }

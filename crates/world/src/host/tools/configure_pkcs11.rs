@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     configure_completion,
+    configure_help::PKCS11_HELP,
     configure_sdk5::{
         ADD_CLUSTER, ADDRESSES, CLIENT_CERTIFICATE, CLIENT_KEY, CLUSTER_ID, Component, LOG_LEVEL,
         LOG_TYPE, REMOVE_CLUSTER, RETRY_MODE, option, switch,
@@ -20,50 +21,6 @@ use super::{
 /// The Client SDK 5 tool that sets the PKCS #11 library's HSM addresses and options.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ConfigurePkcs11;
-
-/// The published help text.
-const HELP: &str = "\
-Usage: configure-pkcs11[ .exe ] [OPTIONS]
-
-Options:
-      --disable-certificate-storage
-          Disables Certificate Storage
-      --enable-certificate-storage
-          Enables Certificate Storage
-  -a <HSM ENI IP>...
-          The address of the HSM instance
-      --cluster-id <CLUSTER ID>
-          The id of the cluster containing the HSM instance(s)
-      --disable-key-availability-check
-          Disables key availability check during key use
-      --enable-key-availability-check
-          Enables key availability check during key use
-      --disable-validate-key-at-init
-          Disables parameter validation during initialization of crypto operations
-      --enable-validate-key-at-init
-          Enables parameter validation during initialization of crypto operations
-      --endpoint <ENDPOINT>
-          Specify the AWS CloudHSM API Endpoint
-      --region <REGION>
-          The region of the cluster
-      --hsm-ca-cert <HSM CA CERTIFICATE FILE>
-          The HSM CA certificate file
-      --log-type <LOG TYPE>
-          The log type [possible values: term, file]
-      --log-file <LOG FILE>
-          The log file
-      --log-level <LOG LEVEL>
-          The logging level [possible values: error, warn, info, debug, trace]
-      --log-rotation <LOG ROTATION>
-          The log rotation interval [possible values: never, hourly, daily]
-      --default-retry-mode <RETRY MODE>
-          The default method of retry to use for certain non-terminal failures [possible values: off, standard]
-      --client-cert-hsm-tls-file <CLIENT CERTIFICATE HSM TLS FILE>
-          The client certificate used for TLS client-hsm mutual authentication
-      --client-key-hsm-tls-file <CLIENT KEY HSM TLS FILE>
-          The client private key used for TLS client-hsm mutual authentication
-  -h, --help
-          Print help";
 
 /// The options in the help text, followed by the ones that it omits.
 static TABLE: CommandSpec = CommandSpec {
@@ -96,11 +53,11 @@ static TABLE: CommandSpec = CommandSpec {
     ],
     subcommands: &[ADD_CLUSTER, REMOVE_CLUSTER],
     version: "5.18.1",
-    help: Some(HELP),
+    help: Some(PKCS11_HELP),
     ..CommandSpec::PLAIN
 };
 
-static COMPONENT: Component = Component {
+pub(super) static COMPONENT: Component = Component {
     table: &TABLE,
     config_path: |_| config::PATH,
     log_path: |_| config::LOG_PATH,

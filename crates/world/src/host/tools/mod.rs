@@ -10,6 +10,7 @@ mod cloudhsm_mgmt_util;
 mod configure;
 mod configure_cli;
 mod configure_completion;
+pub(super) mod configure_help;
 mod configure_pkcs11;
 mod configure_sdk5;
 mod key_mgmt_util;
