@@ -105,6 +105,12 @@ pub static GLOSSARY: &[Term] = &[
          it to clients to prove that it belongs to you. It can't be replaced after initialization.",
     ),
     term(
+        "Crypto officer (CO)",
+        &[],
+        "CMU's name for an admin: an HSM user who manages other users but can't use keys. The \
+         PRECO becomes the first crypto officer when you activate the cluster.",
+    ),
+    term(
         "Crypto user (CU)",
         &["crypto user", "CU"],
         "An HSM user who creates, owns, shares, and uses keys but can't manage other users. \
@@ -159,6 +165,26 @@ pub static GLOSSARY: &[Term] = &[
         &["key availability check", "availability check"],
         "A Client SDK 5 setting that rejects a key until it exists on at least two HSMs, so that \
          one failed HSM can't take the only copy with it. It's on by default.",
+    ),
+    term(
+        "Key Management Utility (KMU)",
+        &[],
+        "The older tool for creating and using keys, `key_mgmt_util`. It needs the Client SDK 3 \
+         daemon. CloudHSM CLI replaces it.",
+    ),
+    term(
+        "Mutual TLS (mTLS)",
+        &["mutual TLS"],
+        "A connection in which the HSM also checks the client's certificate, against a trust \
+         anchor that you register. Once you enforce it, clients without a certificate can't \
+         connect.",
+    ),
+    term(
+        "PKCS #11",
+        &["PKCS #11"],
+        "A standard C interface that applications use to work with keys in an HSM. With the AWS \
+         CloudHSM library, the PIN is a crypto user's `username:password`. Its error codes start \
+         with `CKR_`.",
     ),
     term(
         "Precrypto officer (PRECO)",
