@@ -1,5 +1,5 @@
-//! Merges the runbook files and the error catalog into JSON documents, so that the web app doesn't
-//! need a TOML parser to show them, and lists the runbooks' names.
+//! Merges the runbooks, the error catalog, and the command examples into JSON documents, so that
+//! the web app doesn't need a TOML parser to show them, and lists the runbooks' names.
 
 #![allow(
     clippy::disallowed_macros,
@@ -19,6 +19,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     env::set_current_dir("../..")?;
     let out_dir = PathBuf::from(env::var("OUT_DIR")?);
     merge_runbooks(&out_dir)?;
+    merge_commands(&out_dir)?;
     merge_errors(&out_dir)
 }
 
@@ -54,6 +55,15 @@ fn merge_errors(out_dir: &Path) -> Result<(), Box<dyn Error>> {
     Ok(fs::write(
         out_dir.join("errors.json"),
         serde_json::to_string(&errors)?,
+    )?)
+}
+
+fn merge_commands(out_dir: &Path) -> Result<(), Box<dyn Error>> {
+    let files = read_tables("static/commands")?;
+    let commands: toml::Table = files.into_iter().flat_map(|(_, table)| table).collect();
+    Ok(fs::write(
+        out_dir.join("commands.json"),
+        serde_json::to_string(&commands)?,
     )?)
 }
 
