@@ -10,6 +10,7 @@
 
 mod diagnosis;
 mod keys;
+mod lookup;
 mod runbooks;
 mod why;
 

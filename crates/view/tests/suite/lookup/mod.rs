@@ -1,0 +1,3 @@
+//! Tests the command reference and the search.
+
+mod commands;
