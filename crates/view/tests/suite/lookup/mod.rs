@@ -1,3 +1,4 @@
 //! Tests the command reference and the search.
 
 mod commands;
+mod search;

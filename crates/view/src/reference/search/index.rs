@@ -1,0 +1,167 @@
+//! Records which words each entry has, and how rare each word is.
+
+use std::{collections::BTreeMap, sync::LazyLock};
+
+use super::words;
+use crate::reference::{Article, Body, articles};
+
+/// How much a word counts, by where an entry has it.
+const HEADING: f32 = 1.0;
+pub(super) const MESSAGE: f32 = 0.7;
+const SUMMARY: f32 = 0.5;
+const DETAIL: f32 = 0.3;
+
+/// A word's number in the vocabulary.
+pub(super) type Word = usize;
+
+#[derive(Default)]
+pub(super) struct Index {
+    pub vocabulary: BTreeMap<String, Word>,
+    pub documents: Vec<Document>,
+    /// How many entries have each word.
+    counts: Vec<usize>,
+}
+
+pub(super) struct Document {
+    pub article: &'static Article,
+    /// Each word, with the weight of the most prominent place that has it.
+    pub words: BTreeMap<Word, f32>,
+    /// The title, followed by the keywords.
+    pub headings: Vec<Vec<Word>>,
+    /// The sentences and clauses of each message.
+    pub messages: Vec<Vec<Clause>>,
+    /// The error codes in the messages, with their weights.
+    pub codes: Vec<(Word, f32)>,
+}
+
+/// The fixed words in part of a message.
+pub(super) type Clause = Vec<Word>;
+
+pub(super) static INDEX: LazyLock<Index> = LazyLock::new(|| {
+    let mut index = Index::default();
+    for article in articles() {
+        index.add(article);
+    }
+    index
+});
+
+impl Index {
+    /// Returns a weight from 1, for a word that only one entry has, down to 0.
+    pub fn rarity(&self, word: Word) -> f32 {
+        1.0 - (self.counts[word].max(1) as f32).ln() / (self.documents.len() as f32).ln()
+    }
+
+    pub fn weight<'a>(&self, words: impl IntoIterator<Item = &'a Word>) -> f32 {
+        words.into_iter().map(|word| self.rarity(*word)).sum()
+    }
+
+    fn add(&mut self, article: &'static Article) {
+        let mut document = Document {
+            article,
+            words: BTreeMap::new(),
+            headings: Vec::new(),
+            messages: Vec::new(),
+            codes: Vec::new(),
+        };
+        for heading in [&*article.title].iter().chain(&article.keywords) {
+            let heading = self.read(&mut document, heading, HEADING);
+            document.headings.push(heading);
+        }
+        self.read(&mut document, &article.summary, SUMMARY);
+
+        let mut details = vec![article.kind(), &article.caption];
+        match article.body {
+            Body::Error(entry) => {
+                self.add_message(&mut document, &entry.title);
+                for wording in &entry.wordings {
+                    self.add_message(&mut document, &wording.text);
+                }
+                for cause in &entry.causes {
+                    details.extend([&*cause.sign, &cause.cause, &cause.fix]);
+                }
+            }
+            Body::Command(command) => {
+                details.push(&command.row.syntax);
+                details.extend(command.note);
+                details.extend(command.row.params.iter().map(|(_, help)| &**help));
+                for other in command.equivalents() {
+                    details.extend([other.tool_name(), "equivalent"]);
+                    if !other.row.name.contains(' ') {
+                        self.read(&mut document, &other.row.name.to_lowercase(), HEADING);
+                    }
+                    details.push(&other.row.name);
+                }
+            }
+            Body::Lesson(entry) => {
+                if let Some(symptom) = entry.symptom {
+                    self.add_message(&mut document, symptom);
+                }
+            }
+            Body::Term | Body::Runbook | Body::Manual => {}
+        }
+        for text in details {
+            self.read(&mut document, text, DETAIL);
+        }
+
+        for word in document.words.keys() {
+            self.counts[*word] += 1;
+        }
+        self.documents.push(document);
+    }
+
+    fn add_message(&mut self, document: &mut Document, text: &str) {
+        let text = without_placeholders(text);
+        for word in words::split(&text) {
+            if let Some(weight) = words::code_weight(word) {
+                document
+                    .codes
+                    .extend(self.intern(word).map(|code| (code, weight)));
+            }
+        }
+        // Every AWS CLI error starts the same way.
+        let detail = match text.split_once(" operation: ") {
+            Some((start, detail)) if start.contains("when calling") => {
+                self.read(document, start, DETAIL);
+                detail
+            }
+            _ => &text,
+        };
+        let clauses = words::clauses(detail)
+            .map(|clause| self.read(document, clause, MESSAGE))
+            .filter(|clause| !clause.is_empty())
+            .collect();
+        document.messages.push(clauses);
+    }
+
+    /// Adds the words of `text` and their parts to `document`, and returns the whole words.
+    fn read(&mut self, document: &mut Document, text: &str, weight: f32) -> Vec<Word> {
+        let mut sequence = Vec::new();
+        for term in words::terms(text) {
+            let whole = self.intern(term);
+            sequence.extend(whole);
+            let parts = words::parts(term).into_iter();
+            for word in parts.filter_map(|part| self.intern(part)).chain(whole) {
+                let best = document.words.entry(word).or_default();
+                *best = best.max(weight);
+            }
+        }
+        sequence
+    }
+
+    fn intern(&mut self, term: &str) -> Option<Word> {
+        let entry = self.vocabulary.entry(words::normalize(term)?);
+        Some(*entry.or_insert_with(|| {
+            self.counts.push(0);
+            self.counts.len() - 1
+        }))
+    }
+}
+
+/// Removes names in braces, but not the contents of a JSON object.
+fn without_placeholders(text: &str) -> String {
+    let pieces = text.split('{').map(|piece| match piece.split_once('}') {
+        Some((name, rest)) if !name.contains([':', '"']) => rest,
+        _ => piece,
+    });
+    pieces.collect::<Vec<_>>().join(" ")
+}

@@ -1,0 +1,130 @@
+//! Reduces a query to the index's words, so that scoring doesn't depend on the query's length.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{
+    index::{INDEX, Word},
+    origin::Origin,
+    words,
+};
+
+/// How far apart two words can be and still follow each other, which leaves room for a name.
+const REACH: usize = 3;
+
+/// The most words in a query whose last word might be unfinished.
+const TYPED_WORDS_MAX: usize = 4;
+
+/// Text that the loader or the Java runtime prints for any program.
+const BOILERPLATE: [&str; 3] = [
+    "error while loading shared libraries",
+    "cannot open shared object file: No such file or directory",
+    "java.lang.",
+];
+
+pub(super) struct Query {
+    pub origin: Origin,
+    /// The words that some entry has.
+    pub words: BTreeSet<Word>,
+    /// The words that follow each other.
+    pub pairs: BTreeSet<(Word, Word)>,
+    /// The clauses that have no unknown words.
+    pub clauses: BTreeSet<Vec<Word>>,
+    /// The words that an unfinished last word could become.
+    pub completions: Vec<Word>,
+    /// The combined rarity of the words, including those that no entry has.
+    pub weight: f32,
+}
+
+impl Query {
+    pub fn parse(text: &str) -> Self {
+        // Logs often hold a message as an escaped string.
+        let text = text.replace("\\n", " ");
+        let mut seen = BTreeSet::new();
+        let lines: Vec<_> = text.lines().filter(|line| seen.insert(*line)).collect();
+        let mut text = lines.join("\n");
+        let origin = Origin::of(&text);
+        if origin != Origin::CloudHsm {
+            text = BOILERPLATE
+                .iter()
+                .fold(text, |text, phrase| text.replace(phrase, " "));
+        }
+        let terms: Vec<_> = text
+            .lines()
+            .filter(|line| origin != Origin::Elsewhere || Origin::of(line) != Origin::Elsewhere)
+            .filter(|line| !is_stack_frame(line))
+            .flat_map(words::terms)
+            .collect();
+        let is_typed = terms.len() <= TYPED_WORDS_MAX;
+        let has_number = |term: &str| term.contains(|c: char| c.is_ascii_digit());
+        let mut unknown = BTreeSet::new();
+        let mut cache = BTreeMap::new();
+        let mut sequence = Vec::new();
+        for &term in &terms {
+            sequence.extend(*cache.entry(term).or_insert_with(|| {
+                let word = INDEX.vocabulary.get(&words::normalize(term)?).copied();
+                let word = word.or_else(|| return_code(term));
+                // IDs, addresses, and timestamps don't count against a match, but the status
+                // code in "404 Not Found" does.
+                if word.is_none() && (!has_number(term) || (is_typed && term == terms[0])) {
+                    unknown.insert(term);
+                }
+                word
+            }));
+        }
+
+        let mut pairs = BTreeSet::new();
+        for (position, &first) in sequence.iter().enumerate() {
+            let following = sequence[position + 1..].iter().take(REACH);
+            pairs.extend(following.map(|&second| (first, second)));
+        }
+        let completions = match terms.last() {
+            Some(last) if is_typed && unknown.contains(last) => completions(last),
+            _ => Vec::new(),
+        };
+        let clauses = BTreeSet::from_iter(words::clauses(&text))
+            .into_iter()
+            .map(words::terms)
+            .filter(|terms| !terms.iter().any(|term| unknown.contains(term)))
+            .map(|terms| terms.iter().filter_map(|term| *cache.get(term)?).collect())
+            .collect();
+        let words = BTreeSet::from_iter(sequence);
+        Self {
+            origin,
+            weight: INDEX.weight(&words) + unknown.len() as f32,
+            words,
+            pairs,
+            clauses,
+            completions,
+        }
+    }
+}
+
+fn is_stack_frame(line: &str) -> bool {
+    let line = line.trim();
+    line.starts_with("at ") && line.ends_with(')')
+}
+
+/// Recognizes a PKCS #11 code by the name that a language binding gives it, such as `PinIncorrect`.
+fn return_code(term: &str) -> Option<Word> {
+    let code = format!("ckr_{}", words::parts(term).join("_").to_lowercase());
+    INDEX.vocabulary.get(&code).copied()
+}
+
+fn completions(start: &str) -> Vec<Word> {
+    const STEM_MIN: usize = 5;
+    const SUFFIX_MAX: usize = 4;
+    let start = start.to_lowercase();
+    // "activati" has already gone past its stem.
+    let is_stem = |word: &str| {
+        word.len() >= STEM_MIN
+            && start
+                .strip_prefix(word)
+                .is_some_and(|it| it.len() <= SUFFIX_MAX)
+    };
+    INDEX
+        .vocabulary
+        .iter()
+        .filter(|(word, _)| word.starts_with(&start) || is_stem(word))
+        .map(|(_, word)| *word)
+        .collect()
+}
