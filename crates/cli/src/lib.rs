@@ -51,8 +51,8 @@ use crate::{
         options::{Action, CommandArgs, Subcommand, TOOLS},
     },
     commands::{
-        audit, certificate, check, fault, init, lesson, list, rehearse, review, status, users,
-        verify,
+        audit, certificate, check, explain, fault, init, lesson, list, rehearse, review, status,
+        users, verify,
     },
     failure::Failure,
     interactive::{configure, daemon, shell, tool},
@@ -154,6 +154,7 @@ fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Fa
 fn run_command(command: Subcommand, command_args: CommandArgs) -> Result<i32, Failure> {
     match command {
         Subcommand::Audit => audit::run(command_args),
+        Subcommand::Explain => explain::run(&command_args),
         Subcommand::Fault => fault::run(command_args),
         Subcommand::Review => review::run(command_args),
         Subcommand::Rehearse => rehearse::run(command_args),

@@ -343,8 +343,8 @@ fn check_shell_options(options: &ShellOptions, json: bool) -> Result<(), Failure
     let has_lesson = lesson.is_some() || drill.is_some();
 
     let message = if json {
-        "--json works only with --list and the 'audit', 'fault', 'rehearse', 'review', 'status', \
-         'users', and 'verify' commands."
+        "--json works only with --list and the 'audit', 'explain', 'fault', 'rehearse', 'review', \
+         'status', 'users', and 'verify' commands."
     } else if lesson.is_some() && drill.is_some() {
         "--lesson and --drill can't be used together."
     } else if has_lesson && world_options.preset.is_some() {
@@ -584,7 +584,7 @@ mod tests {
             (&["nonsense"], "nonsense"),
             (
                 &["--json"],
-                "--list and the 'audit', 'fault', 'rehearse', 'review', 'status', 'users', and",
+                "--list and the 'audit', 'explain', 'fault', 'rehearse', 'review', 'status',",
             ),
             (&["init", "w", "--json"], "--json"),
             (&["audit", "w", "--force"], "--force"),

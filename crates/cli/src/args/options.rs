@@ -189,6 +189,7 @@ const ALL_EXCEPT_TOOLS: Scope = Scope::Only(&[
     Some(Subcommand::Certificate),
     Some(Subcommand::Verify),
     Some(Subcommand::Lesson),
+    Some(Subcommand::Explain),
 ]);
 const INIT: Scope = Scope::Only(&[Some(Subcommand::Init)]);
 const REHEARSE: Scope = Scope::Only(&[Some(Subcommand::Rehearse)]);
@@ -210,6 +211,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
     Some(Subcommand::Users),
     Some(Subcommand::Fault),
     Some(Subcommand::Verify),
+    Some(Subcommand::Explain),
 ]);
 
 /// All command-line options, in the order they appear in the help.
@@ -428,6 +430,7 @@ pub(crate) enum Subcommand {
     Certificate,
     Verify,
     Lesson,
+    Explain,
 }
 
 /// A [`Subcommand`]'s parsed arguments. If the subcommand doesn't accept an option, that option's
@@ -512,7 +515,10 @@ impl Flag {
     /// Returns `true` if `command` accepts this option. Pass `None` for `hsm-dojo` on its own.
     pub fn applies_to(&self, command: Option<Subcommand>) -> bool {
         match self.scope {
-            Scope::Simulation => !matches!(command, Some(Subcommand::Verify | Subcommand::Lesson)),
+            Scope::Simulation => !matches!(
+                command,
+                Some(Subcommand::Verify | Subcommand::Lesson | Subcommand::Explain)
+            ),
             Scope::Only(commands) => commands.contains(&command),
         }
     }
@@ -525,7 +531,8 @@ impl Flag {
 
 impl Subcommand {
     /// All subcommands, in the order they appear in the help.
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 14] = [
+        Self::Explain,
         Self::Init,
         Self::Install,
         Self::Serve,
@@ -559,6 +566,7 @@ impl Subcommand {
             Self::Rehearse => "rehearse",
             Self::Certificate => "certificate",
             Self::Verify => "verify",
+            Self::Explain => "explain",
             Self::Lesson => "lesson",
         }
     }
@@ -575,6 +583,7 @@ impl Subcommand {
             Self::Rehearse => "hsm-dojo rehearse FILE [--set NAME=VALUE]... [OPTIONS]",
             Self::Review => "hsm-dojo review FILE [--json] [--fail-on STATUS]",
             Self::Certificate => "hsm-dojo certificate FILE",
+            Self::Explain => "hsm-dojo explain [TEXT] [--json]",
             Self::Verify => "hsm-dojo verify FILE... [--json | --csv]",
             Self::Lesson => {
                 "hsm-dojo lesson check FILE... | template [TOOL] | schema | answers DRILL..."
@@ -597,6 +606,7 @@ impl Subcommand {
             Self::Rehearse => "Run a Markdown runbook and report on each step",
             Self::Review => "Check whether the cluster is ready for production",
             Self::Certificate => "Print the CA certificate that the cluster trusts",
+            Self::Explain => "Look up a CloudHSM error, command, or term",
             Self::Verify => "Verify the result files that learners submit",
             Self::Lesson => "Test custom lessons, or print a lesson template or drill answers",
         }

@@ -11,6 +11,11 @@ use crate::{
     commands::{api_fault, check, fault, init, lesson},
 };
 
+const EXPLAIN: &str = "Search the errors, commands, terms, lessons, and runbooks, and print the \
+    best match. TEXT can be an error message, a few everyday words, or an entry's ID. If it starts \
+    with a hyphen, put -- before it. Without TEXT, this reads up to 1 MB from standard input. The \
+    exit status is 0 if anything matches and 1 if nothing does.";
+
 pub(super) fn subcommand(command: Subcommand) -> Page {
     // Most subcommands accept options such as `--preset`, but these options only matter when
     // creating a world. Show them only in the help for the commands that usually do.
@@ -134,6 +139,7 @@ pub(super) fn description(command: Subcommand) -> Page {
              explains the risk and the fix. The exit status is 1 if anything must be fixed. \
              Warnings don't affect the exit status unless you specify --fail-on warning.",
         )],
+        Subcommand::Explain => vec![Block::text(EXPLAIN)],
         Subcommand::Audit => vec![Block::text(
             "Print the audit records of every HSM in the state file FILE, in chronological order. \
              To print only one HSM's log, specify its IP address as ADDRESS. Records appear in the \
@@ -225,6 +231,7 @@ pub(super) fn example(command: Subcommand) -> &'static str {
         }
         Subcommand::Rehearse => "hsm-dojo rehearse activate.md --set NewPassword=Made-up-1",
         Subcommand::Review => "hsm-dojo review state.json",
+        Subcommand::Explain => "hsm-dojo explain change password",
         Subcommand::Audit => "hsm-dojo audit state.json --json",
         Subcommand::Status => "hsm-dojo status state.json --json",
         Subcommand::Users => "hsm-dojo users state.json 10.0.1.12",

@@ -53,8 +53,8 @@ pub(super) fn options() -> Page {
         Block::Heading("General options"),
         option_table(is_general),
         Block::text(
-            "--json works with --list and with the 'audit', 'fault', 'rehearse', 'review', \
-             'status', 'users', and 'verify' commands.",
+            "--json works with --list and with the 'audit', 'explain', 'fault', 'rehearse', \
+             'review', 'status', 'users', and 'verify' commands.",
         ),
         Block::Heading("Simulation options"),
         option_table(Flag::applies_to_tools),
@@ -146,8 +146,8 @@ pub(super) fn exit_status() -> Page {
                 "One of the following occurred: HSM Dojo couldn't use the state file or the \
                  terminal, the input exceeded a size limit, 'check' found a false condition, \
                  'review' found something that must be fixed (or a warning, with --fail-on \
-                 warning), a result file failed verification, a rehearsed command failed, or a \
-                 lesson file has errors",
+                 warning), a result file failed verification, a rehearsed command failed, \
+                 'explain' found no match, or a lesson file has errors",
             ),
             (
                 "2",

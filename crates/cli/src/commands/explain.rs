@@ -1,0 +1,173 @@
+//! The `explain` command, which looks up an error, command, or term in the reference.
+
+use std::{
+    ffi::{OsStr, OsString},
+    io::{self, IsTerminal, Read},
+};
+
+use dojo_view::reference::{self, Article, Body, Command, ErrorEntry, QUERY_BYTES_MAX};
+use serde_json::{Value, json};
+
+use crate::{
+    args::options::CommandArgs,
+    failure::Failure,
+    terminal::{
+        prose::wrap,
+        screen::{CODE_INDENT, Screen, print_notice, prose_width},
+    },
+};
+
+const RESULTS_MAX: usize = 8;
+
+pub(crate) fn run(args: &CommandArgs) -> Result<i32, Failure> {
+    let mut results = reference::search(&read_query(&args.operands)?);
+    results.truncate(RESULTS_MAX);
+    let Some((best, others)) = results.split_first() else {
+        print_notice(
+            "No match. The reference covers only AWS CloudHSM. Try the line that has the error, \
+             or a few words such as 'change password'.",
+        );
+        return Ok(1);
+    };
+    let lines = if args.json {
+        results.iter().map(|it| to_json(it).to_string()).collect()
+    } else {
+        to_lines(best, others)
+    };
+    Screen::new().print(&(lines.join("\n") + "\n"))?;
+    Ok(0)
+}
+
+fn read_query(operands: &[OsString]) -> Result<String, Failure> {
+    let mut bytes = operands.join(OsStr::new(" ")).into_encoded_bytes();
+    if operands.is_empty() {
+        if io::stdin().is_terminal() {
+            print_notice("Paste the error, and then press Ctrl-D on an empty line.");
+        }
+        io::stdin()
+            .take(QUERY_BYTES_MAX as u64 + 1)
+            .read_to_end(&mut bytes)
+            .map_err(|error| Failure::Input(format!("can't read standard input: {error}.")))?;
+    }
+    if bytes.len() > QUERY_BYTES_MAX {
+        return Err(Failure::Input(
+            "The text is larger than 1 MB. Pass only the lines around the error.".to_owned(),
+        ));
+    }
+    // Replacement characters are longer than the bytes they replace, and could exceed the limit.
+    Ok(String::from_utf8_lossy(&bytes).replace(char::REPLACEMENT_CHARACTER, " "))
+}
+
+/// Lines of output. Prose is wrapped, but commands and URLs aren't, so that they can be copied.
+struct Page(Vec<String>);
+
+impl Page {
+    fn item(&mut self, bullet: &str, text: &str) {
+        self.0.extend(wrap(text, bullet, prose_width()));
+    }
+
+    fn paragraph(&mut self, text: &str) {
+        self.0.push(String::new());
+        self.item("", text);
+    }
+
+    fn verbatim(&mut self, heading: &str, lines: impl IntoIterator<Item = impl AsRef<str>>) {
+        for (index, line) in lines.into_iter().enumerate() {
+            if index == 0 {
+                self.paragraph(heading);
+            }
+            self.0.push(format!("{CODE_INDENT}{}", line.as_ref()));
+        }
+    }
+
+    fn error(&mut self, error: &ErrorEntry) {
+        for cause in &error.causes {
+            self.0.push(String::new());
+            self.item("If you see: ", &cause.sign);
+            self.item("Cause:      ", &cause.cause);
+            self.item("Fix:        ", &cause.fix);
+        }
+        self.paragraph("Wordings:");
+        for wording in &error.wordings {
+            let label = if wording.attested { "" } else { " (inferred)" };
+            self.item(
+                "  - ",
+                &format!("{}{label}: {}", wording.tool, wording.text),
+            );
+        }
+        self.verbatim("Practice:", error.practice.as_deref().map(lesson_command));
+        self.verbatim("Sources:", &error.sources);
+    }
+
+    fn command(&mut self, command: &Command) {
+        if let Some(note) = command.note {
+            self.paragraph(note);
+        }
+        self.paragraph(&format!("Syntax ({}):", command.tool_name()));
+        self.item(CODE_INDENT, &command.row.syntax);
+        for (param, help) in &command.row.params {
+            self.item("  - ", &format!("{param}: {help}"));
+        }
+        self.verbatim("Examples:", command.examples);
+        let describe = |other: &Command| format!("{}: {}", other.tool_name(), other.row.name);
+        self.verbatim("Equivalents:", command.equivalents().map(describe));
+    }
+}
+
+fn lesson_command(id: &str) -> String {
+    format!("hsm-dojo --lesson {id}")
+}
+
+fn to_lines(best: &Article, others: &[&Article]) -> Vec<String> {
+    let mut page = Page(vec![format!("{} ({})", best.title, best.path())]);
+    page.paragraph(&best.summary);
+    match best.body {
+        Body::Error(error) => page.error(error),
+        Body::Command(command) => page.command(command),
+        Body::Lesson(_) => page.verbatim("To start it:", [lesson_command(&best.id)]),
+        Body::Runbook => page.verbatim("In the web app:", [format!("#/runbook/{}", best.id)]),
+        _ => {}
+    }
+    page.verbatim(
+        "Other matches (to read one, run 'hsm-dojo explain KIND/ID'):",
+        others
+            .iter()
+            .map(|it| format!("{}: {}", it.path(), it.title)),
+    );
+    page.0
+}
+
+fn to_json(article: &Article) -> Value {
+    let mut object = json!({
+        "kind": article.kind().to_ascii_lowercase(),
+        "id": article.id,
+        "title": article.title,
+        "summary": article.summary,
+        "link": format!("#/reference/{}", article.path()),
+    });
+    match article.body {
+        Body::Error(error) => {
+            object["causes"] = error
+                .causes
+                .iter()
+                .map(|it| json!({ "id": it.id, "sign": it.sign, "cause": it.cause, "fix": it.fix }))
+                .collect();
+            object["wordings"] = error
+                .wordings
+                .iter()
+                .map(|it| json!({ "tool": it.tool, "text": it.text, "attested": it.attested }))
+                .collect();
+            object["sources"] = json!(error.sources);
+            object["practice"] = json!(error.practice);
+        }
+        Body::Command(command) => {
+            object["tool"] = json!(command.tool_name());
+            object["syntax"] = json!(command.row.syntax);
+            object["examples"] = json!(command.examples);
+            object["note"] = json!(command.note);
+            object["equivalents"] = command.equivalents().map(|it| &*it.id).collect();
+        }
+        _ => {}
+    }
+    object
+}

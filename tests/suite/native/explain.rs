@@ -1,0 +1,40 @@
+//! Tests `hsm-dojo explain`.
+
+use super::helpers::{assert_status, run_dojo};
+use crate::support::native::{NativeEnv, run};
+
+#[test]
+fn a_command_has_an_example_and_its_equivalent() {
+    let native = NativeEnv::new();
+    let output = run_dojo(&native, &["explain", "CMU", "changePswd"]);
+    assert_status(&output, 0);
+    for expected in ["changePswd CU alice", "CloudHSM CLI: user change-password"] {
+        assert!(output.stdout.contains(expected), "{}", output.stdout);
+    }
+}
+
+#[test]
+fn a_piped_log_is_explained_as_json_despite_invalid_bytes() {
+    let native = NativeEnv::new();
+    let log = b"\xff\x00\nloginHSM failed: HSM Error: This user doesn't exist\r\n";
+    let output = run(native.dojo(&["explain", "--json"]), log);
+    assert_status(&output, 0);
+    let first = output.stdout.lines().next().unwrap();
+    let best: serde_json::Value = serde_json::from_str(first).unwrap();
+    assert_eq!(best["link"], "#/reference/error/user-missing");
+    assert!(best["causes"][0]["fix"].is_string());
+}
+
+#[test]
+fn no_match_and_endless_input_fail_without_output() {
+    for (script, message) in [
+        ("hsm-dojo explain --json npm ERR", "No match"),
+        ("hsm-dojo explain < /dev/null", "No match"),
+        ("yes | hsm-dojo explain", "larger than 1 MB"),
+    ] {
+        let output = NativeEnv::new().bash(script);
+        assert_status(&output, 1);
+        assert_eq!(output.stdout, "");
+        assert!(output.stderr.contains(message), "{}", output.stderr);
+    }
+}
