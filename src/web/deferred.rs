@@ -64,6 +64,7 @@ pub(super) struct LearnerPages {
     pub quiz: fn(&LabHandle) -> Html,
     pub why: fn(&LabHandle) -> Html,
     pub with_terms: fn(&[Inline], &mut Vec<&'static Term>) -> Html,
+    pub search_scenarios: fn(&str) -> pages::ScenarioSearch,
     pub connect_platform: fn(&str, fn()),
 }
 
@@ -78,6 +79,7 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
     quiz: lesson::quiz,
     why: lesson::why,
     with_terms: lesson::with_terms,
+    search_scenarios: pages::search_scenarios,
     connect_platform: platform::connect,
 };
 

@@ -5,6 +5,7 @@ use yew::prelude::*;
 use super::{
     addresses::{self, LabAddress, Route},
     browser,
+    ui::Icon,
 };
 
 /// The app's sections, as `(URL fragment, label)` pairs.
@@ -29,7 +30,16 @@ pub fn masthead(route: &Route, settings_dialog: Html) -> Html {
                 <img src={browser::icon_url()} alt="" width="26" height="26" />
                 <span>{ "HSM Dojo" }</span>
             </a>
-            <nav aria-label="Main">{ for links }</nav>
+            <nav aria-label="Main">
+                { for links }
+                <a
+                    class="reference-link"
+                    href={addresses::REFERENCE}
+                    aria-current={(current == Some(addresses::REFERENCE)).then_some("true")}
+                >
+                    { Icon::Search.render() }<span>{ "Reference" }</span>
+                </a>
+            </nav>
             { settings_dialog }
         </header>
     }
@@ -57,6 +67,7 @@ fn section(route: &Route) -> Option<&'static str> {
             }
             LabAddress::Lesson { .. } | LabAddress::Custom { .. } => addresses::PRACTICE,
         }),
+        Route::Reference(_) => Some(addresses::REFERENCE),
         Route::Unknown(_) => None,
     }
 }

@@ -16,7 +16,7 @@ async fn command_can_be_searched_and_inserted_into_terminal() {
             .query_selector_all(".command")
             .unwrap()
             .length(),
-        29
+        31
     );
 
     set_field(&page, "[aria-label='Search commands']", "LOGOUT");
@@ -37,15 +37,15 @@ async fn commands_tab_follows_running_tool_unless_overridden() {
     page.click("Commands").await;
     let first_command = || page.text("#panel-commands h3");
     let selected_tool = || page.text("#panel-commands .segmented .selected");
-    assert_eq!(first_command(), "cluster activate");
+    assert_eq!(first_command(), "cloudhsm-cli");
     assert_eq!(
-        page.text("#panel-commands .syntax"),
+        page.text("#panel-commands .command + .command .syntax"),
         "cluster activate [--password <PASSWORD>]"
     );
     assert_eq!(selected_tool(), "CloudHSM CLI");
 
     page.submit(CMU).await;
-    assert!(first_command().starts_with("help"));
+    assert_eq!(first_command(), "cloudhsm_mgmt_util");
     assert_eq!(selected_tool(), "CMU");
 
     page.choose("CloudHSM CLI").await;
@@ -69,7 +69,7 @@ async fn commands_tab_follows_running_tool_unless_overridden() {
             .text("#panel-commands .segmented")
             .contains("CloudHSM CLI")
     );
-    assert!(lesson.text("#panel-commands h3").starts_with("help"));
+    assert_eq!(lesson.text("#panel-commands h3"), "cloudhsm_mgmt_util");
 }
 
 #[wasm_bindgen_test]
@@ -80,6 +80,7 @@ async fn search_covers_every_tool_and_says_when_nothing_matches() {
 
     for (query, expected) in [
         ("create-cluster", "aws cloudhsmv2 create-cluster"),
+        ("add hsm", "Example: aws cloudhsmv2 create-hsm"),
         ("genrsa", "openssl genrsa"),
         ("loginHSM", "No commands match \"loginHSM\""),
     ] {

@@ -100,6 +100,7 @@ async fn header_marks_the_current_section() {
         ("#/practice", "Practice"),
         ("#/lesson/repair-zone", "Practice"),
         ("#/sandbox", "Sandbox"),
+        ("#/reference", "Reference"),
         ("#/instructors/answers", "Teach"),
     ] {
         let page = TestPage::fresh(address).await;
@@ -185,7 +186,7 @@ async fn scenarios_can_be_found_by_their_error_message() {
         assert_eq!(scenarios(), ["#/lesson/repair-closed-port"], "{query}");
     }
 
-    set_field(&page, "[type=search]", "no such message");
+    set_field(&page, "[type=search]", "npm ERR! code ERESOLVE");
     wait_for_render().await;
     assert_contains(&page.text(".empty-state"), "No scenario matches");
 }

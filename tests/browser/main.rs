@@ -34,6 +34,7 @@ mod panic_page;
 mod platform;
 mod production;
 mod records;
+mod reference;
 mod runner_fixtures;
 mod sandbox;
 mod saved_chunks;

@@ -44,6 +44,24 @@ const SCENES: &[Scene] = &[
         setup: |page| page.await_prompt(LINUX.laptop_prompt),
     },
     Scene {
+        name: "a reference search",
+        route: "#/reference",
+        setup: |page| {
+            page.await_text("Find the manual");
+            page.execute(
+                "document.querySelector('main textarea').focus()",
+                Vec::new(),
+            );
+            page.send_keys("changePswd");
+            page.await_text("In CloudHSM CLI");
+        },
+    },
+    Scene {
+        name: "an error in the reference",
+        route: "#/reference/error/user-missing",
+        setup: |page| page.await_text("Wording in each tool"),
+    },
+    Scene {
         name: "the runbook list",
         route: "#/runbooks",
         setup: |page| page.await_text("Built-in runbooks"),

@@ -32,6 +32,12 @@ pub const INSTRUCTORS: &str = "#/instructors";
 
 pub(crate) const RUNBOOKS: &str = "#/runbooks";
 pub(crate) const REHEARSE: &str = "#/rehearse";
+pub(crate) const REFERENCE: &str = "#/reference";
+
+/// Returns the URL fragment of a reference entry, given a path such as `error/user-missing`.
+pub(crate) fn reference_hash(path: &str) -> String {
+    format!("{REFERENCE}/{path}")
+}
 
 /// Returns the URL fragment of a course's page.
 pub fn course_hash(course: &Course) -> String {
@@ -84,6 +90,8 @@ pub enum Route {
     Instructors(String),
     /// A URL that doesn't match any page. The string is its fragment, for the error message.
     Unknown(String),
+    /// The Reference page. The string is the open entry's path, which may be empty.
+    Reference(String),
 }
 
 impl Route {
@@ -111,6 +119,8 @@ impl Route {
             None if path == "runbooks" => return Self::Runbooks,
             None if path == "rehearse" => return Self::Rehearse,
             None if path == "glossary" => return Self::Glossary,
+            None if path == "reference" => return Self::Reference(String::new()),
+            Some(("reference", entry)) => return Self::Reference(entry.to_owned()),
             Some(("runbook", id)) => match (Exercise::find(id), Course::find(id)) {
                 (Some(exercise), _) => return Self::Runbook(exercise),
                 (_, Some(course)) if course.has_runbook() => return Self::CourseRunbook(course),
@@ -150,6 +160,7 @@ impl Route {
             Self::Runbooks => "Runbooks",
             Self::Rehearse => "Rehearse a runbook",
             Self::Glossary => "Glossary",
+            Self::Reference(_) => "Reference",
             Self::Runbook(exercise) => &format!("Runbook: {}", exercise.title()),
             Self::CourseRunbook(course) => &format!("Runbook: {}", course.title),
             Self::Result(_) => "Your result",

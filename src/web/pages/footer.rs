@@ -1,4 +1,4 @@
-//! The footer of the Learn and Practice pages.
+//! The footer of the Learn, Practice, and Reference pages.
 
 use yew::prelude::*;
 
@@ -16,6 +16,7 @@ pub fn footer() -> Html {
                 <a href={addresses::GLOSSARY}>{ "Glossary" }</a>
                 <a href={addresses::WORKSHEET}>{ "Password worksheet" }</a>
                 <a href={addresses::TASKS}>{ "Open a task" }</a>
+                <a href={addresses::reference_hash("manual/help")}>{ "Help" }</a>
             </p>
         </footer>
     }

@@ -20,6 +20,7 @@ mod learning;
 mod not_found;
 mod panes;
 mod practice;
+mod reference;
 mod result;
 mod result_details;
 mod runbook;
@@ -37,6 +38,7 @@ pub use exam_banner::exam_banners;
 pub use home::Home;
 pub use not_found::not_found;
 pub use practice::Practice;
+pub(crate) use reference::scenarios::{ScenarioSearch, search_scenarios};
 pub use result_details::{outcome_badge, result_details, verdict_badge};
 pub use workspace::Workspace;
 use yew::prelude::*;
@@ -56,6 +58,7 @@ pub fn deferred_page(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
         Route::CourseSummary(course) => course_summary::course_summary(course),
         Route::Runbooks => runbooks::runbooks(),
         Route::Glossary => glossary::glossary(),
+        Route::Reference(path) => html! { <reference::Reference path={path.clone()} /> },
         // A runbook has every answer, so it's off limits during an exam on the same lesson.
         Route::Runbook(exercise) => LabAddress::lesson(&exercise.id())
             .map(|address| exam::redirect_during_exam(address, runbook::runbook(&exercise.id())))

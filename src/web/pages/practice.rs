@@ -3,15 +3,17 @@
 
 use yew::prelude::*;
 
-use super::{drills::Drills, footer::footer};
+use super::{ScenarioSearch, drills::Drills, footer::footer};
 use crate::{
     course::{self, Achievement, Entry},
     view,
     web::{
         addresses::{self, lesson_hash},
         browser,
+        deferred::{self, Chunk},
         elements::{page, page_header},
         lesson::achievement_badge,
+        loading,
         storage::{self, SavedProgress},
         ui::{Badge, Button, Card, EmptyState, Icon, Tone},
     },
@@ -31,8 +33,9 @@ pub fn Practice() -> Html {
     let set_query = query.setter();
     let oninput = move |event: InputEvent| set_query.set(browser::event_value(&event));
 
+    let ScenarioSearch { ids, answers } = use_search(&query);
     let matches: Vec<_> = scenarios()
-        .filter(|scenario| matches_query(scenario, &query))
+        .filter(|scenario| ids.contains(&scenario.id) || matches_query(scenario, &query))
         .collect();
     let groups = [SETUP, LOGINS, KEYS].map(|title| {
         let cards: Vec<_> = matches
@@ -64,10 +67,17 @@ pub fn Practice() -> Html {
                 </div>
                 <p class="visually-hidden" role="status">
                     { view::pluralize(matches.len(), "scenario") }
+                    if !answers.is_empty() {
+                        { format!(", and {} from the reference", answers.len()) }
+                    }
                 </p>
+                if !answers.is_empty() {
+                    <h3 class="eyebrow">{ "From the reference" }</h3>
+                    <ul class="card-grid reference-cards" role="list">{ for answers }</ul>
+                }
                 if matches.is_empty() {
                     <EmptyState icon={Icon::Search} title="No scenario matches that message">
-                        <p>{ "Try a shorter part of the message, without IDs or file names." }</p>
+                        <p><a href={addresses::REFERENCE}>{ "Browse the reference" }</a></p>
                     </EmptyState>
                 } else {
                     { for groups }
@@ -88,6 +98,23 @@ pub fn Practice() -> Html {
     )
 }
 
+/// Searches the reference, and renders again if the search has to load first.
+#[hook]
+fn use_search(query: &str) -> ScenarioSearch {
+    let update = use_force_update();
+    let is_search = !query.trim().is_empty();
+    let pages = deferred::learner_pages();
+    use_effect_with(is_search && pages.is_none(), move |is_waiting| {
+        if *is_waiting {
+            loading::fetch(Chunk::Rest, Box::new(move || update.force_update()));
+        }
+    });
+    match pages {
+        Some(pages) if is_search => (pages.search_scenarios)(query),
+        _ => ScenarioSearch::default(),
+    }
+}
+
 fn group_title(scenario: &Entry) -> &'static str {
     if scenario.id.starts_with("repair-login-") {
         LOGINS
@@ -106,7 +133,7 @@ pub fn scenarios() -> impl Iterator<Item = &'static Entry> {
 }
 
 /// Returns `true` if `query` is part of the scenario's text, or is a longer pasted message that
-/// contains the scenario's error.
+/// contains the scenario's error. This works before the reference has loaded.
 fn matches_query(scenario: &Entry, query: &str) -> bool {
     let query = query.trim().to_lowercase();
     let symptom = scenario.symptom.map(str::to_lowercase);

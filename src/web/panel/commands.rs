@@ -1,14 +1,15 @@
 //! The Commands tab, a searchable reference for the tools in the lab.
 
 use dojo_cluster::{aws_cli, kmu};
+use dojo_view::reference::{self, Article, Body, Command};
 use yew::prelude::*;
 
 use super::controls::{search_field, search_text};
 use crate::{
-    view::{self, CommandRow},
+    view,
     web::{
         effects::CLIPBOARD_BLOCKED,
-        elements::{safe_text, text_element},
+        elements::{marked_up, safe_text, text_element},
         state::{Action, LabHandle, panel::PanelChange},
         ui::{Badge, Button, CopyButton, EmptyState, Feedback, Icon, Segmented, Variant},
     },
@@ -31,18 +32,19 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
 
     let query = search_text(handle).trim();
     let is_search = !query.is_empty();
-    let era = lab.world().instance.era;
-    let mut listed = vec![selected];
+    let instance = &lab.world().instance;
+    let mut listed = Vec::from_iter(reference::commands(instance.era));
     if is_search {
-        listed.extend(tools.iter().filter(|tool| **tool != selected));
+        listed.retain(|it| {
+            tools.contains(&it.tool) || (it.is_setup && instance.files.has_program(it.program()))
+        });
+        listed = search(&listed, query, selected);
+    } else {
+        listed.retain(|it| it.tool == selected);
     }
     let commands: Vec<_> = listed
         .into_iter()
-        .flat_map(|tool| {
-            let badge = is_search.then(|| view::tool_name(tool));
-            let rows = view::commands(tool, era, query).into_iter();
-            rows.map(move |row| command_section(handle, row, badge))
-        })
+        .map(|it| command_section(handle, it, is_search.then(|| it.tool_name())))
         .collect();
 
     let controls = html! {
@@ -65,6 +67,22 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
         }
     };
     vec![controls, results]
+}
+
+/// Ranks the commands in `available`. The best matches are often one task in each of the three HSM
+/// tools, so the `selected` tool goes first among them.
+fn search(available: &[&'static Command], query: &str, selected: &str) -> Vec<&'static Command> {
+    const CLOSE_MATCHES: usize = 3;
+    let command = |article: &Article| match article.body {
+        Body::Command(found) => available.iter().copied().find(|it| it.id == found.id),
+        _ => None,
+    };
+    let articles = reference::search_among(query, &|article| command(article).is_some());
+    let mut found: Vec<_> = articles.into_iter().filter_map(command).collect();
+    if let Some(best) = found.chunks_mut(CLOSE_MATCHES).next() {
+        best.sort_by_key(|it| it.tool != selected);
+    }
+    found
 }
 
 fn tool_picker(
@@ -114,7 +132,8 @@ fn selected_tool(
     }
 }
 
-fn command_section(handle: &LabHandle, command: CommandRow, tool: Option<&'static str>) -> Html {
+fn command_section(handle: &LabHandle, entry: &Command, tool: Option<&'static str>) -> Html {
+    let command = &entry.row;
     // Each option and its value go in one element, so that the line breaks between options.
     let arguments = command
         .syntax
@@ -127,7 +146,15 @@ fn command_section(handle: &LabHandle, command: CommandRow, tool: Option<&'stati
         html! { <><dt>{ safe_text(param) }</dt><dd>{ safe_text(help) }</dd></> }
     });
 
-    let can_insert = !handle.model().lab().is_unaided();
+    let examples = entry.examples.iter().filter(|it| **it != command.name);
+    let examples = examples.map(|it| html! { <p>{ "Example: " }<code>{ &**it }</code></p> });
+    let equivalents = entry.equivalents().map(|other| {
+        let text = format!("In {}: `{}`", other.tool_name(), other.row.name);
+        html! { <p>{ marked_up(&text) }</p> }
+    });
+
+    // The client's programs aren't on the PATH, so their names alone wouldn't run.
+    let can_insert = !entry.is_setup && !handle.model().lab().is_unaided();
     let on_insert = handle.on_click(Action::Fill(format!("{} ", command.name)));
     let handle = handle.clone();
     let on_blocked = move |()| {
@@ -161,6 +188,11 @@ fn command_section(handle: &LabHandle, command: CommandRow, tool: Option<&'stati
             if !command.params.is_empty() {
                 <dl>{ for definitions }</dl>
             }
+            { for examples }
+            if let Some(note) = entry.note {
+                <p>{ marked_up(note) }</p>
+            }
+            { for equivalents }
         </section>
     }
 }

@@ -10,7 +10,7 @@ use hsm_dojo::{
 use crate::support::released::Names;
 
 /// URLs that don't depend on the catalog, after the name of their `Route` variant.
-const FIXED: [(&str, &str); 22] = [
+const FIXED: [(&str, &str); 24] = [
     ("Glossary", "#/glossary"),
     ("Home", "#/"),
     ("Instructors", "#/instructors"),
@@ -24,6 +24,8 @@ const FIXED: [(&str, &str); 22] = [
     ("Lab", "#/lesson/users?exam=30"),
     ("Lab", "#/sandbox"),
     ("Practice", "#/practice"),
+    ("Reference", "#/reference"),
+    ("Reference", "#/reference/error/user-missing"),
     ("Rehearse", "#/rehearse"),
     ("Result", "#/result/drill-easy-4711"),
     ("Result", "#/result/users"),

@@ -1,0 +1,123 @@
+//! The open entry on the Reference page.
+
+use dojo_view::reference::{Article, Body, Command, ErrorEntry};
+use yew::prelude::*;
+
+use crate::web::{
+    addresses::{self, lesson_hash, reference_hash, runbook_hash},
+    elements::{description_list, link, link_button, marked_up, table, text_element},
+    ui::{Badge, Tone, Variant},
+};
+
+pub const TITLE_ID: &str = "reference-title";
+
+const COLUMNS: [&str; 3] = ["If you see", "Cause", "Fix"];
+
+pub fn render(article: &'static Article) -> Html {
+    let (label, tone) = match article.body {
+        Body::Error(error) if error.wordings.iter().any(|it| it.attested) => {
+            ("Wording from public sources", Tone::Success)
+        }
+        Body::Error(_) => ("Inferred wording", Tone::Warning),
+        Body::Command(command) => (command.tool_name(), Tone::Neutral),
+        _ => (article.kind(), Tone::Neutral),
+    };
+    let details = match article.body {
+        Body::Error(entry) => error(entry),
+        Body::Command(entry) => command(entry),
+        Body::Term => html! { <p>{ link(addresses::GLOSSARY, "Open the glossary") }</p> },
+        Body::Lesson(lesson) => html! {
+            <p class="row">
+                { link_button(Variant::Primary, &lesson_hash(lesson.id), "Start lesson") }
+                { lesson.unaided.map(|it| link(&lesson_hash(it.id), "Try it unaided")) }
+            </p>
+        },
+        Body::Runbook => html! {
+            <p>{ link_button(Variant::Primary, &runbook_hash(&article.id), "Open runbook") }</p>
+        },
+        _ => Html::default(),
+    };
+    html! {
+        <article class="card lookup-entry" aria-labelledby={TITLE_ID}>
+            <div class="section-header">
+                <h2 id={TITLE_ID} tabindex="-1">{ &*article.title }</h2>
+                <Badge {label} {tone} />
+            </div>
+            <p>{ marked_up(&article.summary) }</p>
+            { details }
+            <p class="help">{ link(&reference_hash(&article.path()), "Link to this entry") }</p>
+        </article>
+    }
+}
+
+fn error(error: &'static ErrorEntry) -> Html {
+    let rows = error.causes.iter().map(|cause| {
+        let cells = COLUMNS
+            .into_iter()
+            .zip([&cause.sign, &cause.cause, &cause.fix]);
+        cells
+            .map(|(label, text)| html! { <td data-label={label}>{ marked_up(text) }</td> })
+            .collect()
+    });
+    let wordings = error.wordings.iter().map(|wording| {
+        html! {
+            <li>
+                { &*wording.tool }{ (!wording.attested).then_some(" (inferred)") }
+                <pre>{ &*wording.text }</pre>
+            </li>
+        }
+    });
+    let sources = error.sources.iter().map(|source| {
+        html! {
+            <li>
+                if source.starts_with("https://") {
+                    <a href={&**source} rel="noreferrer">{ &**source }</a>
+                } else {
+                    { marked_up(source) }
+                }
+            </li>
+        }
+    });
+    html! {
+        <>
+            { table(&COLUMNS, rows.collect()) }
+            if let Some(id) = &error.practice {
+                <p>{ link_button(Variant::Primary, &lesson_hash(id), "Practice this") }</p>
+            }
+            <details>
+                <summary>{ "Wording in each tool" }</summary>
+                <ul role="list">{ for wordings }</ul>
+            </details>
+            <details>
+                <summary>{ "Sources" }</summary>
+                <ul role="list">{ for sources }</ul>
+            </details>
+        </>
+    }
+}
+
+fn command(command: &'static Command) -> Html {
+    let params = command.row.params.iter();
+    let params: Vec<_> = params.map(|(name, help)| (&**name, help.clone())).collect();
+    let equivalents = command.equivalents().map(|other| {
+        let href = reference_hash(&format!("command/{}", other.id));
+        html! { <p>{ format!("In {}: ", other.tool_name()) }{ link(&href, &other.row.name) }</p> }
+    });
+    html! {
+        <>
+            if let Some(note) = command.note {
+                <p>{ marked_up(note) }</p>
+            }
+            <h3>{ "Syntax" }</h3>
+            <pre>{ &*command.row.syntax }</pre>
+            if !params.is_empty() {
+                { description_list(&params) }
+            }
+            if !command.examples.is_empty() {
+                <h3>{ if command.examples.len() == 1 { "Example" } else { "Examples" } }</h3>
+                { for command.examples.iter().map(|example| text_element("pre", "", example)) }
+            }
+            { for equivalents }
+        </>
+    }
+}

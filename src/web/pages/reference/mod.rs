@@ -1,0 +1,150 @@
+//! The Reference page: one search over errors, commands, terms, lessons, and runbooks.
+//!
+//! The URL names the open entry. The query stays in memory, because a pasted error can contain
+//! account IDs or passwords.
+
+mod entry;
+pub(super) mod scenarios;
+
+use std::ptr;
+
+use dojo_view::reference::{self, Article, QUERY_BYTES_MAX};
+use yew::prelude::*;
+
+use super::footer::footer;
+use crate::{
+    view::pluralize,
+    web::{
+        addresses::{self, reference_hash},
+        browser,
+        elements::{list, page},
+        ui::{Badge, EmptyState, Icon},
+    },
+};
+
+const HELP: &str =
+    "Paste an error, or search for a command, task, or term. What you type stays in your browser.";
+
+#[derive(PartialEq, Properties)]
+pub struct ReferenceProps {
+    /// The open entry's path, or an empty string to show the best match.
+    pub path: String,
+}
+
+#[function_component]
+pub fn Reference(ReferenceProps { path }: &ReferenceProps) -> Html {
+    let query = use_state_eq(AttrValue::default);
+    let results = use_memo((*query).clone(), |query| reference::search(query));
+    use_effect_with(path.clone(), |path| {
+        if !path.is_empty() {
+            browser::focus(entry::TITLE_ID);
+        } else if !browser::is_touch_screen() {
+            browser::focus("reference-query");
+        }
+    });
+    let set_query = query.setter();
+    let has_path = !path.is_empty();
+    let oninput = move |event: InputEvent| {
+        set_query.set(browser::event_value(&event).into());
+        if has_path {
+            browser::replace(addresses::REFERENCE);
+        }
+    };
+
+    let is_search = !query.trim().is_empty();
+    let open = if has_path {
+        Article::find(path)
+    } else if is_search {
+        results.first().copied()
+    } else {
+        Article::find("manual/help")
+    };
+    let choices = if results.is_empty() {
+        contents(open)
+    } else {
+        links("Results", &results, open)
+    };
+    let body = html! {
+        <>
+            <h1 class="visually-hidden">{ "Reference" }</h1>
+            <div class="lookup-search" role="search">
+                <textarea
+                    id="reference-query"
+                    rows="2"
+                    aria-label="Search the reference"
+                    aria-describedby="reference-help"
+                    placeholder="Search the reference"
+                    autocomplete="off"
+                    autocapitalize="off"
+                    spellcheck="false"
+                    value={(*query).clone()}
+                    {oninput}
+                />
+                <p id="reference-help" class="help">{ HELP }</p>
+                <p class="visually-hidden" role="status">
+                    { is_search.then(|| pluralize(results.len(), "result")) }
+                </p>
+            </div>
+            <div class="lookup">
+                <div class="lookup-list">{ choices }</div>
+                { open.map_or_else(|| nothing_found(has_path, &query), entry::render) }
+            </div>
+        </>
+    };
+    page("page-wide", vec![body, footer()])
+}
+
+/// Lists every entry, with a collapsed section for each kind.
+fn contents(open: Option<&Article>) -> Html {
+    let kinds = reference::articles().chunk_by(|a, b| a.kind() == b.kind());
+    let sections = kinds.map(|articles| {
+        let name = match articles[0].body {
+            reference::Body::Manual => "About HSM Dojo".to_owned(),
+            _ => format!("{}s", articles[0].kind()),
+        };
+        html! {
+            <details>
+                <summary>{ format!("{name} ({})", articles.len()) }</summary>
+                { links(&name, &Vec::from_iter(articles), open) }
+            </details>
+        }
+    });
+    sections.collect()
+}
+
+fn links(name: &str, articles: &[&'static Article], open: Option<&Article>) -> Html {
+    let items = articles.iter().map(|&article| {
+        let is_open = open.is_some_and(|open| ptr::eq(open, article));
+        html! {
+            <li>
+                <a href={reference_hash(&article.path())} aria-current={is_open.then_some("true")}>
+                    <strong>{ &*article.title }</strong>
+                    <Badge label={article.kind()} />
+                    <span class="help">{ &*article.caption }</span>
+                </a>
+            </li>
+        }
+    });
+    list("ul", "", name, items.collect())
+}
+
+fn nothing_found(has_path: bool, query: &str) -> Html {
+    let (title, advice) = if has_path {
+        (
+            "This entry doesn't exist",
+            "Check the link, or search for the entry.",
+        )
+    } else if query.len() > QUERY_BYTES_MAX {
+        (
+            "The text is larger than 1 MB",
+            "Paste only the lines around the error.",
+        )
+    } else {
+        (
+            "No match",
+            "The reference covers only AWS CloudHSM. Try the line that has the error, or a few \
+             words such as \"change password.\"",
+        )
+    };
+    html! { <EmptyState icon={Icon::Search} {title}><p>{ advice }</p></EmptyState> }
+}
