@@ -86,6 +86,19 @@ Number of users found:2\r
 }
 
 #[test]
+fn standalone_tool_explains_each_cause_once() {
+    let mut terminal = PtyTerminal::cmu();
+    for is_first in [true, false] {
+        send_keys(&mut terminal, "loginHSM CO admin password\r");
+        wait_for(&mut terminal, "This user doesn't exist");
+        let output = wait_for(&mut terminal, MAIN_PROMPT);
+        assert_eq!(output.contains("isn't activated"), is_first, "{output}");
+    }
+    terminal.type_line("quit", QUIT_OUTPUT);
+    terminal.expect_exit(0);
+}
+
+#[test]
 fn echo_is_off_only_at_password_prompts() {
     let mut terminal = PtyTerminal::cmu();
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");

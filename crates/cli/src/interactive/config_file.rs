@@ -12,6 +12,7 @@ use dojo_store::{
     client_directory::{ClientDirectory, ETC},
     local_file::{LocalFile, locate},
 };
+use dojo_view::reference::Cause;
 use dojo_world::host::{ClientFiles, ClientPaths, Tool, World};
 
 use crate::{args::lookup, commands::certificate};
@@ -163,11 +164,9 @@ impl ConfigFile {
             SDK_PORT
         };
         if lists_an_hsm && !world.cluster.current().allows_port(port) {
-            return Some(format!(
-                "The cluster's security group doesn't allow traffic from the client instance on \
-                 port {port}. Attach that security group to the instance, or add an inbound rule \
-                 for the instance."
-            ));
+            let Cause { cause, fix, .. } = Cause::find("cannot-connect", "closed-port")?;
+            let cause = cause.trim_end_matches('.');
+            return Some(format!("{cause} on port {port}. {fix}"));
         }
 
         // CloudHSM CLI only needs one HSM's address, because it discovers the others from that HSM.
@@ -187,10 +186,11 @@ impl ConfigFile {
                 .iter()
                 .any(|hsm| hsm.address == *unknown)
         }) {
+            let fix = &Cause::find("cannot-connect", "not-ready")?.fix;
             return Some(format!(
-                "The HSM at {unknown} isn't accepting connections. Its cluster is {}. A client can \
-                 connect only to an ACTIVE HSM in a cluster that has been initialized.",
-                record.cluster.state().word()
+                "The HSM at {unknown} isn't accepting connections. Its cluster is {}. {}",
+                record.cluster.state().word(),
+                fix.replace('`', "")
             ));
         }
         let addresses: Vec<&str> = world

@@ -18,6 +18,7 @@ use dojo_store::{
 };
 use dojo_world::host::{ClientPaths, Flavour, Tool};
 
+use super::tool_errors::Explainer;
 use crate::{
     commands::certificate,
     failure::Failure,
@@ -31,6 +32,7 @@ const SHADOWED_BY_REAL_FILE: &str = "can't update this configuration file becaus
 
 pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
+    let mut explainer = Explainer::new(&mut lab);
     let client = handle.client();
     let flavour = lab.world().instance.flavour;
     let config_path = match tool {
@@ -77,6 +79,7 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
     let Waiting::Exit(status) = screen.print_effects(&effects, |_| {})? else {
         return Ok(1);
     };
+    let mut explanation = explainer.explain(&mut lab, &effects);
 
     // `configure --cmu` contacts an HSM. If the CA certificate is wrong, the tool only reports that
     // it can't connect, so explain the cause.
@@ -91,11 +94,11 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
             None => path.into(),
         };
         let contents = world.instance.read_file(path);
-        if let Some(message) =
-            certificate::explain(&display_path, contents, world.cluster.current())
-        {
-            screen::print_notice(&message);
-        }
+        explanation =
+            certificate::explain(&display_path, contents, world.cluster.current()).or(explanation);
+    }
+    if let Some(message) = explanation {
+        screen::print_notice(&message);
     }
 
     if status == 0 && !is_help_or_version && !handle.is_persistent() {

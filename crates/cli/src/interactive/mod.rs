@@ -17,4 +17,5 @@ mod greeting;
 mod quiz;
 pub(crate) mod shell;
 pub(crate) mod tool;
+mod tool_errors;
 mod tool_log;

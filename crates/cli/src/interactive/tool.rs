@@ -17,7 +17,7 @@ use dojo_store::{
 };
 use dojo_world::host::{Flavour, Tool, World};
 
-use super::{config_file::ConfigFile, tool_log};
+use super::{config_file::ConfigFile, tool_errors::Explainer, tool_log};
 use crate::{
     args::environment,
     failure::Failure,
@@ -60,6 +60,10 @@ fn run_until_exit(
 ) -> Result<i32, Failure> {
     let mut signal = None;
     loop {
+        if let Some(message) = process.explainer.explain(&mut process.lab, &effects) {
+            // The last effect is the prompt or the exit.
+            effects.insert(effects.len().saturating_sub(1), Effect::Notice(message));
+        }
         let waiting = process.screen.print_effects(&effects, |_| {})?;
         let mut now = process.clock.now();
         let answer = match (signal.take(), waiting) {
@@ -117,6 +121,7 @@ struct Process {
     /// How much simulated time the most recent input took.
     elapsed_micros: u64,
     screen: Screen,
+    explainer: Explainer,
     signal: SignalFlag,
     /// Whether the tool has requested a file that's over the size limit.
     has_oversized_file: bool,
@@ -146,6 +151,7 @@ impl Process {
         let clock = LabClock::new(lab.world().clock, handle.has_fixed_clock(), handle.pace());
         Ok(Self {
             tool,
+            explainer: Explainer::new(&mut lab),
             lab,
             handle,
             clock,
