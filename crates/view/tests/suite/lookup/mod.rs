@@ -1,4 +1,5 @@
 //! Tests the command reference and the search.
 
 mod commands;
+mod errors;
 mod search;

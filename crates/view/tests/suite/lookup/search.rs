@@ -63,7 +63,7 @@ fn every_entry_has_a_link_of_its_own() {
 
 #[test]
 fn unrelated_errors_match_nothing() {
-    let matched: Vec<_> = include_str!("unrelated.txt")
+    let matched: Vec<_> = include_str!("../../../../../tests/searches/unrelated.txt")
         .lines()
         .chain(["", " \n", "the", "'_’", "éÉ_İ\u{202e}\0 密码"])
         .filter(|query| !search(query).is_empty())
