@@ -341,7 +341,7 @@ impl ProgramContext<'_> {
             .report(ToolEvent::failed("shell", command, reason));
     }
 
-    /// Like [`Self::reject`], for a program outside HSM Dojo that has reasons of its own.
+    /// Like [`Self::reject`], for an extension that has reasons of its own.
     #[allow(clippy::disallowed_methods, reason = "this method is banned too")]
     pub fn report_rejection(&mut self, command: &str, reason: &'static str) {
         self.console
