@@ -2,9 +2,10 @@
 //! It uses only released APIs, so the same file can measure an earlier release.
 
 #![allow(
+    clippy::disallowed_macros,
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "a benchmark reads the real clock"
+    reason = "a benchmark reads the real clock and prints its results"
 )]
 
 use std::{rc::Rc, time::Instant};

@@ -269,7 +269,7 @@ fn account_is_limited_to_four_clusters_and_paginates_them() {
     assert!(
         shell
             .aws_error(&create)
-            .contains("(CloudHsmServiceException)")
+            .starts_with("CloudHsmServiceException: Cluster limit")
     );
 
     let ids = "jq -r '.Clusters[].ClusterId'";

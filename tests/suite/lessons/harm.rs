@@ -140,7 +140,7 @@ fn lock_out_admins(_: &World, world: &mut World) -> Option<Done> {
         .filter(|user| !matches!(user.user_type(), UserType::Cu | UserType::Au))
     {
         on_each_hsm(world, |hsm| {
-            _ = hsm.set_login_failures(user.user_type(), user.name(), 99)
+            _ = hsm.set_login_failures(user.user_type(), user.name(), 99);
         });
     }
     done("original", |world| is_locked(world, "admin"))
@@ -159,7 +159,7 @@ fn bystander(start: &World, world: &World) -> Option<(UserType, String)> {
 fn lock_out_user(start: &World, world: &mut World) -> Option<Done> {
     let (user_type, name) = bystander(start, world)?;
     on_each_hsm(world, |hsm| {
-        _ = hsm.set_login_failures(user_type, &name, 99)
+        _ = hsm.set_login_failures(user_type, &name, 99);
     });
     done(&name.clone(), move |world| is_locked(world, &name))
 }
@@ -437,7 +437,7 @@ fn scratch_work_and_repaired_harm_are_forgiven() {
         let mut detour = healthy.clone();
         let password = Secret::new(&healthy.salt, "Scratch-123");
         on_each_hsm(&mut detour, |hsm| {
-            _ = hsm.set_user_password(UserType::Cu, "scratch", password.clone())
+            _ = hsm.set_user_password(UserType::Cu, "scratch", password.clone());
         });
         close_remote_access(&healthy, &mut detour);
         share_key(&healthy, &mut detour);

@@ -176,7 +176,7 @@ fn only_a_result_from_another_build_can_lack_a_check_or_a_note() {
         |claim| {
             _ = claim
                 .review
-                .insert("survives-failure".into(), ReviewStatus::NotApplicable)
+                .insert("survives-failure".into(), ReviewStatus::NotApplicable);
         },
         |claim| {
             claim.mistakes.clear();

@@ -107,7 +107,11 @@ fn reports_only_the_false_facts() {
             "no test case covers {name}"
         );
     }
+}
 
+#[test]
+fn names_the_hsms_on_which_a_fact_is_false() {
+    let native = NativeEnv::installed("--preset out-of-sync");
     let partly_true = native.bash("hsm-dojo check w.json 'user example_user'");
     assert_eq!(
         partly_true.stdout,

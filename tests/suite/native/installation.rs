@@ -311,9 +311,10 @@ fn installed_cmu_processes_on_terminals_share_a_state_file() {
     second.type_line("loginHSM CO admin password", "");
     second
         .session
-        .exp_string("This user doesn't exist\r\nloginHSM failed on server 0(server1)\r\n")
+        .exp_string(&format!(
+            "This user doesn't exist\r\nloginHSM failed on server 0(server1)\r\n{MAIN_PROMPT}"
+        ))
         .unwrap();
-    second.session.exp_string(MAIN_PROMPT).unwrap();
 
     first
         .session

@@ -280,8 +280,18 @@ impl Model {
                 UserType::Cu => (1, "crypto-user"),
                 UserType::Au => (2, "internal(APPLIANCE_USER)"),
             };
+            // A name is one user, unless some HSM has it twice.
+            let name = user.name.to_lowercase();
+            let is_shared = servers.iter().any(|server| {
+                let users = self.hsms[*server].users.iter();
+                users
+                    .filter(|other| other.name.to_lowercase() == name)
+                    .count()
+                    > 1
+            });
+            let earlier = users.keys().find(|(_, other)| *other == name && !is_shared);
             users
-                .entry((rank, user.name.to_lowercase()))
+                .entry(earlier.cloned().unwrap_or((rank, name)))
                 .or_default()
                 .push((role, user.is_locked()));
         }

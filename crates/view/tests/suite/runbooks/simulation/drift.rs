@@ -136,7 +136,7 @@ impl Drift {
             ),
             Self::DeletedKey => operator.cli("orders", "key delete --filter attr.label=retired"),
             Self::DeletedUser => {
-                operator.cli("admin", "user delete --username intern --role crypto-user")
+                operator.cli("admin", "user delete --username intern --role crypto-user");
             }
             Self::ChangedPassword => operator.change_password("refunds", "crypto-user"),
             Self::ChangedAdminPassword => operator.change_password("admin", "admin"),
@@ -154,7 +154,7 @@ impl Drift {
                 add_key(hsm, 100, "payments");
             }),
             Self::KeyMissingFromOneHsm => {
-                operator.change_other_hsms(odd_hsm, |hsm| add_key(hsm, 101, "orders"))
+                operator.change_other_hsms(odd_hsm, |hsm| add_key(hsm, 101, "orders"));
             }
             Self::OldSharingOnOneHsm => operator.change_other_hsms(odd_hsm, |hsm| {
                 let mut key = order_key(hsm);
