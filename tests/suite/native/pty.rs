@@ -86,16 +86,11 @@ Number of users found:2\r
 }
 
 #[test]
-fn standalone_tool_explains_each_cause_once() {
-    let mut terminal = PtyTerminal::cmu();
-    for is_first in [true, false] {
-        send_keys(&mut terminal, "loginHSM CO admin password\r");
-        wait_for(&mut terminal, "This user doesn't exist");
-        let output = wait_for(&mut terminal, MAIN_PROMPT);
-        assert_eq!(output.contains("isn't activated"), is_first, "{output}");
-    }
-    terminal.type_line("quit", QUIT_OUTPUT);
-    terminal.expect_exit(0);
+fn standalone_tool_explains_the_error_that_it_exits_with() {
+    let script = r#"HSM_DOJO_PRESET=active-cluster CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:wrong-one \
+        exec "$0" cli key list"#;
+    let mut terminal = PtyTerminal::new("/bin/sh", &["-c", script, executable()]);
+    assert!(wait_for(&mut terminal, "'hsm-dojo").contains("password"));
 }
 
 #[test]

@@ -61,7 +61,7 @@ fn run_until_exit(
     let mut signal = None;
     loop {
         if let Some(message) = process.explainer.explain(&mut process.lab, &effects) {
-            // The last effect is the prompt or the exit.
+            // The last effect is the exit.
             effects.insert(effects.len().saturating_sub(1), Effect::Notice(message));
         }
         let waiting = process.screen.print_effects(&effects, |_| {})?;

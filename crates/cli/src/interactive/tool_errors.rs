@@ -1,9 +1,6 @@
 //! Explains a standalone tool's errors to a person at a terminal.
 
-use std::{
-    collections::BTreeSet,
-    io::{IsTerminal, stderr},
-};
+use std::io::{IsTerminal, stderr};
 
 use dojo_base::console::TIME_SKIPPED;
 use dojo_lab::{
@@ -12,11 +9,10 @@ use dojo_lab::{
 };
 use dojo_view::reference::diagnose;
 
-/// Explains each cause once, and only if standard error is a terminal.
+/// Explains the error that a tool exits with, if standard error is a terminal. It says nothing
+/// between prompts, where an `expect` script would take the text for the tool's own output.
 pub(super) struct Explainer {
     is_enabled: bool,
-    /// The IDs of the entries and causes that have been explained.
-    explained: BTreeSet<(&'static str, &'static str)>,
 }
 
 impl Explainer {
@@ -26,28 +22,24 @@ impl Explainer {
         if is_enabled {
             lab.collect_events();
         }
-        Self {
-            is_enabled,
-            explained: BTreeSet::new(),
-        }
+        Self { is_enabled }
     }
 
-    /// Returns a notice about any failure since the last call, unless `effects` already has one.
-    pub fn explain(&mut self, lab: &mut Lab, effects: &[Effect]) -> Option<String> {
+    /// Returns a notice if `effects` ends the tool with an error and doesn't already have one.
+    pub fn explain(&self, lab: &mut Lab, effects: &[Effect]) -> Option<String> {
         let events = self.is_enabled.then(|| lab.collect_events())?;
         let is_explanation = |effect: &Effect| match effect {
             Effect::Notice(text) => !text.starts_with(TIME_SKIPPED),
             other => matches!(other, Effect::NotSimulated(_)),
         };
-        if effects.iter().any(is_explanation) {
+        let has_failed = matches!(effects.last(), Some(Effect::Exit(1..)));
+        if !has_failed || effects.iter().any(is_explanation) {
             return None;
         }
         let scene = Scene::new(lab.world(), lab.session(FIRST_TERMINAL));
         let diagnosis = diagnose(&events, &scene)?;
         let id = &diagnosis.entry.id;
-        self.explained.insert((id, &diagnosis.cause.id)).then(|| {
-            let text = diagnosis.text.replace('`', "'");
-            format!("{text} For more, run 'hsm-dojo explain {id}'.")
-        })
+        let text = diagnosis.text.replace('`', "'");
+        Some(format!("{text} For more, run 'hsm-dojo explain {id}'."))
     }
 }
