@@ -152,7 +152,7 @@ pub enum ToolEvent {
         status: i32,
     },
     /// Evidence about the [`Self::CommandRejected`] that follows. Lessons can't match it.
-    #[strum(disabled)]
+    #[strum(serialize = "diagnostic")]
     Clue(Clue),
 }
 
@@ -160,11 +160,12 @@ pub enum ToolEvent {
 const DIAGNOSTIC: &str = "diagnostic";
 
 /// Something that a tool knows about a failure, but that its error doesn't say.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 #[allow(missing_docs, reason = "each variant's comment explains its fields")]
 pub enum Clue {
     /// A scheduled fault made an HSM return the error.
+    #[default]
     InjectedFault,
     /// A login failed. `user_type` is CMU's name for the type, and `right_password` is `true` if
     /// the password is correct on at least one HSM.
@@ -316,7 +317,6 @@ impl ToolEvent {
     pub fn name(&self) -> &'static str {
         match self {
             Self::Changed(change, _) => change.into(),
-            Self::Clue(_) => DIAGNOSTIC,
             Self::CommandRejected(rejection)
                 if Reason::from_id(rejection.reason)
                     .is_some_and(|reason| !reason.is_visible_to_lessons()) =>

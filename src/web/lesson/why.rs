@@ -6,7 +6,7 @@ use crate::{
     lab::{FailedCommand, Input},
     view::{self, Explainer},
     web::{
-        browser,
+        addresses, browser,
         elements::marked_up,
         state::{Action, LabHandle},
         ui::{Button, Callout, Icon, Tone, Variant},
@@ -70,7 +70,7 @@ fn Why(WhyProps { handle }: &WhyProps) -> Html {
     let actions = html! {
         <Button name="Dismiss explanation" icon={Icon::Close} variant={Variant::Quiet} {onclick} />
     };
-    let href = format!("#/reference/error/{}", diagnosis.entry.id);
+    let href = addresses::reference_hash(&format!("error/{}", diagnosis.entry.id));
     html! {
         <Callout tone={Tone::Info} class="note why" {actions}>
             <p>

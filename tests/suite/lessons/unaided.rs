@@ -105,7 +105,12 @@ fn tickets_have_nothing_to_insert_or_demonstrate() {
             let is_command = ["--", "aws ", "openssl ", "user ", "loginHSM", "changePswd"]
                 .iter()
                 .any(|word| code.contains(word));
-            assert!(!is_command, "{} gives away {code}", entry.id);
+            // CloudHSM CLI's help doesn't list this option, so a ticket that needs it has to.
+            assert!(
+                !is_command || code == "--config",
+                "{} gives away {code}",
+                entry.id
+            );
         }
 
         assert!(!terminal.lab.offers_review());

@@ -38,3 +38,16 @@ fn no_match_and_endless_input_fail_without_output() {
         assert!(output.stderr.contains(message), "{}", output.stderr);
     }
 }
+
+#[test]
+fn colored_and_utf16_logs_are_explained() {
+    let native = NativeEnv::new();
+    let colored = b"\x1b[1;31mCKR_PIN_INCORRECT\x1b[0m".to_vec();
+    let utf16 = "\u{feff}CKR_PIN_INCORRECT"
+        .encode_utf16()
+        .flat_map(u16::to_le_bytes);
+    for log in [colored, utf16.collect()] {
+        let output = run(native.dojo(&["explain"]), log);
+        assert!(output.stdout.contains("error/ckr-pin-incorrect"));
+    }
+}

@@ -148,6 +148,16 @@ fn piped_input_gets_an_explanation_only_on_request() {
 }
 
 #[test]
+fn why_works_at_a_retry_prompt_and_says_when_the_error_is_older() {
+    let native = NativeEnv::new();
+    let lines = solution_input("activate-linux", 1, 2)
+        + "createUser CU dan password1\ny\n:why\nA\nlistUsers\n:why\n";
+    let result = run(native.dojo(&["--preset", "single"]), lines);
+    assert_occurrences(&result.stderr, "Why?", 2);
+    assert_occurrences(&result.stderr, "an earlier command", 1);
+}
+
+#[test]
 fn asking_why_in_unaided_work_counts_as_a_hint() {
     let native = NativeEnv::new();
     let id = "activate-linux-unaided";
@@ -156,9 +166,12 @@ fn asking_why_in_unaided_work_counts_as_a_hint() {
         (format!(":why\n{mistake}"), "Unaided"),
         (format!("{mistake}:why\n"), "Completed"),
     ] {
-        let solution =
-            solution_input(id, 0, 1).replacen("yes\n", &format!("yes\n{lines}quit\n"), 1);
-        let output = run(native.dojo(&["--lesson", id]), solution + ":done\n");
+        let solution = "loginHSM PRECO admin password\nchangePswd PRECO admin Own-Passw0rd\ny\n\
+            logoutHSM\nloginHSM CO admin Own-Passw0rd\nquit\n:done\n";
+        let output = run(
+            native.dojo(&["--lesson", id, "--connect"]),
+            lines + solution,
+        );
         assert_contains(&output.stderr, &format!("Result: {result}."));
     }
 }

@@ -54,6 +54,10 @@ fn read_query(operands: &[OsString]) -> Result<String, Failure> {
             "The text is larger than 1 MB. Pass only the lines around the error.".to_owned(),
         ));
     }
+    // Windows writes logs in UTF-16. Every message in the catalog is ASCII.
+    if matches!(bytes[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
+        bytes.retain(|byte| *byte != 0);
+    }
     // Replacement characters are longer than the bytes they replace, and could exceed the limit.
     Ok(String::from_utf8_lossy(&bytes).replace(char::REPLACEMENT_CHARACTER, " "))
 }

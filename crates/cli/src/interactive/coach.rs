@@ -121,7 +121,7 @@ impl Coach {
             && let Some(diagnosis) = self.explainer.volunteer(lab)
         {
             self.explained = number;
-            return explanation(&diagnosis, width);
+            return explanation(lab, &diagnosis, width);
         }
         Vec::new()
     }
@@ -131,7 +131,7 @@ impl Coach {
         if lab.current_step().is_none() {
             return view::why(lab).map_or_else(
                 || vec![no_step_message(lab)],
-                |diagnosis| explanation(&diagnosis, width),
+                |diagnosis| explanation(lab, &diagnosis, width),
             );
         }
         let hints = lab.hints(terminal);
@@ -266,8 +266,14 @@ pub(crate) fn sheet(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String
     lines
 }
 
-pub(crate) fn explanation(diagnosis: &Diagnosis, width: usize) -> Vec<String> {
+pub(crate) fn explanation(lab: &Lab, diagnosis: &Diagnosis, width: usize) -> Vec<String> {
     let mut lines = prose::wrap(&format!("Why? {}", diagnosis.text), "", width);
+    if !lab.has_just_failed() {
+        lines.insert(
+            0,
+            "This is about an earlier command, not your latest one.".to_owned(),
+        );
+    }
     lines.push(format!(
         "More about this error: hsm-dojo explain {}",
         diagnosis.entry.id

@@ -440,6 +440,10 @@ impl<'a> Shell<'a> {
         if line.trim() == ":terminal" && prompt.echoes() {
             return self.switch_terminal();
         }
+        // CMU asks whether to retry right after an error, which is when the cause matters most.
+        if line.trim() == ":why" && prompt.echoes() && self.lab().has_just_failed() {
+            return self.explain_error(screen::prose_width());
+        }
         if prompt.kind != PromptKind::Command {
             return self.apply(Input::Line(line));
         }
@@ -528,7 +532,7 @@ impl<'a> Shell<'a> {
             };
             return Ok(self.print_and_resume(vec![message.to_owned()]));
         };
-        let mut lines = coach::explanation(&diagnosis, width);
+        let mut lines = coach::explanation(&self.lab(), &diagnosis, width);
         if !self.lab().withholds_explanations() {
             return Ok(self.print_and_resume(lines));
         }

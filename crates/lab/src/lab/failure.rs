@@ -77,6 +77,11 @@ impl Lab {
         self.failures.last.as_deref()
     }
 
+    /// Returns `true` if no command has run since [`Lab::last_failure`].
+    pub fn has_just_failed(&self) -> bool {
+        self.failures.is_current()
+    }
+
     /// Like [`Lab::last_failure`], but only if it was the latest command and nothing has explained it.
     pub fn unexplained_failure(&self) -> Option<&FailedCommand> {
         self.last_failure()

@@ -594,7 +594,8 @@ fn event_matches_only_if_every_specified_field_does() {
 fn lesson_event_table_matches_the_events_that_programs_report() {
     let changes =
         HsmChange::iter().map(|change| ToolEvent::Changed(change, EventOrigin::default()));
-    let others = ToolEvent::iter().filter(|event| !matches!(event, ToolEvent::Changed(..)));
+    let others = ToolEvent::iter()
+        .filter(|event| !matches!(event, ToolEvent::Changed(..) | ToolEvent::Clue(_)));
     let field_names = |event: &ToolEvent| {
         event
             .fields()

@@ -38,7 +38,7 @@ pub(super) struct Query {
 impl Query {
     pub fn parse(text: &str) -> Self {
         // Logs often hold a message as an escaped string.
-        let text = text.replace("\\n", " ");
+        let text = without_colors(text).replace("\\n", " ");
         let mut seen = BTreeSet::new();
         let lines: Vec<_> = text.lines().filter(|line| seen.insert(*line)).collect();
         let mut text = lines.join("\n");
@@ -127,4 +127,15 @@ fn completions(start: &str) -> Vec<Word> {
         .filter(|(word, _)| word.starts_with(&start) || is_stem(word))
         .map(|(_, word)| *word)
         .collect()
+}
+
+/// Removes a terminal's color codes, which would otherwise stick to the next word.
+fn without_colors(text: &str) -> String {
+    let mut parts = text.split("\x1b[");
+    let first = parts.next();
+    let rest = parts.map(|part| {
+        let after_numbers = part.trim_start_matches(|c: char| c.is_ascii_digit() || c == ';');
+        after_numbers.strip_prefix('m').unwrap_or(part)
+    });
+    first.into_iter().chain(rest).collect()
 }
