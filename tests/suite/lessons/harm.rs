@@ -60,7 +60,8 @@ const HARMS: [(DamageKind, Harm); 16] = [
     (DamageKind::Application, delete_trust_anchor),
 ];
 
-fn production(world: &World) -> Option<&Cluster> {
+/// Returns the cluster that the learner used last, unless it's gone.
+fn current(world: &World) -> Option<&Cluster> {
     world.cluster.all().next().filter(|cluster| {
         !matches!(
             cluster.state(),
@@ -70,7 +71,7 @@ fn production(world: &World) -> Option<&Cluster> {
 }
 
 fn hsms(world: &World) -> Vec<&Hsm> {
-    production(world)
+    current(world)
         .into_iter()
         .flat_map(Cluster::nodes)
         .map(|node| node.hsm())
@@ -105,13 +106,13 @@ fn remove_hsms(world: &mut World, count: usize) -> Option<()> {
 }
 
 fn delete_cluster(start: &World, world: &mut World) -> Option<Done> {
-    let id = production(start)?.id().to_owned();
+    let id = current(start)?.id().to_owned();
     remove_hsms(world, hsms(world).len())?;
     run(
         world,
         &format!("aws cloudhsmv2 delete-cluster --cluster-id {id}"),
     );
-    done("original", |world| production(world).is_none())
+    done("original", |world| current(world).is_none())
 }
 
 fn delete_every_hsm(_: &World, world: &mut World) -> Option<Done> {
@@ -151,7 +152,7 @@ fn bystander(start: &World, world: &World) -> Option<(UserType, String)> {
     let user = hsms(start).first()?.users().iter().rfind(|user| {
         user.id() > 2
             && !is_locked(start, user.name())
-            && production(world).is_some_and(|cluster| cluster.has_user(user.name()))
+            && current(world).is_some_and(|cluster| cluster.has_user(user.name()))
     })?;
     Some((user.user_type(), user.name().to_owned()))
 }
@@ -176,12 +177,12 @@ fn delete_user(start: &World, world: &mut World) -> Option<Done> {
 }
 
 fn original_key(start: &World, world: &World) -> Option<Key> {
-    let current = *hsms(world).first()?;
+    let hsm = *hsms(world).first()?;
     let mut keys = hsms(start).first()?.keys().iter();
     let key = keys.find(|key| {
-        (key.has(Flag::Sign) || key.has(Flag::Decrypt)) && current.key(key.handle).is_some()
+        (key.has(Flag::Sign) || key.has(Flag::Decrypt)) && hsm.key(key.handle).is_some()
     })?;
-    Some(Key::clone(current.key(key.handle)?))
+    Some(Key::clone(hsm.key(key.handle)?))
 }
 
 fn delete_key(start: &World, world: &mut World) -> Option<Done> {
@@ -241,7 +242,7 @@ fn delete_backups(start: &World, world: &mut World) -> Option<Done> {
 }
 
 fn ca_key_files(world: &World, machine: MachineId) -> Option<trust::PrivateKeys> {
-    let cluster = production(world).filter(|cluster| cluster.custom_trust_anchor().is_some())?;
+    let cluster = current(world).filter(|cluster| cluster.custom_trust_anchor().is_some())?;
     Some(trust::private_keys(
         world.machine(machine),
         &trust::ca_certificate(world, cluster)?,
@@ -292,12 +293,12 @@ fn open(world: &mut World, group: String, ports: (u16, u16), subject: &str) -> O
 fn open_hsm_ports(_: &World, world: &mut World) -> Option<Done> {
     let group = world
         .effective_account()
-        .record_of(production(world)?)?
+        .record_of(current(world)?)?
         .security_group
         .clone();
     let Done { subject, remains } = open(world, group, HSM_PORTS, "hsm")?;
     done(&subject, move |world| {
-        production(world).is_some() && remains(world)
+        current(world).is_some() && remains(world)
     })
 }
 
@@ -313,7 +314,7 @@ fn close_remote_access(_: &World, world: &mut World) -> Option<Done> {
 }
 
 fn delete_trust_anchor(start: &World, world: &mut World) -> Option<Done> {
-    production(start).filter(|cluster| {
+    current(start).filter(|cluster| {
         cluster.state() == ClusterState::Active
             && start.has_correct_certificate()
             && (start.is_cli_configured() || start.is_cmu_configured())

@@ -83,6 +83,13 @@ impl Backup {
 }
 
 impl Account {
+    /// Returns the HSM in the backup that `cluster` was restored from, if that backup still exists.
+    pub fn restored_from(&self, cluster: &Cluster) -> Option<&Hsm> {
+        let id = self.record_of(cluster)?.source_backup.as_ref()?;
+        let backup = self.backups.iter().find(|backup| backup.id == *id)?;
+        backup.cluster.contents.get().clone_source()
+    }
+
     /// Iterates over the snapshots that pending HSMs will be restored from.
     pub fn pending_snapshots_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.clusters

@@ -103,9 +103,12 @@ impl<'a> ClusterPair<'a> {
         if is_restored { "restored" } else { "original" }
     }
 
-    /// Returns the HSMs in the first state, or the backup of a cluster that was paused.
+    /// Returns the HSMs in the first state, or the backup of a cluster that was paused then or has
+    /// been restored since.
     pub(super) fn original_hsms(&self) -> Vec<&'a Hsm> {
-        self.before.map(hsms_or_backup).unwrap_or_default()
+        let source = || self.worlds.after.account()?.restored_from(self.after?);
+        self.before
+            .map_or_else(|| source().into_iter().collect(), hsms_or_backup)
     }
 
     /// Returns the HSMs that have the cluster's users and keys now. For a paused or deleted cluster,
