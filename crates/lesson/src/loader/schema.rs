@@ -49,16 +49,22 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "The cluster to check instead of the current one: `original`, `restored`, or `newest`.",
     ),
     ("command", "The name of the command that failed."),
+    (
+        "common-name",
+        "Words that the subject's common name must contain.",
+    ),
     ("count", "A number such as `3`, or a minimum such as `3+`."),
     (
         "days",
         "A number of days such as `90`, or a minimum such as `90+`.",
     ),
+    ("digest", "A digest in lowercase hex."),
     ("failed", "Whether the exit status was nonzero."),
     (
         "file",
         "A file in the learner's home directory that must contain the public key.",
     ),
+    ("fingerprint", "The certificate's fingerprint."),
     (
         "for",
         "What the key is registered for: `quorum` or `login` (two-factor authentication).",
@@ -81,6 +87,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "The value that the fact checks for, such as a cluster state, a password, or a program \
          name.",
     ),
+    ("key", "The key's fingerprint."),
     (
         "kind",
         "The number of the certificate type that was passed to `getCert`.",
@@ -128,14 +135,17 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "operation",
         "The AWS CLI operation, such as `describe-clusters`.",
     ),
+    ("part", "What was displayed: `subject` or `expiration`."),
     (
         "path",
         "The path of the original file on the client instance.",
     ),
+    ("place", "The machine: `laptop` or `instance`."),
     (
         "placeholder",
         "Whether the password was enclosed in angle brackets.",
     ),
+    ("port", "The TCP port."),
     ("ports", "A TCP port or range. The default is `2223-2225`."),
     (
         "program",
@@ -161,6 +171,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "Whether the password was correct on at least one HSM.",
     ),
     ("root", "The common name of the chain's root certificate."),
+    ("script", "The script's file name, without its directory."),
     (
         "service",
         "The quorum service: 3 for user management or 4 for quorum settings.",

@@ -29,7 +29,7 @@ const SIMULATED_ONLY: [&str; 6] = [
 const INSTANCE_REGION: &str = "us-west-2";
 
 /// Matches the prompts of Bash, CloudHSM CLI, and OpenSSL.
-const PROMPT: &str = r"READY>|aws-cloudhsm > |(?i:password:|pass phrase[^:\n]*:)";
+const PROMPT: &str = r"READY>|aws-cloudhsm > |password:|(?i:pass phrase[^:\n]*:)";
 
 /// Starts Bash with the installed tools first on its `PATH`. Like the real `sudo`, the function
 /// drops the Region.
