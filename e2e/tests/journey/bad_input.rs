@@ -304,6 +304,7 @@ fn multiline_paste_runs_each_complete_line() {
 #[test]
 fn lockout_offers_undo_and_start_over() {
     const UNDO_BUTTON: &str = "Undo last command";
+    const BACK_BUTTON: &str = "Go back to before this";
 
     let page = open_lesson();
     page.click(CONNECT_BUTTON);
@@ -324,9 +325,8 @@ fn lockout_offers_undo_and_start_over() {
         "the correct password should be rejected too"
     );
 
-    // Undo two logins: the one with the correct password, then the one that caused the lockout.
-    page.click(UNDO_BUTTON);
-    page.click("Undo");
+    // This undoes two logins: the one with the correct password, and the one that caused the lockout.
+    page.click(BACK_BUTTON);
     page.await_prompt(CMU_PROMPT);
     page.run("loginHSM PRECO admin password", CMU_PROMPT);
     page.wait_until("a successful login", || {
@@ -334,13 +334,13 @@ fn lockout_offers_undo_and_start_over() {
             .ends_with("loginHSM success on server 0(server1)")
     });
 
-    // A locked-out user who's still logged in can keep working, so undo isn't offered until logout.
+    // A locked-out user who's still logged in can keep working, but is warned right away.
     for attempt in 1..=6 {
         page.run(&format!("loginHSM PRECO admin wrong{attempt}"), CMU_PROMPT);
     }
-    assert!(!page.has_button(UNDO_BUTTON));
+    page.await_text("Unless one is still logged in");
     page.run("logoutHSM", CMU_PROMPT);
-    page.click_beside(UNDO_BUTTON, "Start over");
+    page.click_beside(BACK_BUTTON, "Start over");
     page.await_prompt(LINUX.laptop_prompt);
     page.await_output("");
     assert_eq!(page.current_steps(), ["connect"]);

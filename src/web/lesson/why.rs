@@ -15,7 +15,9 @@ use crate::{
 
 /// Renders the explanation. Call it only through `deferred`, because it needs the error catalog.
 pub(crate) fn why(handle: &LabHandle) -> Html {
-    html! { <Why key="why" handle={handle.clone()} /> }
+    // Yew panics if it inserts a note before an empty component whose next sibling was just
+    // removed, so the component needs an element of its own.
+    html! { <div key="why"><Why handle={handle.clone()} /></div> }
 }
 
 #[derive(PartialEq, Properties)]

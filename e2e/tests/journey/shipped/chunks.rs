@@ -57,6 +57,32 @@ fn queued_input_runs_in_order_once_chunks_load() {
 }
 
 #[test]
+fn an_error_is_explained_once_the_catalog_loads() {
+    let page = Page::start_nonblocking();
+    page.site().set_fault(REST_CHUNK, Fault::Hangs);
+    page.goto_nonblocking("#/sandbox?preset=activation");
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("loginHSM CO admin password", CMU_PROMPT);
+    assert!(!page.text().contains("Why?"));
+    page.site().clear_fault();
+    page.await_text("Why?");
+}
+
+#[test]
+fn a_notice_can_replace_the_loading_message() {
+    let page = Page::start_nonblocking();
+    page.site().set_fault(REST_CHUNK, Fault::Hangs);
+    page.goto_nonblocking("#/sandbox?preset=activation");
+    page.await_prompt(LINUX.instance_prompt);
+    page.type_text("openssl engine\n");
+    page.await_text("Loading…");
+    page.site().clear_fault();
+    page.await_text("doesn't simulate");
+    assert_eq!(page.console_errors(), Vec::<String>::new());
+}
+
+#[test]
 fn download_size_stays_within_limits() {
     let page = Page::start_nonblocking();
     for lesson in [LINUX, WINDOWS] {
