@@ -340,7 +340,7 @@ fn lockout_offers_undo_and_start_over() {
     }
     page.await_text("Unless one is still logged in");
     page.run("logoutHSM", CMU_PROMPT);
-    page.click_beside(BACK_BUTTON, "Start over");
+    page.click("Start over");
     page.await_prompt(LINUX.laptop_prompt);
     page.await_output("");
     assert_eq!(page.current_steps(), ["connect"]);
