@@ -215,6 +215,10 @@ fn disable_key(start: &World, world: &mut World) -> Option<Done> {
 
 fn share_key(start: &World, world: &mut World) -> Option<Done> {
     let mut key = original_key(start, world)?;
+    let password = Secret::new(&world.salt, "Outsider-123");
+    on_each_hsm(world, |hsm| {
+        hsm.set_user_password(UserType::Cu, "outsider", password.clone());
+    });
     key.shared_with.push("outsider".to_owned());
     replace_key(world, key, "outsider")
 }
