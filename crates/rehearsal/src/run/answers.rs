@@ -53,7 +53,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             let is_openssl = self.trace.text.contains("openssl");
             let answer = if prompt.kind == PromptKind::Key {
                 "q".to_owned()
-            } else if let Some(password) = self.password_of_named_user(&prompt) {
+            } else if let Some(password) = self.password_of_named_user(&prompt, answers) {
                 answers.retain(|answer| !fits(answer, &prompt));
                 password
             } else if let Some(index) = answers.iter().position(|answer| fits(answer, &prompt)) {
@@ -103,8 +103,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 
     /// Answers a prompt such as `alice's password:`. A runbook can't list those answers in order,
-    /// because they depend on which users the cluster has.
-    fn password_of_named_user(&self, prompt: &Prompt) -> Option<String> {
+    /// because they depend on which users the cluster has. A lone answer is unambiguous, so it's
+    /// used as written.
+    fn password_of_named_user(&self, prompt: &Prompt, answers: &[Answer]) -> Option<String> {
+        if answers.iter().filter(|answer| fits(answer, prompt)).count() == 1 {
+            return None;
+        }
         let named = regex!(r"^(\w+)'s password").captures(&prompt.text)?;
         self.current_password(&named[1])
             .filter(|_| !prompt.echoes())

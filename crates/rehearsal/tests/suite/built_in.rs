@@ -4,8 +4,9 @@ use dojo_classroom::results::run_blocking;
 use dojo_rehearsal::{Action, Report, Status, Verdict};
 use dojo_test_lab::runbook::{PASSWORDS, VALUES, all_runbooks, starting_point};
 use dojo_view::runbook::Runbook;
+use dojo_world::host::Preset;
 
-use crate::{finish, open, set};
+use crate::{block, finish, open, rehearse, set};
 
 #[test]
 fn every_downloaded_runbook_succeeds() {
@@ -78,4 +79,19 @@ fn a_check_that_prints_the_wrong_result_fails() {
     );
     set(&mut rehearsal, "ACCOUNT_ID", "999999999999");
     assert_eq!(Report::of(&finish(rehearsal)).verdict().0, Verdict::Failed);
+}
+
+#[test]
+fn a_wrong_password_at_a_prompt_that_names_the_user_is_not_corrected() {
+    for (password, succeeds) in [("password1", true), ("Wrong-123", false)] {
+        let source = [
+            block("read -rsp \"alice's password: \" pin"),
+            format!("When prompted, enter `{password}`.\n\n"),
+            block("export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:$pin"),
+            block("/opt/cloudhsm/bin/cloudhsm-cli key list"),
+        ];
+        let rehearsal = rehearse(&source.concat(), Preset::ActiveCluster, &[]);
+        let verdict = Report::of(&rehearsal).verdict().0;
+        assert_eq!(verdict == Verdict::Succeeded, succeeds, "{password}");
+    }
 }
