@@ -23,7 +23,7 @@ pub enum Stream {
 ///
 /// Don't rename or reorder anything here. The `Debug` output is hashed into `Lesson::goals_digest`,
 /// and changing that digest makes saved labs forget which events have already happened.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EventPattern {
     /// Whether to match program events or audit log records.
     pub stream: Stream,

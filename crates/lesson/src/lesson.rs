@@ -52,6 +52,9 @@ pub struct Lesson {
     /// who used **Show me** needs these credentials to log in later.
     #[serde(rename = "chooses")]
     pub chosen_credentials: Option<(String, String)>,
+    /// The starting logins that the lesson gives the learner.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub credentials: Vec<LessonCredential>,
     /// Scripted changes to the starting preset, applied in order.
     pub changes: Vec<Change>,
     /// The introduction, which comes before the first step.
@@ -91,6 +94,9 @@ pub struct Lesson {
     pub unaided: bool,
     /// The ID of the lesson to suggest next.
     pub next: Option<String>,
+    /// The ID of the built-in lesson that does the same job with CloudHSM CLI.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub current_tool_version: Option<String>,
     /// The steps, in their intended order.
     pub steps: Vec<Step>,
     /// A digest of the event patterns in the steps' goals. Saved progress refers to those patterns
@@ -107,6 +113,18 @@ pub struct Lesson {
     pub damage: Option<DamageRules>,
 }
 
+/// A login that a lesson gives the learner.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct LessonCredential {
+    /// The username.
+    pub name: String,
+    /// The role as the lesson's tool spells it, such as `CO` or `crypto-user`.
+    pub role: String,
+    /// The password that the user starts with.
+    pub password: String,
+}
+
 /// A change to the lesson's environment, along with when and where to apply it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Change {
@@ -118,6 +136,9 @@ pub struct Change {
     pub until: Option<String>,
     /// The IP address of the HSM to change, or `None` to change every HSM.
     pub server: Option<String>,
+    /// The lesson revision that added the change. An attempt that began earlier doesn't get it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since: Option<u32>,
     /// What to do to the environment.
     #[serde(rename = "what")]
     pub action: WorldChange,
@@ -226,6 +247,9 @@ pub struct Step {
     /// What the step's output means. It's shown after the step is completed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub explanation: Option<Document>,
+    /// A short-answer question to ask after the step is completed, before its explanation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub question: Option<Question>,
     /// Text that the solution prints. HSM Dojo doesn't display it.
     #[serde(rename = "expect", default, skip_serializing_if = "Option::is_none")]
     pub expected_output: Option<String>,
@@ -252,6 +276,10 @@ pub struct Step {
     pub solution: Vec<String>,
     /// The condition that completes the step.
     pub goal: Goal,
+    /// A lesson revision, and the goal for attempts that began before it. Both goals have the same
+    /// event patterns.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_goal: Option<(u32, Goal)>,
     /// What the learner must also have done by the time they meet the goal.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub checkpoints: Vec<Checkpoint>,

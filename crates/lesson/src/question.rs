@@ -1,10 +1,10 @@
-//! The questions that check a learner's understanding at the end of a lesson.
+//! The questions that check a learner's understanding after a step or a lesson.
 
 use serde::{Deserialize, Serialize};
 
 use crate::Inline;
 
-/// A question about a completed lesson. It never affects the lesson's progress or score.
+/// A question about a completed step or lesson. It never affects the lesson's progress or score.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Question {
     /// A stable identifier, which saved progress uses to refer to the question.

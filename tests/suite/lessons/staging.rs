@@ -34,6 +34,7 @@ fn initial_change(server: Option<&str>, action: WorldChange) -> Change {
     Change {
         after: None,
         until: None,
+        since: None,
         server: server.map(str::to_owned),
         action,
     }
@@ -449,6 +450,7 @@ fn load_with_change(change: &str) -> Result<loader::LoadedLesson, loader::Lesson
 fn changes_are_read_from_toml() {
     let targeted = Change {
         until: None,
+        since: None,
         after: Some("one".to_owned()),
         server: Some(FIRST.to_owned()),
         action: WorldChange::SetFault("fails 2 invalid-input".to_owned()),

@@ -43,8 +43,8 @@ To see help text, you can run:
   aws <command> <subcommand> help
 ";
 
-const OUTDATED: &str = "The current AWS CLI accepts this command, but this scenario simulates the \
-    2023 version. For the current version, use the empty-account or active-cluster scenario.";
+const OUTDATED: &str = "The current AWS CLI accepts this command, but this preset simulates the \
+    2023 version. For the current version, use the empty-account or active-cluster preset.";
 
 /// Why an `aws` command failed.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -410,7 +410,7 @@ impl Account {
             let mut owners = vpcs.chain(issued("cluster"));
             return has_group(id) || owners.any(|owner| derived_id("sg", &owner, salt) == id);
         }
-        // A scenario's cluster has a fixed ID, but its security group outlives it.
+        // A preset's cluster has a fixed ID, but its security group outlives it.
         self.live_record(id).is_some()
             || self.deleted_cluster_ids().any(|other| other == id)
             || has_group(&derived_id("sg", id, salt))

@@ -38,7 +38,7 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
         let current = Era::Y2026.versions().hsm_type;
         if call.get_str("HsmType") == Some(current) && mode.is_some() {
             return Err(not_simulated(format!(
-                "{current} in this scenario, which is set in 2023. Use the empty-account scenario"
+                "{current} in this preset, which is set in 2023. Use the empty-account preset"
             )));
         }
         return Err(invalid_request(Reason::HsmType, UNSUPPORTED_TYPE));

@@ -98,7 +98,7 @@ impl ClusterRecord {
         self.kind() != HsmType::Hsm1 && self.cluster.nodes().iter().any(is_hsm1)
     }
 
-    /// Tells a cluster that was just activated from one that a scenario starts with.
+    /// Tells a cluster that was just activated from one that a preset starts with.
     fn is_unused(&self) -> bool {
         matches!(self.cluster.nodes(), [node] if node.hsm().users().iter().all(|user| user.user_type() != UserType::Cu))
     }

@@ -10,18 +10,21 @@ use super::{
     fields::{StepIds, check_step_id, conditions},
     hosts,
     raw::{
-        RawAside, RawChange, RawCheckpoint, RawGoal, RawKey, RawLesson, RawNote, RawShared,
-        RawSituation, RawStep, Spanned,
+        RawAside, RawChange, RawCheckpoint, RawCredential, RawGoal, RawKey, RawLesson, RawNote,
+        RawShared, RawSituation, RawStep, Spanned,
     },
     source::{STAND_IN, Source},
 };
 use crate::{
     Change, Checkpoint, ConditionalText, DamagePattern, DamageRules, DrillScoring, Goal, Lesson,
-    Note, Situation, Step, did_you_mean,
+    LessonCredential, Note, Situation, Step, did_you_mean,
 };
 
 /// The valid values of a step's `conceals` field.
 const CONCEALABLE_VIEWS: [&str; 3] = ["users", "audit", "picture"];
+
+/// The valid values of a credential's `role` field.
+const ROLES: [&str; 6] = ["CO", "PCO", "PRECO", "CU", "admin", "crypto-user"];
 
 /// A coach note or a situation (a state the learner must recover from), along with its source file.
 struct Entry<'a, T> {
@@ -229,6 +232,11 @@ impl Source<'_> {
                 .chooses
                 .as_ref()
                 .map(|choice| (choice.name.clone(), choice.password.clone())),
+            credentials: raw
+                .credentials
+                .iter()
+                .map(|login| self.credential(login))
+                .collect(),
             changes,
             text: self.document(&raw.text, "text"),
             featured_view: raw.shows.as_ref().map(|view| view.get_ref().clone()),
@@ -241,6 +249,8 @@ impl Source<'_> {
             unaided: false,
             prerequisites: self.paragraphs(&raw.prerequisites, "prerequisites"),
             next: raw.next.as_ref().map(|id| id.get_ref().clone()),
+            current_tool_version: self
+                .optional_text(raw.current_tool_version.as_ref(), "current_tool_version"),
             steps,
             situations: entries
                 .situations
@@ -252,6 +262,15 @@ impl Source<'_> {
                 .iter()
                 .map(|entry| entry.source.note(entry.raw, step_ids))
                 .collect(),
+        }
+    }
+
+    fn credential(&self, raw: &RawCredential) -> LessonCredential {
+        self.check_choice(&raw.role, "credentials.role", &ROLES);
+        LessonCredential {
+            name: self.required_text(&raw.name, "credentials.name"),
+            role: raw.role.get_ref().clone(),
+            password: self.required_text(&raw.password, "credentials.password"),
         }
     }
 
@@ -378,6 +397,7 @@ impl Source<'_> {
             after: change.after.clone(),
             until: change.until.clone(),
             server: change.server.clone(),
+            since: change.since,
             action,
         })
     }
@@ -398,6 +418,11 @@ impl Source<'_> {
             irreversible: self.optional_text(raw.irreversible.as_ref(), "steps.irreversible"),
             text: self.document(&raw.text, "steps.text"),
             explanation: optional_document(raw.explanation.as_ref(), "steps.explanation"),
+            question: raw
+                .question
+                .as_ref()
+                .map(|question| self.step_question(raw.id.get_ref(), question)),
+            earlier_goal: None,
             expected_output: self.optional_text(raw.expect.as_ref(), "steps.expect"),
             on_failure: optional_document(raw.on_failure.as_ref(), "steps.on_failure"),
             stays_open: raw.optional && raw.stays_open,

@@ -31,6 +31,19 @@ pub(super) struct RawQuestion {
     pub source: Option<String>,
 }
 
+/// A short-answer question about a step's output. It's ungraded, and the learner can skip it.
+#[derive(Deserialize)]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct RawStepQuestion {
+    /// The question, as one paragraph of Markdown.
+    text: Spanned<String>,
+    /// The correct answers. They can contain placeholders.
+    answers: Spanned<Vec<Spanned<String>>>,
+    /// Where to find the answer, without giving it away. Shown after every try.
+    explanation: Spanned<String>,
+}
+
 /// One option in a multiple-choice question.
 #[derive(Deserialize)]
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
@@ -52,6 +65,26 @@ impl Source<'_> {
             .iter()
             .filter_map(|raw| self.question(raw))
             .collect()
+    }
+
+    /// Compiles a step's question, which shares the step's ID.
+    pub(super) fn step_question(&self, step_id: &str, raw: &RawStepQuestion) -> Question {
+        let answers = raw.answers.get_ref();
+        if answers.is_empty() {
+            let message = "steps.question.answers: the list must contain at least one answer";
+            self.error(raw.answers.span(), message);
+        }
+        Question {
+            id: step_id.to_owned(),
+            text: self.paragraph(&raw.text, "steps.question.text"),
+            kind: QuestionKind::ShortAnswer {
+                answers: answers
+                    .iter()
+                    .map(|answer| self.required_text(answer, "steps.question.answers"))
+                    .collect(),
+                explanation: self.paragraph(&raw.explanation, "steps.question.explanation"),
+            },
+        }
     }
 
     fn question(&self, raw: &RawQuestion) -> Option<Question> {

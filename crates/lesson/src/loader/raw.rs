@@ -7,7 +7,10 @@ use std::{collections::BTreeMap, fmt, ops::Deref};
 
 use serde::Deserialize;
 
-use super::{questions::RawQuestion, unaided::RawUnaided};
+use super::{
+    questions::{RawQuestion, RawStepQuestion},
+    unaided::RawUnaided,
+};
 
 /// A value with its position in the file. This wraps [`toml::Spanned`] so that this crate can
 /// implement `JsonSchema` for it.
@@ -55,7 +58,7 @@ pub(super) struct RawLesson {
     /// The operating system of the learner's computer and the client instance: `linux` or
     /// `windows`.
     pub host: Spanned<String>,
-    /// The preset scenario that the lesson starts in, such as `single` or `three-hsms`.
+    /// The preset that the lesson starts in, such as `single` or `three-hsms`.
     pub world: Spanned<String>,
     /// The software on the client instance: `sdk-3` (CMU, the default), `sdk-5` (CloudHSM CLI),
     /// `both`, or `none`.
@@ -63,10 +66,13 @@ pub(super) struct RawLesson {
     pub client: Spanned<String>,
     /// A password that "Show me" sets for a user and then reveals to the learner.
     pub chooses: Option<RawChoice>,
-    /// Changes to the preset scenario, applied in order.
+    /// The starting logins that the learner is given. They're shown with every step.
+    #[serde(default)]
+    pub credentials: Vec<RawCredential>,
+    /// Changes to the preset, applied in order.
     #[serde(default)]
     pub changes: Vec<Spanned<RawChange>>,
-    /// The introduction, in Markdown. Include any usernames and passwords that the learner needs.
+    /// The introduction, in Markdown.
     pub text: Spanned<String>,
     /// The tab that the cluster panel opens on: `audit` (the audit log) or `picture` (the cluster
     /// diagram).
@@ -92,6 +98,8 @@ pub(super) struct RawLesson {
     pub prerequisites: Vec<Spanned<String>>,
     /// The ID of the built-in lesson to suggest next.
     pub next: Option<Spanned<String>>,
+    /// For a CMU lesson, the ID of the built-in lesson that does the same job with CloudHSM CLI.
+    pub current_tool_version: Option<Spanned<String>>,
     /// The IDs of built-in coach notes and situations to include.
     #[serde(default)]
     pub shared: Vec<Spanned<String>>,
@@ -187,7 +195,20 @@ pub(super) struct RawChoice {
     pub password: String,
 }
 
-/// A change to the preset scenario. Apart from `after`, `until`, and `server`, set exactly one kind
+/// A login that the learner is given.
+#[derive(Deserialize)]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct RawCredential {
+    /// The username.
+    pub name: Spanned<String>,
+    /// `CO`, `PCO`, `PRECO`, or `CU` for CMU, or `admin` or `crypto-user` for CloudHSM CLI.
+    pub role: Spanned<String>,
+    /// The password that the user starts with.
+    pub password: Spanned<String>,
+}
+
+/// A change to the preset. Apart from `after`, `until`, `server`, and `since`, set exactly one kind
 /// of change.
 #[derive(Deserialize)]
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
@@ -201,6 +222,8 @@ pub(super) struct RawChange {
     /// The HSM to change, identified by its IP address. By default, the change applies to every
     /// HSM.
     pub server: Option<String>,
+    /// The revision of a built-in lesson that added the change. Earlier attempts don't get it.
+    pub since: Option<u32>,
     /// Sets a fault: `slow`, `unreachable`, `healthy`, or a planned fault such as
     /// `fails createUser 1 invalid-input`.
     pub fault: Option<String>,
@@ -300,6 +323,8 @@ pub(super) struct RawStep {
     pub text: Spanned<String>,
     /// What the step's output means, in Markdown. Shown after the step is completed.
     pub explanation: Option<Spanned<String>>,
+    /// A question to ask after the step is completed, before its explanation is shown.
+    pub question: Option<RawStepQuestion>,
     /// Text that the solution prints. HSM Dojo doesn't display it.
     pub expect: Option<Spanned<String>>,
     /// What to do if the step fails on a real cluster, in Markdown. HSM Dojo doesn't display it.

@@ -1,6 +1,6 @@
 //! Derives a lesson's unaided version from its `[unaided]` table.
 //!
-//! The result is an ordinary lesson with the same scenario and a single step, so it's saved,
+//! The result is an ordinary lesson with the same preset and a single step, so it's saved,
 //! replayed, graded, and tested like any other.
 
 use serde::Deserialize;
@@ -8,10 +8,12 @@ use serde::Deserialize;
 use super::{
     LoadedLesson,
     fields::{StepIds, check_step_id},
-    raw::{RawChange, RawCheckpoint, RawGoal, RawLesson, RawRoute, RawStep, Spanned},
+    raw::{
+        RawChange, RawCheckpoint, RawCredential, RawGoal, RawLesson, RawRoute, RawStep, Spanned,
+    },
     source::Source,
 };
-use crate::UNAIDED_SUFFIX;
+use crate::{Goal, UNAIDED_SUFFIX};
 
 const STEP_ID: &str = "ticket";
 
@@ -31,6 +33,9 @@ const MAX_TEST_BYTES: usize = 50_000;
 pub(super) struct RawUnaided {
     /// The ticket, in Markdown: every requirement and the facts to work with, but no commands.
     text: Spanned<String>,
+    /// The logins that the ticket gives. The guided lesson's aren't inherited.
+    #[serde(default)]
+    credentials: Vec<RawCredential>,
     /// Changes to apply after the guided lesson's starting changes.
     #[serde(default)]
     changes: Vec<Spanned<RawChange>>,
@@ -39,6 +44,8 @@ pub(super) struct RawUnaided {
     steps: Vec<Spanned<String>>,
     /// Anything else that must be met at the end.
     goal: Option<Spanned<RawGoal>>,
+    /// For a built-in lesson, what replaces `goal` in attempts that began before a revision.
+    earlier: Option<RawEarlierGoal>,
     /// Conditions that are met at the start and must still be met at the end.
     #[serde(default)]
     safeguards: Vec<Spanned<RawGoal>>,
@@ -62,6 +69,17 @@ pub(super) struct RawUnaided {
     shortcuts: Vec<RawShortcut>,
 }
 
+/// The goal that a ticket had before a revision changed its starting state.
+#[derive(Deserialize)]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+struct RawEarlierGoal {
+    /// The revision that replaced this goal.
+    before: u32,
+    /// The goal. It must have the same events as the current one, in the same order.
+    goal: Spanned<RawGoal>,
+}
+
 /// A test that must not complete the ticket.
 #[derive(Deserialize)]
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
@@ -71,6 +89,26 @@ struct RawShortcut {
     lines: Spanned<Vec<String>>,
     /// Text that must appear in the message about what's wrong.
     feedback: String,
+}
+
+impl RawUnaided {
+    /// Combines `goal` with the listed steps' goals and the safeguards.
+    fn whole_goal(&self, goal: Option<&Spanned<RawGoal>>, guided: &[RawStep]) -> RawGoal {
+        let conditions = guided
+            .iter()
+            .filter(|step| {
+                self.steps
+                    .iter()
+                    .any(|id| id.get_ref() == step.id.get_ref())
+            })
+            .map(|step| &step.goal)
+            .chain(goal)
+            .chain(&self.safeguards);
+        RawGoal {
+            all: Some(conditions.cloned().collect()),
+            ..RawGoal::default()
+        }
+    }
 }
 
 impl Source<'_> {
@@ -106,6 +144,13 @@ impl Source<'_> {
             .retain(|change| change.get_ref().after.is_none() && change.get_ref().until.is_none());
         guided.changes.append(&mut unaided.changes);
         guided.intends = unaided.intends.take().or(guided.intends);
+        guided.credentials = std::mem::take(&mut unaided.credentials);
+        let earlier = unaided.earlier.take().map(|earlier| RawEarlierGoal {
+            goal: earlier
+                .goal
+                .with(unaided.whole_goal(Some(&earlier.goal), &guided.steps)),
+            ..earlier
+        });
         let forbidden = self.damage_patterns(&unaided.forbids, "unaided.forbids");
 
         let lesson = RawLesson {
@@ -120,6 +165,7 @@ impl Source<'_> {
             steps: vec![self.ticket_step(unaided, &guided.steps)?],
             // These all assume that the learner is following the guided steps.
             chooses: None,
+            current_tool_version: None,
             shared: Vec::new(),
             situations: Vec::new(),
             coach: Vec::new(),
@@ -128,6 +174,10 @@ impl Source<'_> {
         };
         let mut loaded = self.compile(&lesson, shared);
         loaded.lesson.unaided = true;
+        if let Some((earlier, step)) = earlier.zip(loaded.lesson.steps.first_mut()) {
+            let goal = self.earlier_goal(&earlier.goal, &step.goal, &lesson);
+            step.earlier_goal = Some((earlier.before, goal));
+        }
         if !forbidden.is_empty() {
             loaded.lesson.damage.get_or_insert_default().forbidden = forbidden;
         }
@@ -135,29 +185,36 @@ impl Source<'_> {
         Some(loaded)
     }
 
+    fn earlier_goal(&self, raw: &Spanned<RawGoal>, current: &Goal, lesson: &RawLesson) -> Goal {
+        let field = "unaided.earlier.goal";
+        let step_ids: StepIds = lesson
+            .progress_ids()
+            .map(|id| id.get_ref().as_str())
+            .collect();
+        let goal = self.goal(raw, &step_ids, field, RawGoal::to_goal_with_messages);
+        // Saved progress refers to events by index.
+        if goal.event_patterns() != current.event_patterns() {
+            let message = format!("{field}: the events must be the same as in unaided.goal");
+            self.error(raw.span(), &message);
+        }
+        goal
+    }
+
     fn ticket_step(&self, raw: RawUnaided, guided: &[RawStep]) -> Option<RawStep> {
         let step_ids: StepIds = guided
             .iter()
             .map(|step| step.id.get_ref().as_str())
             .collect();
-        let mut conditions = Vec::new();
         self.check_unique(raw.steps.iter(), "unaided.steps");
         for id in &raw.steps {
             if let Err(message) = check_step_id(id.get_ref(), &step_ids) {
                 self.error(id.span(), &format!("unaided.steps: {message}"));
             }
         }
-        for step in guided {
-            if raw.steps.iter().any(|id| id.get_ref() == step.id.get_ref()) {
-                conditions.push(step.goal.clone());
-            }
-        }
-        conditions.extend(raw.goal);
-        if conditions.is_empty() {
+        if raw.steps.is_empty() && raw.goal.is_none() {
             self.error(raw.text.span(), r#"unaided: set "steps", "goal", or both"#);
             return None;
         }
-        conditions.extend(raw.safeguards);
 
         let mut solutions = raw
             .solutions
@@ -172,10 +229,7 @@ impl Source<'_> {
         Some(RawStep {
             id: raw.text.with(STEP_ID.to_owned()),
             title: raw.text.with("Complete the ticket".to_owned()),
-            goal: raw.text.with(RawGoal {
-                all: Some(conditions),
-                ..RawGoal::default()
-            }),
+            goal: raw.text.with(raw.whole_goal(raw.goal.as_ref(), guided)),
             text: raw.text,
             checkpoints: raw.checkpoints,
             conceals: raw.conceals,
@@ -191,6 +245,7 @@ impl Source<'_> {
             since: None,
             irreversible: None,
             explanation: None,
+            question: None,
             expect: None,
             on_failure: None,
             states: None,

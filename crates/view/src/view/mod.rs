@@ -9,6 +9,7 @@
 //! [`History`], the diagram's animations ([`Pulses`]), and the web app's [`Settings`].
 
 mod audit;
+mod briefing;
 mod code_block;
 mod commands;
 mod damage;
@@ -34,6 +35,7 @@ mod users;
 mod why;
 
 pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw_audit_log};
+pub use briefing::{LessonCredential, current_tool_version, lesson_credentials};
 pub use code_block::{break_long_commands, input_lines, is_long_line};
 pub use commands::{CommandRow, commands, installed_tools, reference_tools, tool_name};
 pub use damage::{DamageReport, damage_report, result_label};

@@ -1,7 +1,7 @@
-//! Prepares a completed lesson's questions for one learner, and checks their answers.
+//! Prepares a lesson's questions for one learner, and checks their answers.
 
 use dojo_lab::{
-    course::{Inline, Scene, expand_placeholders, expand_sentence},
+    course::{Inline, Scene, Step, expand_placeholders, expand_sentence},
     lab::{FIRST_TERMINAL, Lab},
 };
 pub use dojo_lesson::{Question, QuestionKind, QuestionOption};
@@ -38,6 +38,14 @@ pub fn questions(lab: &Lab) -> Vec<Question> {
         .flat_map(|lesson| &lesson.questions)
         .filter_map(|question| prepare(question.clone(), &scene, lab.start().seed))
         .collect()
+}
+
+/// Returns the question to ask once `step` is complete, before showing its explanation. There's
+/// none in an exam, or if the lab doesn't have the answer.
+pub fn step_question(lab: &Lab, step: &Step) -> Option<Question> {
+    let question = step.question.as_ref().filter(|_| !lab.is_exam())?;
+    let scene = Scene::new(lab.world(), lab.session(FIRST_TERMINAL));
+    prepare(question.clone(), &scene, lab.start().seed)
 }
 
 fn prepare(mut question: Question, scene: &Scene, seed: u64) -> Option<Question> {
@@ -83,7 +91,7 @@ fn shuffle(options: &mut [QuestionOption], seed: &str) {
     }
 }
 
-/// Checks an answer to one of the [`questions`], ignoring case and surrounding quotation marks.
+/// Checks an answer to a prepared question, ignoring case and surrounding quotation marks.
 /// For multiple choice, `answer` is the option's number, starting at 1.
 ///
 /// Returns `None` if the answer is blank or isn't one of the options.

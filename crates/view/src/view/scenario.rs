@@ -1,4 +1,4 @@
-//! Describes each sandbox scenario: what it's for, and who can log in.
+//! Describes each sandbox preset: what it's for, and who can log in.
 
 use dojo_world::host::Preset;
 

@@ -17,7 +17,7 @@ use super::{
     ClientPaths, UnsupportedCalls, client::install, keys, software::Software, world::World,
 };
 
-/// A predefined starting scenario for a [`World`].
+/// A predefined starting state for a [`World`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Preset {
@@ -135,7 +135,7 @@ impl Preset {
         }
     }
 
-    /// Returns the name that learners see in the list of scenarios.
+    /// Returns the name that learners see in the list of presets.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Activation => "Ready to activate",

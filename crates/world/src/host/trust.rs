@@ -123,7 +123,7 @@ pub fn first_ca_to_expire(world: &World, cluster: &Cluster) -> Option<Certificat
     chain.min_by_key(|ca| ca.expires)
 }
 
-/// Returns the certificate that the learner signed for the cluster. A scenario that starts with an
+/// Returns the certificate that the learner signed for the cluster. A preset that starts with an
 /// initialized cluster might not have one.
 pub fn cluster_certificate(world: &World, cluster: &Cluster) -> Option<CertificateInfo> {
     if cluster.state().is_claimed() {

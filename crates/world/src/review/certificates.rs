@@ -146,7 +146,7 @@ fn key_of(world: &World, cluster: &Cluster, certificate: &CertificateInfo) -> Fi
             .fix("Encrypt the key with a passphrase, and store it offline.");
     }
 
-    // A scenario's built-in CA has no private key, so any encrypted key is for something else.
+    // A preset's built-in CA has no private key, so any encrypted key is for something else.
     if !on_instance.encrypted.is_empty() && cluster.custom_trust_anchor().is_some() {
         let files = list_names(&on_instance.encrypted);
         if trust::has_identified_key(&world.instance, certificate) {

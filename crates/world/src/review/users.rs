@@ -12,7 +12,7 @@ use dojo_cluster::{
 use super::{Finding, ReviewStatus, list_names};
 use crate::host::World;
 
-/// The HSM's default password, the examples in AWS's guide and HSM Dojo's scenarios, and a few
+/// The HSM's default password, the examples in AWS's guide and HSM Dojo's lessons, and a few
 /// common choices. Passwords are stored as digests, so the review can only compare them with a
 /// list.
 pub const KNOWN_PASSWORDS: [&str; 20] = [

@@ -335,8 +335,8 @@ pub fn update(call: &mut Call) -> ApiResult {
     check_zones(cluster)?;
     if may_stay_connected && call.account.era < Era::Y2026 {
         return Err(not_simulated(
-            "renaming a connected key store in this scenario, which is set in 2023. Disconnect it \
-             first, or use the active-cluster scenario",
+            "renaming a connected key store in this preset, which is set in 2023. Disconnect it \
+             first, or use the active-cluster preset",
         ));
     }
 

@@ -66,9 +66,29 @@ impl Level {
         }
     }
 
-    /// Returns the level's name without its tool, such as `easy` for `cli-easy`.
+    /// Returns what the drill is about, such as `Users`.
     pub fn topic(self) -> &'static str {
-        self.name().trim_start_matches("cli-")
+        match self {
+            Self::Easy
+            | Self::Medium
+            | Self::Hard
+            | Self::CliEasy
+            | Self::CliMedium
+            | Self::CliHard => "Users",
+            Self::Coverage => "Cluster coverage",
+            Self::Quorum => "Quorum",
+            Self::Activation | Self::CliActivation => "Activation",
+        }
+    }
+
+    /// Returns `Easy`, `Medium`, or `Hard`, or `None` if the topic has only one difficulty.
+    pub const fn difficulty(self) -> Option<&'static str> {
+        match self {
+            Self::Easy | Self::CliEasy => Some("Easy"),
+            Self::Medium | Self::CliMedium => Some("Medium"),
+            Self::Hard | Self::CliHard => Some("Hard"),
+            Self::Coverage | Self::Quorum | Self::Activation | Self::CliActivation => None,
+        }
     }
 
     /// Returns the name of the tool that the learner uses.
@@ -135,17 +155,16 @@ impl DrillId {
     }
 
     /// Builds the drill's title by appending its number to `template_title`. Easy, medium, and hard
-    /// drills share a template, so their titles also include the level.
+    /// drills share a template, so their titles name the topic, difficulty, and tool instead.
     pub(in crate::course) fn title(self, template_title: &str) -> String {
         let number = self.number;
-        match self.level {
-            Some(level @ (Level::Easy | Level::Medium | Level::Hard)) => {
-                format!("{template_title} {number} ({})", level.topic())
-            }
-            Some(level @ (Level::CliEasy | Level::CliMedium | Level::CliHard)) => {
-                format!("CloudHSM CLI drill {number} ({})", level.topic())
-            }
-            _ => format!("{template_title} {number}"),
+        match self.level.zip(self.level.and_then(Level::difficulty)) {
+            Some((level, difficulty)) => format!(
+                "{} drill {number} ({difficulty}, {})",
+                level.topic(),
+                level.tool()
+            ),
+            None => format!("{template_title} {number}"),
         }
     }
 

@@ -168,6 +168,7 @@ impl Drill for QuorumDrill {
             changes.push(Change {
                 after: Some(TOKEN_STEP.to_owned()),
                 until: None,
+                since: None,
                 server: None,
                 action: WorldChange::ExpireTokens,
             });

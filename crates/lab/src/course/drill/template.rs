@@ -158,6 +158,7 @@ pub(super) fn initial_change(action: WorldChange) -> Change {
     Change {
         after: None,
         until: None,
+        since: None,
         server: None,
         action,
     }
