@@ -27,5 +27,5 @@ pub use placeholders::Placeholder;
 pub use rehearsal::{Action, Plan, Rehearsal, Stop};
 pub use report::{Report, StepReport, Verdict};
 
-/// A runbook with three deliberate mistakes. It starts from the `activation` scenario.
+/// A runbook with three deliberate mistakes. It starts from the `activation` preset.
 pub const SAMPLE: &str = include_str!("../sample.md");

@@ -152,13 +152,13 @@ impl<'a> Report<'a> {
         Review::of(self.rehearsal.lab().world())
     }
 
-    /// Formats the report for the runbook `name`, which started from `scenario`.
-    pub fn to_markdown(&self, name: &str, scenario: &str) -> String {
+    /// Formats the report for the runbook `name`, which started from `preset`.
+    pub fn to_markdown(&self, name: &str, preset: &str) -> String {
         let mut blocks = vec![
             format!("# Rehearsal of {}", escape(name)),
             format!("**{}**", self.verdict().1),
             format!(
-                "Starting scenario: {scenario}. HSM Dojo is a simulator and isn't affiliated with \
+                "Starting preset: {preset}. HSM Dojo is a simulator and isn't affiliated with \
                  AWS or any other vendor. A real cluster can behave differently."
             ),
         ];

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 /// that `:reset` can recreate the world.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Origin {
-    /// The world's starting scenario, chosen with `--preset`.
+    /// The world's starting state, chosen with `--preset`.
     pub preset: Preset,
     /// The operating system of the emulated machines.
     pub flavour: Flavour,

@@ -294,7 +294,7 @@ fn drills_vary_and_cover_every_kind_of_problem() {
         "The password for ",
         " is locked out on ",
         "The password for \"), Code(\"admin\")",
-        " listed on the handoff sheet",
+        " listed in the ticket",
         " list the same three HSMs ",
         "customerCA.crt",
     ] {

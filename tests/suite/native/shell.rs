@@ -284,7 +284,7 @@ fn step_and_sheet_commands_repeat_the_instructions() {
     let input = format!(":step\n:sheet\n:connect\n{start}\n:hint\n:step\n:sheet\n:hint\nquit\n");
     let drill = run(native.dojo(&["--lesson", "drill-7"]), input).stderr;
     assert_occurrences(&drill, "hsm-dojo: Step 1 of 2: Inspect the cluster\n", 3);
-    assert_occurrences(&drill, "hsm-dojo: The handoff sheet lists", 3);
+    assert_occurrences(&drill, "hsm-dojo: The ticket lists", 3);
     assert_contains(&drill, "Hint 1 of ");
     assert!(
         drill.contains("Hint 2 of "),

@@ -91,7 +91,7 @@ fn check_address(address: &str, world: &World) -> Result<(), String> {
         return Ok(());
     }
     Err(format!(
-        "there's no HSM at {address} (this scenario's HSMs are at {})",
+        "there's no HSM at {address} (this preset's HSMs are at {})",
         addresses.join(", ")
     ))
 }

@@ -248,7 +248,7 @@ pub(crate) const FLAGS: [Flag; 32] = [
         "preset",
         Value::Choice("PRESET", lookup::preset_ids),
         Scope::Simulation,
-        "Start from a preset scenario (default: activation)",
+        "Start from a preset (default: activation)",
     ),
     flag(
         "sandbox",

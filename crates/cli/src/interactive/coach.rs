@@ -253,7 +253,7 @@ pub(crate) fn missing(
 }
 
 /// Formats the lesson's title and introduction for `:sheet`. In a drill, the introduction includes
-/// the handoff sheet, which describes what the cluster should look like.
+/// the ticket, which describes what the cluster should look like.
 pub(crate) fn sheet(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
     let Some(lesson) = lab.lesson() else {
         return vec![no_step_message(lab)];

@@ -51,7 +51,7 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
     ),
     (
         ":sheet",
-        "Show the introduction again. In a drill, this includes the handoff sheet that describes \
+        "Show the introduction again. In a drill, this includes the ticket that describes \
          what the cluster should look like",
     ),
     (":hint", "Get a hint. Run it again for a more specific hint"),

@@ -123,7 +123,7 @@ impl Progress {
         self
     }
 
-    /// Returns `true` if the lab was started before the revision `since`. Its scenario may lack
+    /// Returns `true` if the lab was started before the revision `since`. Its world may lack
     /// what a newer step needs, and work that was complete has to stay complete.
     pub(crate) fn predates(&self, since: Option<u32>) -> bool {
         self.revision < since

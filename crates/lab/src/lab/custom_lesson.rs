@@ -299,12 +299,12 @@ impl Lab {
     }
 
     /// Returns a copy of this lab that uses an edited version of its lesson, so that the author can
-    /// continue from the same point. Returns `None` if the edit changed the lesson's scenario.
+    /// continue from the same point. Returns `None` if the edit changed the lesson's setup.
     pub fn with_edited_lesson(&self, custom: Rc<CustomLesson>) -> Option<Self> {
-        let scenario = |lesson: &Lesson| {
+        let setup = |lesson: &Lesson| {
             saved::write(&(&lesson.world, &lesson.host, &lesson.client, &lesson.changes))
         };
-        if scenario(self.lesson()?) != scenario(&custom.lesson) {
+        if setup(self.lesson()?) != setup(&custom.lesson) {
             return None;
         }
 

@@ -115,7 +115,7 @@ impl Lab {
         Self::with_state(start, lesson, state).with_baseline()
     }
 
-    /// Like [`Lab::new`], but skips any commands that the lesson runs to set up its scenario.
+    /// Like [`Lab::new`], but skips any commands that the lesson runs to set up its world.
     ///
     /// # Panics
     /// Panics if `lesson` isn't the lesson that `start` names.

@@ -97,7 +97,7 @@ pub enum StagingError {
 impl fmt::Display for StagingError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::NoHsms => f.write_str("this scenario has no HSM to apply the change to"),
+            Self::NoHsms => f.write_str("this preset has no HSM to apply the change to"),
             Self::NotActive => f.write_str("this change needs an active cluster"),
             Self::NoHsmAt(address) => write!(f, "there's no HSM at {address}"),
             Self::InvalidFault(text) => write!(
@@ -134,7 +134,7 @@ impl fmt::Display for StagingError {
             ),
             Self::Stage(stage) => write!(
                 f,
-                "road: this scenario can't complete the \"{stage}\" stage; check that the stages \
+                "road: this preset can't complete the \"{stage}\" stage; check that the stages \
                  it depends on come first"
             ),
             Self::File(path) => write!(f, "file: couldn't write \"{path}\" on the client instance"),

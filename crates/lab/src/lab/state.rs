@@ -19,7 +19,7 @@ use crate::course::{Exercise, Lesson, Progress, Scene};
 pub struct Start {
     /// The ID of the lesson or drill, or `None` in the sandbox.
     pub lesson: Option<String>,
-    /// The built-in scenario used to create the initial world.
+    /// The built-in preset used to create the initial world.
     pub preset: Preset,
     /// The operating system on both the laptop and the client instance.
     pub flavour: Flavour,

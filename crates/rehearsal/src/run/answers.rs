@@ -14,8 +14,8 @@ use crate::{
 
 const PROMPTS_MAX: usize = 40;
 
-/// The passwords that users have in the scenarios.
-const SCENARIO_PASSWORDS: [&str; 3] = ["co12345", "password1", "password"];
+/// The passwords that users have in the presets.
+const PRESET_PASSWORDS: [&str; 3] = ["co12345", "password1", "password"];
 
 fn is_yes_or_no(prompt: &Prompt) -> bool {
     regex!(r"(?i)y(es)?/n|overwrite").is_match(&prompt.text)
@@ -131,7 +131,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .iter()
             .chain(self.values.values())
             .map(String::as_str)
-            .chain(SCENARIO_PASSWORDS)
+            .chain(PRESET_PASSWORDS)
             .find(is_current)
             .map(str::to_owned)
     }

@@ -1,5 +1,5 @@
 //! Explains errors to a runbook's author. The lessons' coach notes don't fit here, because they tell
-//! a learner what to type next in a particular scenario.
+//! a learner what to type next in a particular lesson.
 
 use dojo_base::{
     copying::CopyMistake,

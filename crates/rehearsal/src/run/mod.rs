@@ -154,7 +154,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             return Ok(());
         }
         if let Err(name) = self.take_offers(command) {
-            self.report(Status::Inconclusive, format!("The lab has no value for `{name}` yet. Create the resource first, or choose a scenario that has it."));
+            self.report(Status::Inconclusive, format!("The lab has no value for `{name}` yet. Create the resource first, or choose a preset that has it."));
             return Ok(());
         }
         let slots = self.placeholders.in_command(command);

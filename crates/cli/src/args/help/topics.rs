@@ -34,8 +34,8 @@ pub(super) fn shell_description() -> Page {
     vec![
         Block::text(format!(
             "HSM Dojo is {SUMMARY}. If you run hsm-dojo without a command, it opens a shell on a \
-             simulated CloudHSM client instance. The shell starts in the 'activation' scenario \
-             unless you choose another scenario with --preset. Use --lesson to take a lesson, or \
+             simulated CloudHSM client instance. The shell starts in the 'activation' preset \
+             unless you choose another with --preset. Use --lesson to take a lesson, or \
              --drill to troubleshoot a broken cluster."
         )),
         Block::text(
@@ -93,7 +93,7 @@ pub(super) fn environment() -> Page {
             ("HSM_DOJO_STATE", "Path to the state file"),
             (
                 "HSM_DOJO_PRESET",
-                "Preset scenario for a new environment (default: activation)",
+                "Preset for a new environment (default: activation)",
             ),
             ("HSM_DOJO_SEED", "Same as --seed"),
             (

@@ -46,12 +46,12 @@ impl Problem {
         match self {
             Self::StaleAddress | Self::MissingGroup => {
                 "The tool can't reach the HSM. Run `aws cloudhsmv2 describe-clusters`. Compare \
-                 `EniIp` with the handoff sheet, and `SecurityGroup` with the groups in \
+                 `EniIp` with the ticket, and `SecurityGroup` with the groups in \
                  `aws ec2 describe-instances`."
             }
             Self::WrongCertificate => {
                 "The HSM responds, but the tool doesn't trust it. Compare \
-                 `/opt/cloudhsm/etc/customerCA.crt` with the certificate on the handoff sheet."
+                 `/opt/cloudhsm/etc/customerCA.crt` with the certificate in the ticket."
             }
             Self::AlreadyActive => {
                 "List the users before you try another password. What kind of user is `admin`?"
@@ -64,7 +64,7 @@ struct ActivationDrill {
     uses_cli: bool,
     problem: Problem,
     address: String,
-    /// The IP address on the handoff sheet and in the tool's configuration.
+    /// The IP address in the ticket and in the tool's configuration.
     recorded_address: String,
     /// The template's step. Its solution is the usual procedure.
     step: Step,
@@ -176,7 +176,7 @@ impl ActivationDrill {
     fn finding(&self) -> String {
         match self.problem {
             Problem::StaleAddress => format!(
-                "The handoff sheet and the configuration had a stale IP address, {}. The HSM is \
+                "The ticket and the configuration had a stale IP address, {}. The HSM is \
                  at {}.",
                 self.recorded_address, self.address
             ),
@@ -231,7 +231,7 @@ impl Drill for ActivationDrill {
         changes.into_iter().map(initial_change).collect()
     }
 
-    fn sheet(&self) -> Block {
+    fn ticket(&self) -> Block {
         Block::Code(format!(
             "HSM                 {}\n\
              CA certificate      ~/customerCA.crt\n\

@@ -1,4 +1,4 @@
-//! The easy, medium, and hard drills. The learner gets a handoff sheet, which lists the HSMs and
+//! The easy, medium, and hard drills. The learner gets a ticket, which lists the HSMs and
 //! users that the cluster should have, and uses CMU to make the cluster match it.
 
 use std::mem;
@@ -73,7 +73,7 @@ impl Problem {
     fn where_to_look(self) -> &'static str {
         match self {
             Self::Missing { .. } | Self::Leftover { .. } => {
-                "Run `listUsers` and compare the usernames on each server with the handoff sheet."
+                "Run `listUsers` and compare the usernames on each server with the ticket."
             }
             Self::LockedOut { .. } => {
                 "Check the `LoginFailureCnt` column for each server in the `listUsers` output. Six \
@@ -81,12 +81,12 @@ impl Problem {
                  user."
             }
             Self::WrongPassword { .. } | Self::WrongAdminPassword { .. } => {
-                "Log in as each user on the handoff sheet, and check that the login succeeds on \
+                "Log in as each user in the ticket, and check that the login succeeds on \
                  every server."
             }
             Self::NotConfigured { .. } => {
                 "Count the servers that CMU connects to when it starts. There should be one for \
-                 each HSM on the handoff sheet."
+                 each HSM in the ticket."
             }
             Self::Certificate(_) => "Check CMU's startup output for messages about certificates.",
         }
@@ -122,7 +122,7 @@ pub(super) struct CmuDrill {
     admin: User,
     /// A second crypto officer, who can log in to every HSM even if `admin`'s password is wrong.
     officer: User,
-    /// The crypto users that the cluster should have, as listed on the learner's handoff sheet.
+    /// The crypto users that the cluster should have, as listed on the learner's ticket.
     users: Vec<User>,
     /// The drill's problems, in the order they were picked. Each is of a different kind.
     problems: Vec<Problem>,
@@ -205,12 +205,12 @@ impl CmuDrill {
         }
     }
 
-    fn sheet_users(&self) -> impl Iterator<Item = &User> {
+    fn ticket_users(&self) -> impl Iterator<Item = &User> {
         [&self.admin, &self.officer].into_iter().chain(&self.users)
     }
 
     fn for_every_user(&self, goal: impl Fn(&User) -> Goal) -> Goal {
-        Goal::AllOf(self.sheet_users().map(goal).collect())
+        Goal::AllOf(self.ticket_users().map(goal).collect())
     }
 
     fn problems_in_repair_order(&self) -> Vec<Problem> {
@@ -282,7 +282,7 @@ impl CmuDrill {
                 )
             }
             Problem::WrongPassword { server, user } => format!(
-                "The password for `{}` on {} doesn't match the handoff sheet.",
+                "The password for `{}` on {} doesn't match the ticket.",
                 self.users[user].name, SERVERS[server]
             ),
             Problem::LockedOut { server, user } => {
@@ -292,15 +292,15 @@ impl CmuDrill {
                 )
             }
             Problem::WrongAdminPassword { server } => format!(
-                "The password for `admin` on {} doesn't match the handoff sheet.",
+                "The password for `admin` on {} doesn't match the ticket.",
                 SERVERS[server]
             ),
             Problem::Leftover { server, name } => format!(
-                "`{name}` exists on {} but isn't listed on the handoff sheet.",
+                "`{name}` exists on {} but isn't listed in the ticket.",
                 SERVERS[server]
             ),
             Problem::NotConfigured { .. } => {
-                "CMU's configuration file doesn't list the same three HSMs as the handoff sheet."
+                "CMU's configuration file doesn't list the same three HSMs as the ticket."
                     .to_owned()
             }
             Problem::Certificate(_) => {
@@ -372,7 +372,7 @@ impl CmuDrill {
                 format!("`admin` had the wrong password on {}.", SERVERS[server])
             }
             Problem::Leftover { server, name } => format!(
-                "`{name}` existed on {} but wasn't listed on the handoff sheet.",
+                "`{name}` existed on {} but wasn't listed in the ticket.",
                 SERVERS[server]
             ),
             Problem::NotConfigured { server } => {
@@ -459,9 +459,9 @@ impl Drill for CmuDrill {
         changes
     }
 
-    fn sheet(&self) -> Block {
+    fn ticket(&self) -> Block {
         let mut lines = vec![format!("HSMs  {}", SERVERS.join(", "))];
-        lines.extend(self.sheet_users().map(User::sheet_line));
+        lines.extend(self.ticket_users().map(User::ticket_line));
         Block::Code(lines.join("\n"))
     }
 
@@ -499,7 +499,7 @@ impl Drill for CmuDrill {
     fn goal(&self) -> Goal {
         Goal::AllOf(vec![
             with_message(
-                "The HSMs in CMU's configuration file don't match the handoff sheet.",
+                "The HSMs in CMU's configuration file don't match the ticket.",
                 Goal::Fact(Fact::Configured),
             ),
             with_message(
@@ -508,12 +508,12 @@ impl Drill for CmuDrill {
                 Goal::Fact(Fact::CertificateInstalled),
             ),
             with_message(
-                "A user listed on the handoff sheet is missing from at least one HSM.",
+                "A user listed in the ticket is missing from at least one HSM.",
                 self.for_every_user(|user| Goal::Fact(user.exists(Quantifier::Everywhere))),
             ),
             with_message(
-                "At least one HSM has a user that isn't listed on the handoff sheet.",
-                no_other_users(self.sheet_users()),
+                "At least one HSM has a user that isn't listed in the ticket.",
+                no_other_users(self.ticket_users()),
             ),
             with_message(
                 "The HSMs don't all have the same users.",
@@ -523,11 +523,11 @@ impl Drill for CmuDrill {
                 }),
             ),
             with_message(
-                "On at least one HSM, a user's password doesn't match the handoff sheet.",
+                "On at least one HSM, a user's password doesn't match the ticket.",
                 self.for_every_user(User::has_password_where_present),
             ),
             with_message(
-                "A user listed on the handoff sheet is locked out on at least one HSM.",
+                "A user listed in the ticket is locked out on at least one HSM.",
                 self.for_every_user(|user| not(user.locked_out(Quantifier::Somewhere))),
             ),
             at_command_prompt(),
@@ -535,7 +535,7 @@ impl Drill for CmuDrill {
     }
 
     fn protected_users(&self) -> Vec<&User> {
-        self.sheet_users().collect()
+        self.ticket_users().collect()
     }
 
     fn findings(&self) -> Vec<String> {

@@ -154,13 +154,13 @@ impl Drill for CoverageDrill {
         users.chain(problems).collect()
     }
 
-    fn sheet(&self) -> Block {
+    fn ticket(&self) -> Block {
         let User { name, password, .. } = User::admin();
-        let mut sheet = format!("admin        {name:<10}{password}");
+        let mut ticket = format!("admin        {name:<10}{password}");
         for User { name, password, .. } in &self.users {
-            sheet.push_str(&format!("\ncrypto-user  {name:<10}{password}"));
+            ticket.push_str(&format!("\ncrypto-user  {name:<10}{password}"));
         }
-        Block::Code(sheet)
+        Block::Code(ticket)
     }
 
     fn hints(&self) -> Vec<ConditionalText> {

@@ -2,7 +2,7 @@
 //!
 //! A drill starts from a template, a built-in lesson that supplies the text, coach notes, and
 //! situations (states that the learner has to recover from). The generator picks the problems, then
-//! fills in everything that depends on them: the handoff sheet that lists the expected users, the
+//! fills in everything that depends on them: the ticket that lists the expected users, the
 //! goal, the solution, and the specific hints.
 //!
 //! A [`DrillId`] consists of a [`Level`] and a number, which together seed the generator. Both

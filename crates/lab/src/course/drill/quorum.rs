@@ -176,8 +176,8 @@ impl Drill for QuorumDrill {
         changes
     }
 
-    fn sheet(&self) -> Block {
-        Block::Code(self.user.sheet_line())
+    fn ticket(&self) -> Block {
+        Block::Code(self.user.ticket_line())
     }
 
     fn hints(&self) -> Vec<ConditionalText> {

@@ -23,8 +23,8 @@ pub(super) trait Drill {
     /// Returns the world changes that create the drill's users and introduce its problems.
     fn changes(&self) -> Vec<Change>;
 
-    /// Returns the handoff sheet, which lists the users that the cluster should have.
-    fn sheet(&self) -> Block;
+    /// Returns the ticket, which lists the users that the cluster should have.
+    fn ticket(&self) -> Block;
 
     /// Returns increasingly specific hints for each problem: where to look, what's wrong, and how
     /// to fix it. A problem's hints no longer apply once it's fixed.
@@ -84,7 +84,7 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
         .intended
         .extend(disposable_users(drill));
     template.next = Some(next.to_string());
-    set_sheet(&mut template.text, drill.sheet());
+    set_ticket(&mut template.text, drill.ticket());
     template
         .situations
         .retain(|situation| !situation.id.starts_with(SAMPLE_PREFIX));
@@ -111,9 +111,9 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
         .iter_mut()
         .find(|step| step.id == REPAIR_STEP)
     {
-        // Show the handoff sheet here too, because the lesson's introduction has scrolled out of
+        // Show the ticket here too, because the lesson's introduction has scrolled out of
         // view by the time this step starts.
-        set_sheet(&mut step.text, drill.sheet());
+        set_ticket(&mut step.text, drill.ticket());
         step.hints.truncate(1);
         step.hints.extend(drill.hints());
         step.solution = drill.solution();
@@ -122,7 +122,7 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drill) -> Less
     template
 }
 
-/// Lists the users that a repair drill leaves off its handoff sheet, whom the learner has to delete.
+/// Lists the users that a repair drill leaves off its ticket, whom the learner has to delete.
 fn disposable_users(drill: &dyn Drill) -> Vec<DamagePattern> {
     let protected = drill.protected_users();
     if protected.is_empty() {
@@ -140,16 +140,16 @@ fn disposable_users(drill: &dyn Drill) -> Vec<DamagePattern> {
         .collect()
 }
 
-/// Replaces the first code listing in `text` with the handoff sheet, or appends the sheet if
+/// Replaces the first code listing in `text` with the ticket, or appends the ticket if
 /// there's no listing.
-fn set_sheet(text: &mut Document, sheet: Block) {
+fn set_ticket(text: &mut Document, ticket: Block) {
     let blocks = &mut text.0;
     match blocks
         .iter_mut()
         .find(|block| matches!(block, Block::Code(_)))
     {
-        Some(listing) => *listing = sheet,
-        None => blocks.push(sheet),
+        Some(listing) => *listing = ticket,
+        None => blocks.push(ticket),
     }
 }
 

@@ -14,7 +14,7 @@ pub(super) const LEFTOVER_NAMES: [&str; 4] = ["intern", "test", "old_app", "tmp_
 /// The state of a user who has been locked out by too many failed logins.
 pub(super) const LOCKED_OUT: UserState = UserState::FailedLogins(6);
 
-/// An HSM user that a drill creates, or lists as an expected user on the learner's handoff sheet.
+/// An HSM user that a drill creates, or lists as an expected user on the learner's ticket.
 #[derive(Clone)]
 pub(super) struct User {
     pub user_type: UserKind,
@@ -52,8 +52,8 @@ impl User {
             .collect()
     }
 
-    /// Formats the user as a handoff sheet row: type (such as `CU`), name, and password.
-    pub fn sheet_line(&self) -> String {
+    /// Formats the user as a ticket row: type (such as `CU`), name, and password.
+    pub fn ticket_line(&self) -> String {
         format!("{}    {:<10}{}", self.user_type, self.name, self.password)
     }
 
