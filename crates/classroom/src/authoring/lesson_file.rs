@@ -186,13 +186,18 @@ fn validate_version(
     on_error: &mut dyn FnMut(usize, String),
 ) -> Option<LessonFile> {
     let LoadedLesson { lesson, lines, .. } = &authored;
-    if let Some(next) = &lesson.next
-        && Exercise::find(next).is_none()
-    {
-        let suggestion = did_you_mean(next, course::catalog().iter().map(|entry| entry.id));
-        let message =
-            format!("next: there's no built-in lesson with the ID \"{next}\"{suggestion}");
-        on_error(lines.next.unwrap_or(1), message);
+    for (field, id, line) in [
+        ("next", &lesson.next, lines.next),
+        ("current_tool_version", &lesson.current_tool_version, None),
+    ] {
+        if let Some(id) = id
+            && Exercise::find(id).is_none()
+        {
+            let suggestion = did_you_mean(id, course::catalog().iter().map(|entry| entry.id));
+            let message =
+                format!("{field}: there's no built-in lesson with the ID \"{id}\"{suggestion}");
+            on_error(line.unwrap_or(1), message);
+        }
     }
 
     let custom = match CustomLesson::from_lesson(lesson.clone()) {
