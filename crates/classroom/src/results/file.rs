@@ -80,6 +80,9 @@ pub struct AttemptEntry {
     pub claim: Claim,
     /// The preset, seed, and other settings that a replay starts from.
     pub start: Start,
+    /// The [lesson revision](Attempt::revision) that a replay starts from.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub revision: Option<u32>,
     /// The recorded inputs in order, each with the simulated time since the previous one.
     pub inputs: Vec<Rc<RecordingEntry>>,
     /// How the exam ended, or `None` for practice or an exam taken with the first release.
@@ -260,6 +263,7 @@ impl AttemptEntry {
             ended: dated.ended,
             version: dated.version,
             number: attempt.number,
+            revision: attempt.revision,
             claim: Claim::new(lesson, &attempt.outcome),
             start: attempt.start,
             inputs: attempt.inputs,

@@ -56,7 +56,7 @@ pub async fn full_transcript(
     let mut lab = custom
         .map(|custom| Rc::clone(custom.lesson()))
         .or(built_in)
-        .and_then(|lesson| start_lab(result, &attempt.start, &lesson))
+        .and_then(|lesson| start_lab(result, attempt, &lesson))
         .ok_or("doesn't match the exercise")?;
 
     let mut transcript = Transcript::default();

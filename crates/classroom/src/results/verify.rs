@@ -268,7 +268,7 @@ async fn replay(
     lesson: &Rc<Lesson>,
     runner: &mut impl ReplayRunner,
 ) -> Result<(Lab, Claim), ReplayError> {
-    let Some(mut lab) = start_lab(result, &entry.start, lesson) else {
+    let Some(mut lab) = start_lab(result, entry, lesson) else {
         return Err(ReplayError::Mismatch(
             "start: the starting state doesn't match the exercise".to_owned(),
         ));
@@ -378,9 +378,14 @@ pub(super) async fn replay_input(
     }
 }
 
-/// Creates the lab that a replay begins with. Returns `None` if `start` isn't valid for the
+/// Creates the lab that a replay begins with. Returns `None` if the start isn't valid for the
 /// exercise, such as when it names a different preset.
-pub(super) fn start_lab(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>) -> Option<Lab> {
+pub(super) fn start_lab(
+    result: &ResultFile,
+    entry: &AttemptEntry,
+    lesson: &Rc<Lesson>,
+) -> Option<Lab> {
+    let start = &entry.start;
     if let Some(custom) = &result.custom_lesson {
         return custom
             .matches_start(start)
@@ -391,7 +396,7 @@ pub(super) fn start_lab(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>)
     let is_valid = expected.lesson == start.lesson
         && expected.preset == start.preset
         && expected.flavour == start.flavour;
-    is_valid.then(|| Lab::new(start.clone(), Some(Rc::clone(lesson))))
+    is_valid.then(|| Lab::at_revision(start.clone(), Rc::clone(lesson), entry.revision))
 }
 
 fn unmet_goals(lab: &Lab, claim: &Claim) -> Vec<String> {

@@ -114,13 +114,21 @@ impl Progress {
         progress
     }
 
-    /// Records which revision of `lesson` the lab starts with.
-    pub(crate) fn at_revision_of(mut self, lesson: &Lesson) -> Self {
-        let steps = lesson.steps.iter().filter_map(|step| step.since);
-        self.revision = steps
-            .chain(lesson.coach.iter().filter_map(|note| note.since))
-            .max();
-        self
+    /// Records which revision of the lesson the lab starts with.
+    pub(crate) fn at_revision(self, revision: Option<u32>) -> Self {
+        Self { revision, ..self }
+    }
+
+    pub(crate) fn revision(&self) -> Option<u32> {
+        self.revision
+    }
+
+    /// Returns the goal that `step` has in this lab's revision.
+    fn goal_of<'a>(&self, step: &'a Step) -> &'a Goal {
+        match &step.earlier_goal {
+            Some((revision, goal)) if self.predates(Some(*revision)) => goal,
+            _ => &step.goal,
+        }
     }
 
     /// Returns `true` if the lab was started before the revision `since`. Its world may lack
@@ -152,7 +160,10 @@ impl Progress {
 
         let checkpoints = self.open_checkpoints(step).map(|it| (&it.id, &it.goal));
         let mut messages = Vec::new();
-        for (id, goal) in [(&step.id, &step.goal)].into_iter().chain(checkpoints) {
+        for (id, goal) in [(&step.id, self.goal_of(step))]
+            .into_iter()
+            .chain(checkpoints)
+        {
             let matched: &[usize] = match self.matched_events.get(id) {
                 Some(indexes) if is_compatible(&self.goals_digest, lesson) => indexes,
                 _ => &[],
@@ -385,7 +396,7 @@ impl Progress {
         self.record_matches(&step.id, new_matches);
         can_complete
             && self.open_checkpoints(step).next().is_none()
-            && self.meets(&step.id, &step.goal, scene)
+            && self.meets(&step.id, self.goal_of(step), scene)
     }
 
     pub(super) fn complete(&mut self, step: &Step) {

@@ -450,6 +450,7 @@ impl Lab {
             staging::clear_step_faults(lesson, just_completed, world);
             staging::apply_due(
                 lesson,
+                progress.revision(),
                 |after| after.is_some_and(just_completed),
                 |step| progress.done().contains(step),
                 world,

@@ -22,6 +22,7 @@ mod failure;
 mod input;
 mod lesson;
 mod recording;
+mod revision;
 mod save;
 pub mod staging;
 mod state;

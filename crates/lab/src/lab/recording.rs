@@ -28,6 +28,10 @@ use crate::course::{Counter, Tally};
 pub struct Attempt {
     /// The starting parameters, used to create a fresh lab for replay.
     pub start: Start,
+    /// The lesson revision to pass to [`Lab::at_revision`] for replay. It's `None` if the lesson
+    /// still had its original starting world.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub revision: Option<u32>,
     /// The attempt's sequence number within its lab, starting at 1.
     pub number: u32,
     /// The recorded inputs, oldest first.
@@ -149,7 +153,7 @@ impl Attempt {
     /// Returns `true` if this attempt is identical to `other` or extends it with more inputs. Only
     /// the starting parameters and inputs are compared.
     pub fn continues(&self, other: &Self) -> bool {
-        if self.start != other.start {
+        if self.start != other.start || self.revision != other.revision {
             return false;
         }
         let Some((last, prefix)) = other.inputs.split_last() else {
@@ -306,6 +310,7 @@ impl Lab {
             .saturating_add(1);
         let attempt = Attempt {
             start: self.start.clone(),
+            revision: self.revision(),
             number,
             inputs: Vec::new(),
             outcome: self.outcome(),
@@ -317,9 +322,9 @@ impl Lab {
     /// attempts. If none matches, begins a new one that starts with a [`RecordedInput::Gap`].
     fn resume_attempt(&mut self, count: usize) {
         let outcome = self.outcome();
-        let matching = self.attempts[..count]
-            .iter()
-            .rposition(|attempt| attempt.outcome.is_same_point(&outcome));
+        let matching = self.attempts[..count].iter().rposition(|attempt| {
+            attempt.revision == self.revision() && attempt.outcome.is_same_point(&outcome)
+        });
         if let Some(index) = matching {
             let attempt = self.attempts.remove(index);
             self.attempts.push(attempt);

@@ -33,15 +33,19 @@ const NEW_CUSTOMER_CA: &str = "customerRootCA.crt";
 ///
 /// `is_due` receives the ID of the step that triggers a change, or `None` if the change happens at
 /// the start of the lesson. A change is skipped if `is_completed` returns `true` for the ID of its
-/// `until` step, which is the step that would end it.
+/// `until` step, which is the step that would end it, or if it's newer than `revision`.
 pub(super) fn apply_due(
     lesson: &Lesson,
+    revision: Option<u32>,
     is_due: impl Fn(Option<&str>) -> bool,
     is_completed: impl Fn(&str) -> bool,
     world: &mut World,
 ) {
     for change in &lesson.changes {
-        if is_due(change.after.as_deref()) && !change.until.as_deref().is_some_and(&is_completed) {
+        if change.since <= revision
+            && is_due(change.after.as_deref())
+            && !change.until.as_deref().is_some_and(&is_completed)
+        {
             // The learner may have removed the HSM or user that the change refers to. The lesson
             // continues without the change.
             _ = apply(change, world);
@@ -348,6 +352,7 @@ mod tests {
             let is_completed = |step: &str| retry_completed && step == "retry";
             apply_due(
                 &lesson,
+                None,
                 |after| after == Some("repair"),
                 is_completed,
                 &mut world,

@@ -11,7 +11,7 @@ use dojo_cluster::hsm::Client;
 use dojo_world::host::{Flavour, MachineId, Preset, Session, Software, World};
 use serde::{Deserialize, Serialize};
 
-use super::{FIRST_TERMINAL, TerminalId, damage::Ledger, staging};
+use super::{FIRST_TERMINAL, TerminalId, damage::Ledger, revision, staging};
 use crate::course::{Exercise, Lesson, Progress, Scene};
 
 /// The parameters that determine a lab's starting state. Equal values produce identical labs.
@@ -85,6 +85,14 @@ impl Start {
     }
 
     pub(super) fn initial_state(&self, lesson: Option<&Lesson>) -> State {
+        self.state_at_revision(lesson, lesson.and_then(revision::latest))
+    }
+
+    pub(super) fn state_at_revision(
+        &self,
+        lesson: Option<&Lesson>,
+        revision: Option<u32>,
+    ) -> State {
         let software = lesson
             .and_then(|lesson| Software::find(&lesson.client))
             .unwrap_or_default();
@@ -93,7 +101,13 @@ impl Start {
             world.set_start_time(time);
         }
         if let Some(lesson) = lesson {
-            staging::apply_due(lesson, |after| after.is_none(), |_| false, &mut world);
+            staging::apply_due(
+                lesson,
+                revision,
+                |after| after.is_none(),
+                |_| false,
+                &mut world,
+            );
         }
 
         let machine = if self.lesson.is_some() {
@@ -103,7 +117,7 @@ impl Start {
         };
         let session = Session::shell(Client(FIRST_TERMINAL), machine, &world);
         let scene = Scene::new(&world, Some(&session));
-        let progress = lesson.map(|lesson| Progress::start(&scene).at_revision_of(lesson));
+        let progress = lesson.map(|_| Progress::start(&scene).at_revision(revision));
         let sessions = BTreeMap::from([(FIRST_TERMINAL, session)]);
         State {
             damage: lesson

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use dojo_base::console::{Console, Effect};
 use serde::{Deserialize, Serialize};
 
-use super::{Lab, TerminalId, state::State};
+use super::{Lab, TerminalId, revision, state::State};
 use crate::course::{Counter, Tally};
 
 /// The maximum number of commands that can be undone.
@@ -217,9 +217,8 @@ impl Lab {
     /// the same label and number, so it can go on the opposite stack.
     fn restore(&mut self, snapshot: Snapshot, terminal: TerminalId) -> Snapshot {
         self.record_outcome();
-        let replaced = std::mem::replace(&mut self.state, Rc::unwrap_or_clone(snapshot.state));
+        let replaced = self.replace_state(Rc::unwrap_or_clone(snapshot.state));
         self.state.reopen_terminals(&replaced);
-        self.damage_cache.invalidate();
         self.failures.forget();
         self.align_baseline();
 
@@ -238,12 +237,12 @@ impl Lab {
         }
     }
 
-    pub(super) fn starting_state(&self) -> State {
+    pub(super) fn starting_state(&self, revision: Option<u32>) -> State {
         let task_state = self
             .custom_lesson
             .as_ref()
             .and_then(|custom| custom.state.clone());
-        task_state.unwrap_or_else(|| self.start.initial_state(self.lesson.as_deref()))
+        task_state.unwrap_or_else(|| self.start.state_at_revision(self.lesson(), revision))
     }
 
     /// Resets the lab to its starting state and begins a new attempt.
@@ -253,8 +252,7 @@ impl Lab {
         self.history
             .push("Start over".to_owned(), &self.state, Some(tally));
 
-        self.state = self.starting_state();
-        self.damage_cache.invalidate();
+        self.replace_state(self.starting_state(self.lesson().and_then(revision::latest)));
         self.failures.forget();
         self.switch_attempt(terminal, true);
 

@@ -193,7 +193,7 @@ impl Lab {
         let baseline = self
             .damage_cache
             .baseline
-            .get_or_init(|| Baseline::new(self.starting_state().world));
+            .get_or_init(|| Baseline::new(self.starting_state(self.revision()).world));
         Some(Judge::new(lesson, Rc::clone(baseline)))
     }
 
