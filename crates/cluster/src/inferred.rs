@@ -187,7 +187,7 @@ messages! {
     /// CMU's help for a server number argument (`docs/reference/cmu.md` §9.1).
     HELP_ARG_SERVER = "server ID: number of the server in the configuration, from 0";
     /// CMU's help for the literal `server` argument of `info` (`docs/reference/cmu.md` §9.1).
-    HELP_ARG_INFO = "server: the word server";
+    HELP_ARG_INFO = "server: enter this keyword as shown";
     /// CMU's help for the argument that sets a new user's type (`docs/reference/cmu.md` §9.1).
     HELP_ARG_NEW_TYPE = "user-type: CO/CU";
     /// CMU's help for the argument that names a new user (`docs/reference/cmu.md` §9.1).
@@ -278,7 +278,7 @@ messages! {
     /// The description of `getToken` in CMU's help (`docs/reference/cmu.md` §9.1).
     HELP_GET_TOKEN = "Gets a quorum token for one operation of a service.";
     /// The description of `approveToken` in CMU's help (`docs/reference/cmu.md` §9.1).
-    HELP_APPROVE_TOKEN = "Hands in the signatures of the approvers of a quorum token.";
+    HELP_APPROVE_TOKEN = "Submits the approvers' signatures for a quorum token.";
     /// The description of `listTokens` in CMU's help (`docs/reference/cmu.md` §9.1).
     HELP_LIST_TOKENS = "Lists the quorum tokens of every connected HSM.";
     /// The description of `delToken` in CMU's help (`docs/reference/cmu.md` §9.1).

@@ -328,7 +328,7 @@ fn drill_is_determined_by_its_number() {
 }
 
 #[test]
-fn generated_handoff_sheet_appears_in_the_introduction_and_the_step() {
+fn generated_ticket_appears_in_the_introduction_and_the_step() {
     let sheet = |text: &Document| {
         let listings: Vec<_> = text
             .0
@@ -379,8 +379,8 @@ fn each_drill_has_exactly_one_valid_id() {
     }
 
     for (id, title) in [
-        ("drill-7", "Drill 7"),
-        ("drill-easy-7", "Drill 7 (easy)"),
+        ("drill-7", "Users drill 7"),
+        ("drill-easy-7", "Users drill 7 (Easy, CMU)"),
         ("drill-quorum-7", "Quorum drill 7"),
     ] {
         assert_eq!(course::built_in(id).unwrap().title, title);

@@ -233,10 +233,11 @@ pub(crate) const FLAGS: [Flag; 32] = [
         "drill",
         Value::OptionalChoice("LEVEL", lookup::level_names),
         TOP_LEVEL,
-        "Troubleshoot a broken cluster. LEVEL is easy (default), medium, hard, activation, or \
-         quorum for CMU, or cli-easy, cli-medium, cli-hard, cli-activation, or coverage for \
-         CloudHSM CLI. You get a different drill each time. To repeat a specific drill, pass its \
-         level and number to --lesson, as in --lesson drill-medium-4711",
+        "Troubleshoot a broken cluster. For a users drill, LEVEL is the difficulty: easy \
+         (default), medium, or hard for CMU, or cli-easy, cli-medium, or cli-hard for CloudHSM \
+         CLI. The other topics are activation and quorum for CMU, and cli-activation and coverage \
+         for CloudHSM CLI. You get a different drill each time. To repeat a specific drill, \
+         pass its level and number to --lesson, as in --lesson drill-medium-4711",
     ),
     flag(
         "connect",
