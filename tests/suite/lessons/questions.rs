@@ -214,7 +214,8 @@ fn the_command_asks_the_questions_after_the_lesson() {
 
     let native = NativeEnv::new();
     let input = format!(
-        ":quiz\n{}\n:answer 1\n:quiz\n:answer {wrong}\n:answer {right}\n",
+        ":quiz\n{}\n:answer 1\n:quiz\n:answer {wrong}\n:answer {right}\n:quiz\n:quiz\n\
+         :quiz\n:answer {right}\n:quiz\n:quiz\n",
         lines.join("\n")
     );
     let output = run(
@@ -230,6 +231,8 @@ fn the_command_asks_the_questions_after_the_lesson() {
         "Not quite.",
         "Correct.",
         "Question 2 of",
+        "Score: 0 of 3",
+        "Score: 1 of 3",
     ] {
         (_, rest) = rest
             .split_once(expected)

@@ -695,3 +695,55 @@ fn sandbox_explains_each_cause_once_on_a_terminal() {
         assert_eq!(output.contains("PRECO"), is_explained, "{line}: {output}");
     }
 }
+
+/// Enters `line`, and returns the output up to `expected` and on to the shell's next prompt.
+fn converse(terminal: &mut PtyTerminal, line: &str, expected: &str) -> String {
+    send_keys(terminal, &format!("{line}\r"));
+    wait_for(terminal, expected) + &wait_for(terminal, INSTANCE_PROMPT)
+}
+
+#[test]
+fn step_question_holds_back_the_explanation_only_on_a_terminal() {
+    let arguments = ["--lesson", "upgrade-client", "--connect", "--seed", "1"];
+    let baseline = "/opt/cloudhsm/bin/cloudhsm-cli --version; ./sign-report.sh";
+    let mut terminal = PtyTerminal::new(executable(), &arguments);
+    wait_for(&mut terminal, INSTANCE_PROMPT);
+    for way_on in [":answer 5.15.0", ":skip"] {
+        for (line, expected) in [
+            (baseline, "Which version"),
+            (":answer 5.18.1", "Not quite"),
+            (":step", "Which version"),
+        ] {
+            let output = converse(&mut terminal, line, expected);
+            assert!(
+                !output.contains("The job works") && !output.contains("Step 3"),
+                "{output}"
+            );
+        }
+        assert_contains(&converse(&mut terminal, way_on, "The job works"), "Step 3");
+        converse(&mut terminal, ":undo", "Step 2");
+    }
+
+    let piped = run(NativeEnv::new().dojo(&arguments), baseline).stderr;
+    assert_contains(&piped, "The job works");
+    assert!(!piped.contains(":answer"));
+}
+
+#[test]
+fn lesson_asks_its_questions_before_the_recap() {
+    let notice = "--lesson activate-cloudhsm-cli-linux";
+    let mut terminal = PtyTerminal::new(
+        executable(),
+        &["--lesson", "activate-linux", "--connect", "--seed", "1"],
+    );
+    assert_contains(&wait_for(&mut terminal, INSTANCE_PROMPT), notice);
+    let activate = format!(
+        "printf 'loginHSM PRECO admin password\\nchangePswd PRECO admin Own-Passw0rd\\ny\\nquit\\n' \
+         | /opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}"
+    );
+    let output = converse(&mut terminal, &activate, "Question 1 of");
+    assert!(!output.contains("What you learned"));
+    let output = converse(&mut terminal, ":skip", "Score: 0 of");
+    assert_contains(&output, "What you learned");
+    assert_contains(&output, notice);
+}

@@ -13,7 +13,18 @@ use dojo_store::{handle::WorldHandle, lab_clock::unix_now};
 use dojo_view::{reference::Diagnosis, view};
 use dojo_world::review::Review;
 
+use super::{quiz::Quiz, step_question::StepQuestion};
 use crate::{commands, terminal::prose};
+
+/// How much of the lesson's ending has been printed.
+#[derive(Debug, Default, PartialEq)]
+enum Ending {
+    #[default]
+    NotReached,
+    /// The recap is waiting for the questions, since it would give away their answers.
+    Questions,
+    Printed,
+}
 
 /// Tracks what the learner has already been told, so that only changes are announced.
 #[derive(Debug, Default)]
@@ -24,8 +35,11 @@ pub(crate) struct Coach {
     announced_step: Option<String>,
     /// Tracks which hints have been shown for the most recently announced step.
     hints: HintLadder,
-    /// Whether the lesson was complete at the last update.
-    is_complete: bool,
+    /// Whether someone is at a terminal to answer questions.
+    asks_questions: bool,
+    step_question: Option<StepQuestion>,
+    quiz: Quiz,
+    ending: Ending,
     /// The most recently printed list of unmet requirements, kept to avoid repeating it.
     last_missing: Vec<String>,
     /// The damage at the last update.
@@ -36,6 +50,18 @@ pub(crate) struct Coach {
 }
 
 impl Coach {
+    pub fn new(asks_questions: bool) -> Self {
+        Self {
+            asks_questions,
+            ..Self::default()
+        }
+    }
+
+    /// Forgets everything that the learner has been told.
+    pub fn reset(&mut self) {
+        *self = Self::new(self.asks_questions);
+    }
+
     /// Returns the lesson's introduction and current step, which the shell prints at startup. The
     /// result is empty in a sandbox.
     pub fn introduction(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
@@ -62,28 +88,19 @@ impl Coach {
             return Vec::new();
         };
 
-        let mut lines = Vec::new();
-        let completed = completed_step_ids(lab);
-        for step in &lesson.steps {
-            if completed.contains(&step.id) && !self.completed_steps.contains(&step.id) {
-                lines.extend(step_completed(lab, step, terminal, width));
-            }
-        }
-
-        let was_complete = self.is_complete;
-        let earlier_damage = self.damage.take();
-        self.catch_up(lab);
-        if let Some(report) = self.damage.as_ref().filter(|_| !self.is_complete)
+        let mut lines = self.announce_completed_steps(lab, lesson, terminal, width);
+        let earlier_damage = std::mem::replace(&mut self.damage, view::damage_report(lab));
+        if let Some(report) = self.damage.as_ref().filter(|_| !lab.is_complete())
             && report.adds_to(earlier_damage.as_ref())
         {
             lines.extend(damage(report, width));
         }
-        if self.is_complete && !was_complete {
-            lines.extend(lesson_completed(lab, lesson, width));
-            if lab.current_step().is_some() {
-                lines.push(view::OPTIONAL_STEP_REMAINS.to_owned());
-                self.announced_step = None;
-            }
+        if self.step_question.is_some() {
+            return lines;
+        }
+        lines.extend(self.announce_ending(lab, lesson, width));
+        if self.ending == Ending::Questions {
+            return lines;
         }
 
         if let Some(step) = lab.current_step()
@@ -107,10 +124,116 @@ impl Coach {
         lines
     }
 
+    fn announce_completed_steps(
+        &mut self,
+        lab: &Lab,
+        lesson: &Lesson,
+        terminal: TerminalId,
+        width: usize,
+    ) -> Vec<String> {
+        let earlier = std::mem::replace(&mut self.completed_steps, completed_step_ids(lab));
+        let mut lines = Vec::new();
+        for step in &lesson.steps {
+            if earlier.contains(&step.id) || !self.completed_steps.contains(&step.id) {
+                continue;
+            }
+            // Completing another step skips the open question.
+            if let Some(skipped) = self.step_question.take() {
+                lines.extend(skipped.explanation);
+            }
+            lines.extend(step_completed(lab, step, terminal, width));
+            let explanation = step
+                .explanation
+                .as_ref()
+                .map(|text| prose::lines(&lab.fill_placeholders(text, terminal), width))
+                .unwrap_or_default();
+            match view::quiz::step_question(lab, step).filter(|_| self.asks_questions) {
+                Some(question) => {
+                    self.step_question = Some(StepQuestion {
+                        step_id: step.id.clone(),
+                        question,
+                        explanation,
+                    });
+                }
+                None => lines.extend(explanation),
+            }
+        }
+        if !lines.is_empty() {
+            lines.extend(self.open_question(width).unwrap_or_default());
+        }
+        lines
+    }
+
+    fn announce_ending(&mut self, lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
+        let mut lines = Vec::new();
+        if lab.is_complete() && self.ending == Ending::NotReached {
+            self.ending = Ending::Questions;
+            lines.extend(lesson_completed(lab, lesson, width));
+            let count = view::quiz::questions(lab).len();
+            let heading = format!(
+                "{} ({})",
+                view::quiz::HEADING,
+                view::pluralize(count, "question")
+            );
+            if count > 0 && self.asks_questions {
+                lines.push(format!("\n{heading}, or run :skip to finish."));
+                lines.extend(self.quiz.next(lab, width));
+            } else if count > 0 {
+                lines.push(format!("{heading}: run :quiz"));
+            }
+        }
+        if self.ending == Ending::Questions && !self.quiz.is_open() {
+            self.ending = Ending::Printed;
+            lines.extend(debrief(lab, lesson, width));
+            if lab.current_step().is_some() {
+                lines.push(view::OPTIONAL_STEP_REMAINS.to_owned());
+                self.announced_step = None;
+            }
+        }
+        lines
+    }
+
+    /// Repeats the step question that's waiting for an answer, if there is one.
+    pub fn open_question(&self, width: usize) -> Option<Vec<String>> {
+        Some(self.step_question.as_ref()?.lines(width))
+    }
+
+    /// Moves on to a completed lesson's next question.
+    pub fn next_question(&mut self, lab: &Lab, width: usize) -> Vec<String> {
+        self.quiz.next(lab, width)
+    }
+
+    /// Checks an answer to whichever question is open.
+    pub fn answer(&mut self, lab: &Lab, answer: &str, width: usize) -> Vec<String> {
+        let Some(question) = &self.step_question else {
+            return self.quiz.answer(lab, answer, width);
+        };
+        let (is_correct, lines) = question.check(answer, width);
+        if is_correct {
+            self.step_question = None;
+        }
+        lines
+    }
+
+    /// Skips the questions that are holding up the lesson. Returns `None` if there aren't any.
+    pub fn skip_questions(&mut self, lab: &Lab) -> Option<Vec<String>> {
+        match self.step_question.take() {
+            Some(skipped) => Some(skipped.explanation),
+            None => (self.ending == Ending::Questions).then(|| vec![self.quiz.finish(lab)]),
+        }
+    }
+
     /// Records the lab's progress without announcing it, for example after an undo or redo.
     pub fn catch_up(&mut self, lab: &Lab) {
         self.completed_steps = completed_step_ids(lab);
-        self.is_complete = lab.is_complete();
+        self.step_question
+            .take_if(|open| !self.completed_steps.contains(&open.step_id));
+        if !lab.is_complete() {
+            self.ending = Ending::NotReached;
+            self.quiz = Quiz::default();
+        } else if self.ending == Ending::NotReached && self.step_question.is_none() {
+            self.ending = Ending::Printed;
+        }
         self.damage = view::damage_report(lab);
     }
 
@@ -194,10 +317,6 @@ fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) ->
             width,
         ));
     }
-    if let Some(explanation) = &step.explanation {
-        let text = lab.fill_placeholders(explanation, terminal);
-        lines.extend(prose::lines(&text, width));
-    }
     lines
 }
 
@@ -263,7 +382,34 @@ pub(crate) fn sheet(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String
         &lab.fill_placeholders(&lesson.text, terminal),
         width,
     ));
+    for section in [credentials(lab), current_tool_notice(lab)] {
+        if !section.is_empty() {
+            lines.push(String::new());
+            lines.extend(section);
+        }
+    }
     lines
+}
+
+/// Lists the logins that the lesson gives the learner.
+pub(crate) fn credentials(lab: &Lab) -> Vec<String> {
+    let mut lines: Vec<_> = view::lesson_credentials(lab)
+        .iter()
+        .map(|login| format!("- {} ({}): {}", login.name, login.role, login.password))
+        .collect();
+    if !lines.is_empty() {
+        lines.insert(0, "Starting passwords:".to_owned());
+    }
+    lines
+}
+
+fn current_tool_notice(lab: &Lab) -> Vec<String> {
+    view::current_tool_version(lab).map_or_else(Vec::new, |entry| {
+        vec![
+            "New clusters use CloudHSM CLI instead of CMU. For that version, run:".to_owned(),
+            format!("    hsm-dojo --lesson {}", entry.id),
+        ]
+    })
 }
 
 pub(crate) fn explanation(lab: &Lab, diagnosis: &Diagnosis, width: usize) -> Vec<String> {
@@ -309,8 +455,7 @@ fn optional_suffix(step: &Step) -> &'static str {
     if step.optional { " (optional)" } else { "" }
 }
 
-/// Formats the message for a completed lesson. It recaps the lesson or explains what was wrong in a
-/// drill, then summarizes the attempt and suggests the next lesson.
+/// Announces that the lesson is complete, with its result and any damage.
 fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Lesson complete: {}", lesson.title)];
     if let Some(label) = view::result_label(lab) {
@@ -324,6 +469,13 @@ fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     if let Some(report) = view::damage_report(lab) {
         lines.extend(damage(&report, width));
     }
+    lines
+}
+
+/// Recaps the lesson or explains what was wrong in a drill, then summarizes the attempt and
+/// suggests the next lesson.
+fn debrief(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
+    let mut lines = Vec::new();
     for (heading, sentences) in [
         (view::FINDINGS_HEADING, &lesson.findings),
         (view::DIAGNOSIS_HEADING, &lesson.diagnosis),
@@ -342,11 +494,7 @@ fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
         let offer = format!("{headline}. For details, enter :review.");
         lines.extend(prose::wrap(&offer, "", width));
     }
-    let question_count = view::quiz::questions(lab).len();
-    if question_count > 0 {
-        let questions = view::pluralize(question_count, "question");
-        lines.push(format!("{} ({questions}): run :quiz", view::quiz::HEADING));
-    }
+    lines.extend(current_tool_notice(lab));
     if view::unaided_version(lab).is_some() {
         lines.push(format!(
             "Try it unaided: hsm-dojo --lesson {} --unaided",

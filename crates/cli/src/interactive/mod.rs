@@ -16,6 +16,7 @@ pub(crate) mod file_editor;
 mod greeting;
 mod quiz;
 pub(crate) mod shell;
+mod step_question;
 pub(crate) mod tool;
 mod tool_errors;
 mod tool_log;

@@ -1,7 +1,7 @@
 //! Asks a completed lesson's questions, through `:quiz` and `:answer`.
 
 use dojo_lab::lab::Lab;
-use dojo_view::view::quiz::{self, Question, QuestionKind};
+use dojo_view::view::quiz::{self, Feedback, Question, QuestionKind};
 
 use crate::terminal::prose;
 
@@ -10,19 +10,36 @@ use crate::terminal::prose;
 pub(super) struct Quiz {
     /// The ID of the question that was shown last, until it's answered correctly.
     asked: Option<String>,
+    /// Whether the open question has had a wrong answer.
+    has_missed: bool,
+    /// How many questions in this round were answered correctly on the first try.
+    score: usize,
 }
 
 impl Quiz {
+    pub fn is_open(&self) -> bool {
+        self.asked.is_some()
+    }
+
+    /// Ends the round, and returns the score.
+    pub fn finish(&mut self, lab: &Lab) -> String {
+        let Self { score, .. } = std::mem::take(self);
+        let total = quiz::questions(lab).len();
+        format!("Score: {score} of {total} correct on the first try.")
+    }
+
     /// Moves on to the next question, or to the first if none is open, and returns its text.
     pub fn next(&mut self, lab: &Lab, width: usize) -> Vec<String> {
         let questions = quiz::questions(lab);
         let index = self.position(&questions).map_or(0, |index| index + 1);
         self.asked = questions.get(index).map(|question| question.id.clone());
+        self.has_missed = false;
         let Some(question) = questions.get(index) else {
+            if index > 0 {
+                return vec!["That was the last question.".to_owned(), self.finish(lab)];
+            }
             let has_questions = lab.lesson().is_some_and(|it| !it.questions.is_empty());
-            let message = if index > 0 {
-                "That was the last question."
-            } else if has_questions && !lab.is_complete() {
+            let message = if has_questions && !lab.is_complete() {
                 "The questions are available once you finish the lesson."
             } else {
                 "This exercise has no questions."
@@ -54,16 +71,13 @@ impl Quiz {
         let Some(feedback) = quiz::check(question, answer) else {
             return vec![how_to_answer(question)];
         };
-        let text = format!(
-            "{}. {}",
-            feedback.verdict(),
-            prose::plain(&feedback.explanation)
-        );
-        let mut lines = prose::wrap(&text, "", width);
+        let mut lines = feedback_lines(&feedback, width);
         if feedback.correct {
+            self.score += usize::from(!self.has_missed);
             lines.push(String::new());
             lines.extend(self.next(lab, width));
         } else {
+            self.has_missed = true;
             lines.push(how_to_answer(question));
         }
         lines
@@ -82,4 +96,13 @@ fn how_to_answer(question: &Question) -> String {
         QuestionKind::ShortAnswer { .. } => "your answer".to_owned(),
     };
     format!("Run :answer followed by {value}, or :quiz to skip it.")
+}
+
+pub(super) fn feedback_lines(feedback: &Feedback, width: usize) -> Vec<String> {
+    let text = format!(
+        "{}. {}",
+        feedback.verdict(),
+        prose::plain(&feedback.explanation)
+    );
+    prose::wrap(&text, "", width)
 }

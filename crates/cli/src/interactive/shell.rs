@@ -27,7 +27,6 @@ use super::{
     audit_view,
     coach::{self, Coach},
     file_editor, greeting,
-    quiz::Quiz,
 };
 use crate::{
     args::{environment, lookup, options::ShellOptions},
@@ -43,7 +42,10 @@ use crate::{
 /// The simulator commands and their descriptions, for `:help` and the help pages.
 pub(crate) const COMMANDS: &[(&str, &str)] = &[
     (":help", "List the simulator commands"),
-    (":step", "Show the current step again"),
+    (
+        ":step",
+        "Show the current step again, with the starting passwords",
+    ),
     (":steps", "List the lesson's steps"),
     (
         ":done",
@@ -61,7 +63,10 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
     ),
     (":quiz", "Show a finished lesson's next question"),
     (":answer", "Answer the question, as in ':answer 2'"),
-    (":skip", "Skip the current step if it's optional"),
+    (
+        ":skip",
+        "Skip a question, or the current step if it's optional",
+    ),
     (":connect", "Connect to the client instance automatically"),
     (
         ":terminal",
@@ -225,7 +230,6 @@ struct Shell<'a> {
     /// The line editor, or `None` if stdin or stdout isn't a terminal that supports line editing.
     editor: Option<LineEditor>,
     coach: Coach,
-    quiz: Quiz,
     clock: LabClock,
     /// A signal that arrived during a simulated delay and hasn't been handled yet.
     pending_signal: Option<KeyboardInput>,
@@ -257,8 +261,8 @@ impl<'a> Shell<'a> {
         let lab = Rc::new(RefCell::new(lab));
         let keyboard = Keyboard::open()?;
         let screen = Screen::new().strict(strict);
-        let can_edit =
-            keyboard.is_terminal() && screen.is_terminal() && environment::can_edit_lines();
+        let is_interactive = keyboard.is_terminal() && screen.is_terminal();
+        let can_edit = is_interactive && environment::can_edit_lines();
         let editor = can_edit.then(|| LineEditor::new(Rc::clone(&lab)));
 
         Ok(Self {
@@ -267,8 +271,7 @@ impl<'a> Shell<'a> {
             keyboard,
             screen,
             editor,
-            coach: Coach::default(),
-            quiz: Quiz::default(),
+            coach: Coach::new(is_interactive),
             clock,
             pending_signal: None,
             unsaved_text: None,
@@ -461,10 +464,17 @@ impl<'a> Shell<'a> {
             }
             ":fault" => return self.fault(arguments),
             ":answer" => {
-                let lines = self.quiz.answer(&self.lab.borrow(), arguments, width);
+                let lines = self.coach.answer(&self.lab.borrow(), arguments, width);
                 return Ok(self.print_and_resume(lines));
             }
             _ => {}
+        }
+
+        // These would reveal the next step, which can give away the answer.
+        if matches!(line.trim(), ":step" | ":hint" | ":done" | ":quiz")
+            && let Some(lines) = self.coach.open_question(width)
+        {
+            return Ok(self.print_and_resume(lines));
         }
 
         // The remaining commands don't take arguments.
@@ -473,16 +483,20 @@ impl<'a> Shell<'a> {
             ":redo" => self.restore_state(Input::Redo),
             ":back" => self.undo_damage(),
             ":reset" => {
-                self.coach = Coach::default();
+                self.coach.reset();
                 self.reset()
             }
             ":connect" => self.apply(Input::Connect),
             ":skip" => self.skip(),
             ":quiz" => {
-                let lines = self.quiz.next(&self.lab.borrow(), width);
+                let lines = self.coach.next_question(&self.lab.borrow(), width);
                 Ok(self.print_and_resume(lines))
             }
-            ":step" => Ok(self.print_and_resume(coach::step(&self.lab(), self.terminal, width))),
+            ":step" => {
+                let mut lines = coach::step(&self.lab(), self.terminal, width);
+                lines.extend(coach::credentials(&self.lab()));
+                Ok(self.print_and_resume(lines))
+            }
             ":steps" => Ok(self.print_and_resume(coach::steps(&self.lab()))),
             ":done" if self.lab().awaits_confirmation(self.terminal) => self.apply(Input::Check),
             ":done" => {
@@ -618,6 +632,9 @@ impl<'a> Shell<'a> {
     }
 
     fn skip(&mut self) -> Result<Vec<Effect>, Failure> {
+        if let Some(lines) = self.coach.skip_questions(&self.lab.borrow()) {
+            return Ok(self.print_and_resume(lines));
+        }
         let step = self.lab().current_step().cloned();
         match step {
             Some(step) if step.optional => self.apply(Input::Skip(step.id)),
