@@ -164,3 +164,16 @@ fn each_operations_lesson_has_fewer_ready_made_steps_than_the_last() {
         "{counts:?}"
     );
 }
+
+#[test]
+fn only_the_guided_cmu_activations_point_to_cloudhsm_cli() {
+    for (id, expected) in [
+        ("activate-linux", Some("activate-cloudhsm-cli-linux")),
+        ("activate-windows", Some("activate-cloudhsm-cli-windows")),
+        ("activate-linux-unaided", None),
+        ("activate-cloudhsm-cli-linux", None),
+    ] {
+        let entry = view::current_tool_version(&Terminal::lesson(id).lab);
+        assert_eq!(entry.map(|entry| entry.id), expected);
+    }
+}

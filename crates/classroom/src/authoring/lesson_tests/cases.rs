@@ -90,6 +90,7 @@ impl<'a> Cases<'a> {
             self.situations(),
             self.routes(),
             self.short_answers(),
+            self.step_questions(),
         ];
         groups.into_iter().flatten().collect()
     }
@@ -208,6 +209,25 @@ impl<'a> Cases<'a> {
             .map(|(question, &line)| {
                 Case::new(line, "questions.answers", lesson.steps.len(), |lab, _| {
                     lab.check_question(&question.id)
+                })
+            })
+            .collect()
+    }
+
+    /// Tests that each step's question has an answer once the step is complete.
+    fn step_questions(self) -> Vec<Case<'a>> {
+        let steps = self
+            .authored
+            .lesson
+            .steps
+            .iter()
+            .zip(&self.authored.lines.steps);
+        steps
+            .enumerate()
+            .filter(|(_, (step, _))| step.question.is_some())
+            .map(|(index, (step, &line))| {
+                Case::new(line, "question.answers", index + 1, |lab, _| {
+                    lab.check_step_question(step)
                 })
             })
             .collect()

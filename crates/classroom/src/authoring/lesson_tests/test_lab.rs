@@ -311,6 +311,12 @@ impl TestLab {
         ))
     }
 
+    pub(super) fn check_step_question(&self, step: &Step) -> TestResult {
+        view::quiz::step_question(&self.lab, step)
+            .map(drop)
+            .ok_or_else(|| "the answer has a placeholder with no value after this step.".to_owned())
+    }
+
     /// Checks that `change` can be applied, without modifying the lab.
     pub(super) fn check_change(&self, change: &Change) -> TestResult {
         validate::apply_change(change, &mut self.lab.world().clone())
