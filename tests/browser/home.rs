@@ -79,7 +79,7 @@ async fn each_course_has_a_page_that_lists_its_lessons() {
         let lessons = course.lessons();
         let href = |id| format!("#/lesson/{id}");
         let linux: Vec<_> = lessons.iter().map(|lesson| href(lesson.linux.id)).collect();
-        assert_eq!(links(&page.get(".lesson-list"), "a"), linux);
+        assert_eq!(links(&page.get(".lesson-list"), ".card-link"), linux);
 
         for version in lessons.iter().filter_map(|lesson| lesson.windows) {
             page.choose("Windows").await;
@@ -217,7 +217,7 @@ async fn drill_number_selects_fixed_drills() {
     }
 
     set_field(&page, ".drill-number input", "7");
-    for (label, level) in ["Easy", "Medium", "Hard", "Coverage", "Quorum"]
+    for (label, level) in ["Easy", "Medium", "Hard", "Cluster coverage", "Quorum"]
         .into_iter()
         .zip(drill::Level::ALL)
     {
@@ -227,6 +227,7 @@ async fn drill_number_selects_fixed_drills() {
     for (label, level) in [
         ("Activation", "activation"),
         ("CloudHSM CLI", "cli-activation"),
+        ("Users", "cli-easy"),
         ("Hard", "cli-hard"),
         ("CMU", "hard"),
     ] {

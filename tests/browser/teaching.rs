@@ -104,13 +104,13 @@ async fn class_results_are_verified_and_shown_but_not_stored() {
 async fn answer_key_and_exam_link_update_with_their_fields() {
     let page = TestPage::fresh("#/instructors/answers").await;
     fill_field(&page, "Drill numbers", "4711, 1-2").await;
-    wait_for_text(&page, "Drill 4711 (easy)").await;
+    wait_for_text(&page, "Users drill 4711 (Easy, CMU)").await;
     assert_eq!(page.get("[aria-label=Answers]").children().length(), 3);
 
     fill_field(&page, "Drill numbers", "1-4000000000").await;
     wait_for_text(&page, "You can look up 100 drills at most").await;
     browser::navigate("#/instructors/answers?drill-hard-12");
-    wait_for_text(&page, "Drill 12 (hard)").await;
+    wait_for_text(&page, "Users drill 12 (Hard, CMU)").await;
 
     browser::navigate("#/instructors");
     wait_for_text(&page, "Give an exam").await;

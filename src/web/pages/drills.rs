@@ -20,33 +20,32 @@ use crate::{
 
 const MAX_RECENT_RESULTS: usize = 5;
 
-/// Each [`Level::topic`], with its label and what the learner does.
-const TOPICS: [(&str, &str, &str); 6] = [
-    (
-        "easy",
-        "Easy",
-        "fix one problem that shows up in the list of users",
-    ),
-    ("medium", "Medium", "find and fix two problems"),
-    ("hard", "Hard", "find and fix three or four problems"),
-    (
-        "activation",
-        "Activation",
-        "activate a cluster when one thing is wrong",
-    ),
-    (
-        "coverage",
-        "Coverage",
-        "repair users that differ between HSMs",
-    ),
+/// What the learner does in each [`Level::topic`].
+const TASKS: [(&str, &str); 6] = [
+    ("easy", "fix one problem that shows up in the list of users"),
+    ("medium", "find and fix two problems"),
+    ("hard", "find and fix three or four problems"),
+    ("activation", "activate a cluster when one thing is wrong"),
+    ("coverage", "repair users that differ between HSMs"),
     (
         "quorum",
-        "Quorum",
         "find out why the HSMs reject a colleague's approval",
     ),
 ];
 
-const NUMBER_HELP: &str = "Each drill generates a different broken cluster. The same level and \
+/// One of the things that distinguish levels. It's empty if a level doesn't have that choice.
+type Facet = fn(Level) -> &'static str;
+
+/// The ID, label, and value of each choice. Each one limits the options of those after it.
+const CHOICES: [(&str, &str, Facet); 3] = [
+    ("drill-topic", "Topic", Level::subject),
+    ("level", "Difficulty", |level| {
+        level.difficulty().unwrap_or_default()
+    }),
+    ("drill-tool", "Tool", Level::tool),
+];
+
+const NUMBER_HELP: &str = "Each drill generates a different broken cluster. The same choices and \
     number always give the same one.";
 
 const INVALID_NUMBER: &str = "That isn't a valid drill number, so you'll get a random drill.";
@@ -76,10 +75,10 @@ pub fn Drills(DrillsProps { progress }: &DrillsProps) -> Html {
     };
     let is_invalid = number.is_none() && !number_text.is_empty();
 
-    let description = TOPICS
+    let description = TASKS
         .iter()
-        .find(|(topic, ..)| *topic == level.topic())
-        .map(|(_, _, task)| format!("Use {} to {task}.", level.tool()));
+        .find(|(topic, _)| *topic == level.topic())
+        .map(|(_, task)| format!("Use {} to {task}.", level.tool()));
     let set_number_text = number_text.setter();
     let oninput = move |event: InputEvent| {
         set_number_text.set(browser::event_value(&event).trim().to_owned());
@@ -125,38 +124,36 @@ pub fn Drills(DrillsProps { progress }: &DrillsProps) -> Html {
     }
 }
 
-/// Renders the choice of topic, and the choice among the tools that the topic has drills for.
 fn level_picker(level: &UseStateHandle<Level>) -> Html {
     let current = **level;
-    let levels_for =
-        |topic: &'static str| Level::ALL.into_iter().filter(move |it| it.topic() == topic);
-    let set_level = level.setter();
-    let select = Callback::from(move |(topic, tool): (&'static str, &'static str)| {
-        let closest = levels_for(topic).max_by_key(|level| level.tool() == tool);
-        set_level.set(closest.unwrap_or(current));
-    });
-    let topics = TOPICS.map(|(topic, label, _)| (topic, label)).to_vec();
-    let tools: Vec<_> = levels_for(current.topic())
-        .map(|it| (it.tool(), it.tool()))
-        .collect();
-    html! {
-        <>
-            <Segmented
-                id="level"
-                name="Level"
-                options={topics}
-                value={current.topic()}
-                on_change={select.reform(move |topic| (topic, current.tool()))}
-            />
-            <Segmented
-                id="drill-tool"
-                name="Tool"
-                options={tools}
-                value={current.tool()}
-                on_change={select.reform(move |tool| (current.topic(), tool))}
-            />
-        </>
+    let mut candidates = Level::ALL.to_vec();
+    let mut pickers = Vec::new();
+    for (id, name, facet) in CHOICES {
+        let mut options = Vec::new();
+        for option in candidates.iter().map(|&it| (facet(it), facet(it))) {
+            if !options.contains(&option) {
+                options.push(option);
+            }
+        }
+        let levels = candidates.clone();
+        let set_level = level.setter();
+        let on_change = move |chosen: &'static str| {
+            let matching = levels.iter().copied().filter(|&it| facet(it) == chosen);
+            let closest = matching.min_by_key(|it| it.tool() != current.tool());
+            set_level.set(closest.unwrap_or(current));
+        };
+        let value = facet(current);
+        if !value.is_empty() {
+            pickers.push(html! {
+                <div key={id} class="field drill-choice">
+                    <span aria-hidden="true">{ name }</span>
+                    <Segmented {id} {name} {options} {value} {on_change} />
+                </div>
+            });
+        }
+        candidates.retain(|&it| facet(it) == value);
     }
+    pickers.into_iter().collect()
 }
 
 /// Renders a link to a drill that was assigned by its number alone.
@@ -167,7 +164,7 @@ fn unleveled_link(number: u32) -> Html {
     };
     html! {
         <p class="help">
-            { "Were you given a number without a level? " }
+            { "Were you given a number without a topic? " }
             <a href={lesson_hash(&id.to_string())}>{ format!("Open drill {number}") }</a>
         </p>
     }

@@ -66,8 +66,13 @@ impl Level {
         }
     }
 
-    /// Returns what the drill is about, such as `Users`.
+    /// Returns the level's name without its tool, such as `easy` for `cli-easy`.
     pub fn topic(self) -> &'static str {
+        self.name().trim_start_matches("cli-")
+    }
+
+    /// Returns what the drill is about, such as `Users`.
+    pub fn subject(self) -> &'static str {
         match self {
             Self::Easy
             | Self::Medium
@@ -161,7 +166,7 @@ impl DrillId {
         match self.level.zip(self.level.and_then(Level::difficulty)) {
             Some((level, difficulty)) => format!(
                 "{} drill {number} ({difficulty}, {})",
-                level.topic(),
+                level.subject(),
                 level.tool()
             ),
             None => format!("{template_title} {number}"),
