@@ -138,10 +138,8 @@ pub fn diagram(lab: &Lab) -> Diagram {
     };
 
     let is_created = has_cluster && cluster.state() != ClusterState::CreateInProgress;
-    if is_created && !cluster.allows_port(SDK_PORT) {
-        diagram.link = Link::Blocked;
-    } else if diagram.hsms().any(|hsm| hsm.is_connected) {
-        diagram.link = Link::Connected;
+    if let Some(card) = &diagram.cluster {
+        diagram.link = link_to(cluster, card);
     }
 
     // With several clusters, it wouldn't be clear which one the milestones describe.
@@ -149,6 +147,17 @@ pub fn diagram(lab: &Lab) -> Diagram {
         diagram.milestones = milestones(world, cluster, record, is_created);
     }
     diagram
+}
+
+pub(super) fn link_to(cluster: &Cluster, card: &ClusterCard) -> Link {
+    let mut hsms = card.zones.iter().flat_map(|zone| &zone.hsms);
+    if cluster.state() != ClusterState::CreateInProgress && !cluster.allows_port(SDK_PORT) {
+        Link::Blocked
+    } else if hsms.any(|hsm| hsm.is_connected) {
+        Link::Connected
+    } else {
+        Link::Idle
+    }
 }
 
 /// Describes the AWS operation that's in progress, such as an HSM being created, and returns the
@@ -184,7 +193,11 @@ fn machine_card(lab: &Lab, machine: MachineId) -> MachineCard {
     }
 }
 
-fn cluster_card(lab: &Lab, cluster: &Cluster, record: Option<&ClusterRecord>) -> ClusterCard {
+pub(super) fn cluster_card(
+    lab: &Lab,
+    cluster: &Cluster,
+    record: Option<&ClusterRecord>,
+) -> ClusterCard {
     let pending = record.map_or(&[][..], |record| &record.pending_hsms);
     let is_only_cluster = lab.world().cluster.all().nth(1).is_none();
     let is_detailed = is_only_cluster && cluster.nodes().len() + pending.len() <= DETAILED_HSMS_MAX;

@@ -11,6 +11,7 @@
 mod diagnosis;
 mod keys;
 mod lookup;
+mod regions;
 mod runbooks;
 mod why;
 
