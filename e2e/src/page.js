@@ -81,7 +81,10 @@ const page = {
 
     // All that can be read on the page, in one string.
     text() {
-        return document.body?.innerText ?? '';
+        // The announcer comes last, and keeps text that's no longer shown.
+        const all = document.body?.innerText ?? '';
+        const announced = document.getElementById('announcer')?.innerText;
+        return announced && all.endsWith(announced) ? all.slice(0, -announced.length) : all;
     },
 
     button(name) {

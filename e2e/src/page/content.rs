@@ -10,6 +10,19 @@ impl Page {
         self.eval("page.text()")
     }
 
+    /// Waits until `selector` matches something and no match is clipped or covered. It doesn't scroll.
+    #[track_caller]
+    pub fn await_in_view(&self, selector: &str) {
+        let script = format!(
+            "(parts => parts.length > 0 && parts.every(part => {{
+                const {{ x, width, top, bottom }} = part.getBoundingClientRect();
+                return [top + 2, bottom - 2]
+                    .every(y => part.contains(document.elementFromPoint(x + width / 2, y)));
+            }}))([...document.querySelectorAll({selector:?})])"
+        );
+        self.wait_until_js(&format!("{selector} to be in view"), &script);
+    }
+
     /// Waits until the page's visible text contains `text`.
     #[track_caller]
     pub fn await_text(&self, text: &str) {

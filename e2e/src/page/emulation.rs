@@ -42,6 +42,13 @@ impl Page {
         );
     }
 
+    /// Applies the print styles at the printable width of A4 paper.
+    pub fn emulate_paper(&self) {
+        self.resize(718, 1047);
+        self.browser
+            .cdp("Emulation.setEmulatedMedia", json!({ "media": "print" }));
+    }
+
     /// Runs `script` in every page that loads from now on, before the page's own scripts.
     pub fn add_init_script(&self, script: &str) {
         self.browser.cdp(

@@ -45,6 +45,7 @@ mod keyboard;
 mod keys;
 mod layout;
 mod page_audits;
+mod printing;
 mod quorum;
 mod rehearsal;
 mod reloads;

@@ -7,7 +7,7 @@ use super::{
     learning::{self, version},
 };
 use crate::{
-    course::{Achievement, Course, CourseLesson, Entry},
+    course::{Course, CourseLesson, Entry},
     host::Flavour,
     view,
     web::{
@@ -124,9 +124,6 @@ fn lesson_item(
     let entry = version(lesson, system);
     let current = lesson.versions().find(|version| Some(*version) == next);
     let achievement = learning::achievement(lesson, progress);
-    let unaided = entry
-        .unaided
-        .filter(|_| achievement.is_some_and(|it| it < Achievement::Unaided));
     let (state, status) = if let Some(achievement) = achievement {
         ("done", achievement_badge(achievement))
     } else if let Some(version) = current {
@@ -147,7 +144,7 @@ fn lesson_item(
             </h2>
             { status }
             <p class="help">{ entry.summary }</p>
-            if let Some(unaided) = unaided {
+            if let Some(unaided) = entry.unaided {
                 <p class="help">
                     <a class="second-link" href={lesson_hash(unaided.id)}>
                         { "Try it unaided" }

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use super::{footer::footer, learning};
+use super::{footer::footer, learning, takeaways::Takeaways};
 use crate::{
     course::{Achievement, Course, CourseLesson, Entry},
     runbook::Runbook,
@@ -13,7 +13,7 @@ use crate::{
         elements::{back_link, link, list, page, primary_button, safe_text},
         lesson::achievement_badge,
         storage::{self, SavedProgress},
-        ui::{Badge, Card},
+        ui::{Badge, Card, PrintedField},
     },
 };
 
@@ -59,7 +59,10 @@ impl Standing {
         html! {
             <li>
                 <strong>{ self.entry.title }</strong>
-                { for links }
+                if let Some((_, count)) = self.missed {
+                    <span class="print-only">{ view::pluralize(count, "missed question") }</span>
+                }
+                <span class="row no-print">{ for links }</span>
                 if let Some(achievement) = self.achievement {
                     { achievement_badge(achievement) }
                 } else {
@@ -118,6 +121,7 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
             if let Some(warning) = warning {
                 <p role="status">{ safe_text(&warning) }</p>
             }
+            <PrintedField id="summary-name" label="Name" initial={storage::learner_name()} />
             <p class="row">{ primary_button("Print", Callback::from(|_| browser::print())) }</p>
         </header>
     };
@@ -129,23 +133,26 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
             section("What you completed with guidance", completed),
             section("What to revisit", to_revisit),
             section("Lessons remaining", remaining),
+            section(view::RECAP_HEADING, takeaways(&standings)),
             section("Runbooks for a real cluster", runbooks(course, &standings)),
             footer(),
         ],
     )
 }
 
+fn takeaways(standings: &[Standing]) -> Vec<Html> {
+    let finished = standings.iter().filter(|it| it.achievement.is_some());
+    finished
+        .map(|it| html! { <Takeaways key={it.entry.id} entry={it.entry} /> })
+        .collect()
+}
+
 fn runbooks(course: &Course, standings: &[Standing]) -> Vec<Html> {
-    let of_lessons = standings.iter().map(|it| (it.entry.id, it.entry.title));
-    [(course.id, course.title)]
+    [course.id]
         .into_iter()
-        .chain(of_lessons)
-        .filter(|(id, _)| Runbook::exists(id))
-        .map(|(id, title)| {
-            // The address is spelled out so that it's still useful on paper.
-            let hash = addresses::runbook_hash(id);
-            html! { <li><strong>{ link(&hash, title) }</strong><code>{ hash }</code></li> }
-        })
+        .chain(standings.iter().map(|it| it.entry.id))
+        .filter_map(Runbook::find)
+        .map(|it| html! { <li>{ link(&addresses::runbook_hash(&it.id), &it.title) }</li> })
         .collect()
 }
 

@@ -27,6 +27,7 @@ mod runbook;
 mod runbooks;
 mod shortcuts;
 mod splitters;
+mod takeaways;
 mod tasks;
 mod worksheet;
 mod workspace;

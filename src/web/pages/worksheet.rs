@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use crate::web::{
     browser,
-    elements::{button, group, page, page_header, primary_button, safe_text, text_element},
-    ui::Card,
+    elements::{button, group, page, page_header, primary_button, text_element},
+    ui::{Card, PrintedField},
 };
 
 /// The element ID, label, and default value of each field.
@@ -61,7 +61,7 @@ pub fn worksheet(cluster_id: &str) -> Html {
         } else {
             default
         };
-        text_field(id, label, value)
+        html! { <PrintedField {id} {label} initial={value.to_owned()} /> }
     });
     let password_line = vec![
         text_element("span", "", PASSWORD_LABEL),
@@ -101,14 +101,6 @@ pub fn worksheet(cluster_id: &str) -> Html {
         group("ul", "bullet-list", reasons),
     ];
     page("", children)
-}
-
-fn text_field(id: &'static str, label: &'static str, default: &str) -> Html {
-    // Use `defaultValue`, because `value` would discard the learner's edits on every render.
-    let input = html! {
-        <input {id} ~defaultValue={&*safe_text(default)} autocomplete="off" spellcheck="false" />
-    };
-    group("label", "", vec![text_element("span", "", label), input])
 }
 
 /// Reads the fields from the DOM and formats them as text, ending with a blank password line.
