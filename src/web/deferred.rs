@@ -24,8 +24,8 @@ use super::{
 use crate::{
     course::{Exercise, Inline, Lesson},
     host::{CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, Flavour, TOOL_CODE, registry},
-    lab::{CustomLesson, EditRequest},
-    view::Term,
+    lab::{CustomLesson, EditRequest, Lab},
+    view::{Pulses, Term},
 };
 
 #[doc(hidden)]
@@ -61,6 +61,7 @@ pub(super) struct LearnerPages {
     pub deferred_tab: fn(&LabHandle, PanelTab) -> Vec<Html>,
     pub program_editor: fn(&LabHandle, &EditRequest) -> Vec<Html>,
     pub review_summary: fn(&LabHandle) -> Html,
+    pub account_diagram: fn(&Lab, &Pulses) -> Html,
     pub quiz: fn(&LabHandle) -> Html,
     pub why: fn(&LabHandle) -> Html,
     pub with_terms: fn(&[Inline], &mut Vec<&'static Term>) -> Html,
@@ -76,6 +77,7 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
     deferred_tab: panel::deferred_tab,
     program_editor: panel::program_editor,
     review_summary: panel::review_summary,
+    account_diagram: panel::account_diagram,
     quiz: lesson::quiz,
     why: lesson::why,
     with_terms: lesson::with_terms,

@@ -7,29 +7,45 @@ use yew::prelude::*;
 
 use super::hsm_card::hsm_card;
 use crate::{
-    view::{self, ClusterCard, Diagram, Link, MachineCard, Pulses, Zone},
+    view::{
+        self, ClusterCard, ClusterSummary, Diagram, Link, MachineCard, Pulses, RegionCard, Zone,
+    },
     web::{
+        deferred,
         elements::safe_text,
         state::LabHandle,
-        ui::{Icon, Tone},
+        ui::{Badge, Icon, Tone},
     },
 };
 
 /// Renders the contents of the Diagram tab.
 pub fn render(handle: &LabHandle) -> Vec<Html> {
-    let diagram = view::diagram(handle.model().lab());
-    let pulses = handle.model().pulses().clone();
-    vec![html! { <ClusterDiagram {diagram} {pulses} /> }]
+    let lab = handle.model().lab();
+    let pulses = handle.model().pulses();
+    vec![match deferred::learner_pages() {
+        Some(pages) => (pages.account_diagram)(lab, pulses),
+        None => html! { <ClusterDiagram diagram={view::diagram(lab)} pulses={pulses.clone()} /> },
+    }]
 }
 
 #[derive(PartialEq, Properties)]
 pub struct ClusterDiagramProps {
     pub diagram: Diagram,
+    /// The backups and the cluster's other details, once the code that computes them has loaded.
+    #[prop_or_default]
+    pub region: Option<RegionCard>,
     pub pulses: Pulses,
 }
 
+/// The diagram of a single cluster.
 #[function_component]
-pub fn ClusterDiagram(ClusterDiagramProps { diagram, pulses }: &ClusterDiagramProps) -> Html {
+pub fn ClusterDiagram(
+    ClusterDiagramProps {
+        diagram,
+        region,
+        pulses,
+    }: &ClusterDiagramProps,
+) -> Html {
     // Events from before the tab was opened aren't animated.
     let stale_batch = *use_memo((), |()| pulses.number);
     let no_pulses = Pulses::default();
@@ -40,6 +56,11 @@ pub fn ClusterDiagram(ClusterDiagramProps { diagram, pulses }: &ClusterDiagramPr
     };
 
     let is_connected = !diagram.instance.programs.is_empty();
+    let summary = region.as_ref().and_then(|region| region.clusters.first());
+    let backups = region.as_ref().and_then(|region| region.backups.clone());
+    // Once a cluster has grown or been paused, its HSMs need the room more than its setup does.
+    let shows_setup =
+        diagram.hsms().count() == 1 || diagram.milestones.iter().any(|(_, is_reached)| !is_reached);
     // The panel can scroll, so make the diagram focusable for keyboard users.
     html! {
         <div class="diagram" role="group" aria-label="Cluster diagram" tabindex="0">
@@ -47,18 +68,26 @@ pub fn ClusterDiagram(ClusterDiagramProps { diagram, pulses }: &ClusterDiagramPr
             <div class={classes!("link", "remote", is_connected.then_some("connected"))} />
             <div class="vpc">
                 <p class="frame-title">{ &diagram.network }</p>
-                { machine("instance", Icon::Server, "Client instance", &diagram.instance) }
-                { cluster_link(diagram.link, pulses) }
+                { instance(&diagram.instance) }
+                { cluster_link(diagram.link, summary, pulses) }
                 if let Some(cluster) = &diagram.cluster {
-                    { cluster_frame(cluster, None, pulses) }
+                    { cluster_frame(cluster, summary, pulses) }
                 } else {
                     <div class="cluster-frame placeholder">{ "No cluster yet" }</div>
                 }
+                if let Some(backups) = backups {
+                    <p class="backups">{ backups }</p>
+                }
             </div>
-            { other_clusters(diagram) }
-            { milestones(&diagram.milestones) }
+            if shows_setup {
+                { milestones(&diagram.milestones) }
+            }
         </div>
     }
+}
+
+pub(super) fn instance(card: &MachineCard) -> Html {
+    machine("instance", Icon::Server, "Client instance", card)
 }
 
 fn machine(class: &'static str, icon: Icon, title: &'static str, card: &MachineCard) -> Html {
@@ -74,9 +103,11 @@ fn machine(class: &'static str, icon: Icon, title: &'static str, card: &MachineC
     }
 }
 
-fn cluster_link(link: Link, pulses: &Pulses) -> Html {
+pub(super) fn cluster_link(link: Link, cluster: Option<&ClusterSummary>, pulses: &Pulses) -> Html {
+    let is_stranded = cluster.is_some_and(|cluster| cluster.client_gaps.is_stranded);
     let (class, icon, label) = match link {
-        Link::Idle => ("idle", None, "No connection"),
+        Link::Idle if is_stranded => ("blocked", Tone::Danger.icon(), "No listed HSM is up"),
+        Link::Idle => ("idle", None, "Idle"),
         Link::Connected => ("connected", Tone::Success.icon(), "Connected"),
         Link::Blocked => ("blocked", Tone::Danger.icon(), "Blocked by security group"),
     };
@@ -88,19 +119,18 @@ fn cluster_link(link: Link, pulses: &Pulses) -> Html {
     });
     html! {
         <div class={classes!("link", "ports", class)}>
-            <span>{ "TCP 2223–2225" }</span>
+            <span class="port-range">{ "TCP 2223–2225" }</span>
             <span class="wire">{ for pulse }</span>
             <span class="link-state">{ icon.map(Icon::render) }{ label }</span>
         </div>
     }
 }
 
-/// The panel's header has the current cluster's state, so pass `state` only for other clusters.
-fn cluster_frame(cluster: &ClusterCard, state: Option<String>, pulses: &Pulses) -> Html {
+fn cluster_frame(cluster: &ClusterCard, summary: Option<&ClusterSummary>, pulses: &Pulses) -> Html {
     let zones = cluster
         .zones
         .iter()
-        .map(|zone| zone_frame(zone, cluster.is_detailed, pulses));
+        .map(|zone| zone_frame(zone, cluster.is_detailed, summary, pulses));
     let class = classes!(
         "cluster-frame",
         pulses.activated.then_some("activated"),
@@ -111,8 +141,10 @@ fn cluster_frame(cluster: &ClusterCard, state: Option<String>, pulses: &Pulses) 
     let count = (!cluster.is_detailed).then(|| view::pluralize(count, "HSM"));
     let caption: Vec<_> = [
         cluster.region.clone(),
-        state,
         count,
+        summary
+            .filter(|_| !cluster.is_detailed)
+            .and_then(|it| it.contents.clone()),
         cluster.hsm_type.clone(),
     ]
     .into_iter()
@@ -122,6 +154,9 @@ fn cluster_frame(cluster: &ClusterCard, state: Option<String>, pulses: &Pulses) 
         <div {class}>
             <p class="cluster-title">
                 <strong>{ safe_text(&cluster.id) }</strong>
+                if let Some(label) = summary.and_then(|summary| summary.mutual_tls) {
+                    <Badge {label} icon={Icon::Key} />
+                }
                 <span>{ safe_text(&caption.join(", ")) }</span>
             </p>
             <div class="zones">{ for zones }</div>
@@ -129,11 +164,16 @@ fn cluster_frame(cluster: &ClusterCard, state: Option<String>, pulses: &Pulses) 
     }
 }
 
-fn zone_frame(zone: &Zone, is_detailed: bool, pulses: &Pulses) -> Html {
+fn zone_frame(
+    zone: &Zone,
+    is_detailed: bool,
+    summary: Option<&ClusterSummary>,
+    pulses: &Pulses,
+) -> Html {
     let cards = zone
         .hsms
         .iter()
-        .map(|hsm| hsm_card(hsm, is_detailed, pulses));
+        .map(|hsm| hsm_card(hsm, is_detailed, summary, pulses));
     html! {
         <div key={&*zone.name} class={classes!("zone", zone.hsms.is_empty().then_some("empty"))}>
             <p class="frame-title">
@@ -151,23 +191,6 @@ fn zone_frame(zone: &Zone, is_detailed: bool, pulses: &Pulses) -> Html {
                 <ul class="hsm-cards" role="list">{ for cards }</ul>
             }
         </div>
-    }
-}
-
-fn other_clusters(diagram: &Diagram) -> Html {
-    let clusters =
-        diagram
-            .other_cards
-            .iter()
-            .zip(&diagram.other_clusters)
-            .map(|(card, (_, state))| {
-                let frame = cluster_frame(card, Some(state.to_string()), &Pulses::default());
-                html! { <li>{ frame }</li> }
-            });
-    html! {
-        if !diagram.other_clusters.is_empty() {
-            <ul class="other-clusters" role="list" aria-label="Other clusters">{ for clusters }</ul>
-        }
     }
 }
 

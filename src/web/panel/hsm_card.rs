@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use crate::{
-    view::{self, HsmCard, HsmIcon, HsmStatus, Login, Pulses, UserLine},
+    view::{self, ClusterSummary, HsmCard, HsmIcon, HsmStatus, Login, Pulses, UserLine},
     web::{
         elements::safe_text,
         ui::{Badge, Icon, Tone},
@@ -20,7 +20,12 @@ const KEYHOLE_PATH: &str = "M13 20a3 3 0 1 1 5 2.2V28h-4v-5.8A3 3 0 0 1 13 20z";
 const CROSS_PATH: &str = "M11 18l10 10m0-10l-10 10";
 
 /// Renders an HSM's card. If the HSM has an event in `pulses`, the card flashes once.
-pub fn hsm_card(hsm: &HsmCard, is_detailed: bool, pulses: &Pulses) -> Html {
+pub fn hsm_card(
+    hsm: &HsmCard,
+    is_detailed: bool,
+    cluster: Option<&ClusterSummary>,
+    pulses: &Pulses,
+) -> Html {
     let flash = pulses
         .list
         .iter()
@@ -29,8 +34,10 @@ pub fn hsm_card(hsm: &HsmCard, is_detailed: bool, pulses: &Pulses) -> Html {
             let class = classes!("flash", (!pulse.succeeded).then_some("failed"));
             html! { <span key={pulses.number} {class} /> }
         });
+    let unlisted = unlisted_badge(hsm, cluster);
     let class = classes!(
         "hsm-card",
+        unlisted.is_some().then_some("unlisted"),
         hsm.is_connected.then_some("connected"),
         hsm.status.label().to_ascii_lowercase()
     );
@@ -39,9 +46,10 @@ pub fn hsm_card(hsm: &HsmCard, is_detailed: bool, pulses: &Pulses) -> Html {
         <li key={&*hsm.id} {class} title={safe_text(&title)}>
             { gate(hsm.icon) }
             if is_detailed {
-                { details(hsm) }
+                { details(hsm, unlisted) }
             } else {
                 { tile_label(hsm) }
+                <span class="visually-hidden">{ unlisted }</span>
             }
             <>{ for flash }</>
         </li>
@@ -65,7 +73,7 @@ fn gate(icon: HsmIcon) -> Html {
     }
 }
 
-fn details(hsm: &HsmCard) -> Html {
+fn details(hsm: &HsmCard, unlisted: Option<Html>) -> Html {
     let user_count = match (hsm.unlisted_users, hsm.users.is_empty()) {
         (0, _) => None,
         (count, true) => Some(view::pluralize(count, "user")),
@@ -73,7 +81,6 @@ fn details(hsm: &HsmCard) -> Html {
     };
     // An HSM in an uninitialized cluster has no users or events, so its status is all there is.
     let shows_status = hsm.status != HsmStatus::Ready || hsm.index.is_none();
-    let (tone, icon) = status_style(hsm.status);
     html! {
         <>
             <p class="node-title">
@@ -82,8 +89,9 @@ fn details(hsm: &HsmCard) -> Html {
             </p>
             <div class="hsm-facts">
                 if shows_status {
-                    <Badge label={hsm.status.label()} {tone} {icon} />
+                    { status_badge(hsm.status) }
                 }
+                { unlisted }
                 { for hsm.users.iter().map(user_line) }
                 { for user_count.iter().chain(&hsm.facts).map(|fact| html! { <p>{ fact }</p> }) }
                 if !hsm.last_event.is_empty() {
@@ -92,6 +100,18 @@ fn details(hsm: &HsmCard) -> Html {
             </div>
         </>
     }
+}
+
+pub(super) fn status_badge(status: HsmStatus) -> Html {
+    let (tone, icon) = status_style(status);
+    html! { <Badge label={status.label()} {tone} {icon} /> }
+}
+
+/// Marks an HSM that's missing from a client's configuration file.
+pub(super) fn unlisted_badge(hsm: &HsmCard, cluster: Option<&ClusterSummary>) -> Option<Html> {
+    let mut unlisted = cluster?.client_gaps.unlisted.iter();
+    let (_, label) = unlisted.find(|(address, _)| *address == hsm.address)?;
+    Some(html! { <span class="config-gap">{ label }</span> })
 }
 
 fn user_line(user: &UserLine) -> Html {

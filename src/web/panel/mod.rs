@@ -20,15 +20,16 @@ mod keys;
 mod pane;
 mod pending;
 mod program_editor;
+mod regions;
 mod review;
 mod tabs;
 mod trust;
 mod users;
 
-pub(super) use diagram::ClusterDiagram;
 pub use editor::EDITOR_ID;
 pub use pane::cluster_panel;
 pub(super) use pane::state_badge;
 pub(super) use program_editor::program_editor;
+pub(super) use regions::account_diagram;
 pub(super) use review::{report as review_report, summary as review_summary};
 pub(super) use tabs::deferred_tab;

@@ -25,7 +25,8 @@ struct ClusterPanelProps {
     handle: LabHandle,
 }
 
-/// The panel starts out empty, so that the lesson and the prompt appear sooner.
+/// The tab's contents come a moment late, so that the lesson and the prompt appear sooner. The tab
+/// list can't, because a screen reader would take its selected tab for the focus.
 #[function_component]
 fn ClusterPanel(ClusterPanelProps { handle }: &ClusterPanelProps) -> Html {
     let state = handle.model().panel();
@@ -49,21 +50,21 @@ fn ClusterPanel(ClusterPanelProps { handle }: &ClusterPanelProps) -> Html {
             class={classes!("pane", "pane-cluster", is_expanded.then_some("expanded"))}
             aria-label="Cluster"
         >
+            <div class="cluster-header">
+                <h2>{ "Cluster" }</h2>
+                { tab_list(handle) }
+                { state_badge(handle.model().lab().world().cluster.current().state()) }
+                <Button
+                    class="expand-button"
+                    name="Expand cluster panel"
+                    title="Expand or shrink this panel"
+                    {icon}
+                    variant={Variant::Quiet}
+                    pressed={is_expanded}
+                    onclick={change_on_click(handle, PanelChange::Expand(!is_expanded))}
+                />
+            </div>
             if has_appeared {
-                <div class="cluster-header">
-                    <h2>{ "Cluster" }</h2>
-                    { tab_list(handle) }
-                    { state_badge(handle.model().lab().world().cluster.current().state()) }
-                    <Button
-                        class="expand-button"
-                        name="Expand cluster panel"
-                        title="Expand or shrink this panel"
-                        {icon}
-                        variant={Variant::Quiet}
-                        pressed={is_expanded}
-                        onclick={change_on_click(handle, PanelChange::Expand(!is_expanded))}
-                    />
-                </div>
                 { pending_change(handle) }
                 <Status name="Cluster panel messages" feedback={state.status.clone()} />
                 { for tab_panels(handle) }
@@ -73,6 +74,14 @@ fn ClusterPanel(ClusterPanelProps { handle }: &ClusterPanelProps) -> Html {
 }
 
 pub fn state_badge(state: ClusterState) -> Html {
+    html! {
+        <span class="cluster-state" role="status" aria-live="off" aria-label="Cluster state">
+            { state_label(state) }
+        </span>
+    }
+}
+
+pub(super) fn state_label(state: ClusterState) -> Html {
     let (tone, icon) = match state {
         ClusterState::Active => (Tone::Success, None),
         ClusterState::Deleted => (Tone::Neutral, None),
@@ -81,9 +90,5 @@ pub fn state_badge(state: ClusterState) -> Html {
         }
         _ => (Tone::Info, Some(Icon::Clock)),
     };
-    html! {
-        <span class="cluster-state" role="status" aria-label="Cluster state">
-            <Badge label={state.word()} {tone} {icon} />
-        </span>
-    }
+    html! { <Badge label={state.word()} {tone} {icon} /> }
 }

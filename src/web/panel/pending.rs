@@ -71,7 +71,7 @@ fn PendingChange(props: &PendingChangeProps) -> Html {
     html! {
         <div class={classes!("pending-change", is_pending.then_some("is-pending"))}>
             { is_pending.then(|| Icon::Clock.render()) }
-            <span role="status">{ safe_text(message) }</span>
+            <span class="pending-message">{ safe_text(message) }</span>
             if is_pending {
                 <Button id="skip-wait" label="Skip the wait" {onclick} />
             }

@@ -9,9 +9,9 @@ use crate::{
     web::{
         addresses::lesson_hash,
         browser,
-        elements::{button, link, list, marked_up, text_element},
+        elements::{button, link, list, marked_up, quiet_button, text_element},
         state::LabHandle,
-        ui::{Badge, Button, Dialog, Icon, Tone, open_dialog},
+        ui::{Badge, Callout, Dialog, Icon, Tone, open_dialog},
     },
 };
 
@@ -34,10 +34,12 @@ pub fn summary(handle: &LabHandle) -> Html {
     );
     html! {
         <div class="review-summary">
-            <h3>{ "Production readiness" }</h3>
-            <p>{ review.headline() }{ "." }</p>
-            { totals(&review) }
-            <p><Button label="Open the review" onclick={|_| open_dialog(DIALOG_ID)} /></p>
+            <Callout tone={if review.is_ready() { Tone::Neutral } else { Tone::Warning }}>
+                <p>
+                    { review.headline() }{ ". " }
+                    { quiet_button("Open the review", None, Callback::from(|_| open_dialog(DIALOG_ID))) }
+                </p>
+            </Callout>
             <Dialog id={DIALOG_ID} title="Readiness review" actions={close}>
                 // The dialog's body scrolls, so it needs something that keyboard users can focus.
                 <div tabindex="0" role="region" aria-label="Findings">{ report(&review) }</div>

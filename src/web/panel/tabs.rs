@@ -7,7 +7,7 @@ use crate::{
     view,
     web::{
         deferred,
-        elements::keyed,
+        elements::{keyed, text_element},
         state::{
             Action, LabHandle,
             panel::{PanelChange, PanelTab},
@@ -33,7 +33,6 @@ const fn tab_title(tab: PanelTab) -> &'static str {
 fn tab_contents(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
     match tab {
         PanelTab::Diagram => diagram::render(handle),
-        PanelTab::Users => users::render(handle),
         _ => match deferred::learner_pages() {
             Some(pages) => (pages.deferred_tab)(handle, tab),
             None => vec![html! { <p class="muted delayed">{ "Loading…" }</p> }],
@@ -43,7 +42,8 @@ fn tab_contents(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
 
 /// Renders the contents of a tab that isn't part of the first download.
 pub fn deferred_tab(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
-    match tab {
+    let mut contents = match tab {
+        PanelTab::Users => users::render(handle),
         PanelTab::Keys => keys::render(handle),
         PanelTab::Audit => audit::render(handle),
         PanelTab::Files => files::render(handle),
@@ -51,7 +51,15 @@ pub fn deferred_tab(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
         PanelTab::Trust => trust::render(handle),
         PanelTab::Review => review::render(handle),
         _ => commands::render(handle),
+    };
+    // The review names its own subject.
+    if !matches!(tab, PanelTab::Files | PanelTab::Commands | PanelTab::Review)
+        && let Some(name) = view::current_cluster_name(handle.model().lab().world())
+    {
+        let caption = format!("Showing {name}, the cluster that you used last.");
+        contents.insert(0, text_element("p", "help cluster-name", &caption));
     }
+    contents
 }
 
 /// Returns the tabs to show. The Faults tab appears only if the lab allows faults. The Keys tab

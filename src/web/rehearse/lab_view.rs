@@ -8,10 +8,10 @@ use yew::prelude::*;
 use super::Session;
 use crate::{
     review::Review,
-    view::{self, Pulses},
+    view::Pulses,
     web::{
         elements::{text_element, text_node},
-        panel::{ClusterDiagram, review_report, state_badge},
+        panel::{account_diagram, review_report, state_badge},
         ui::Tabs,
     },
 };
@@ -54,7 +54,7 @@ pub(super) fn LabView(LabViewProps { session }: &LabViewProps) -> Html {
         });
     let lab = rehearsal.lab();
     let contents = [
-        html! { <ClusterDiagram diagram={view::diagram(lab)} pulses={Pulses::default()} /> },
+        account_diagram(lab, &Pulses::default()),
         review_report(&Review::of(lab.world())),
     ];
     let panels = TABS
@@ -76,7 +76,7 @@ pub(super) fn LabView(LabViewProps { session }: &LabViewProps) -> Html {
         });
     let set_selected = selected.setter();
     html! {
-        <div class="rehearse-lab">
+        <div id="rehearse-lab" class="rehearse-lab">
             <pre class="terminal" ref={transcript} tabindex="0" role="region" aria-label="Transcript">
                 if rehearsal.position() == 0 {
                     { "Commands and their output appear here as you run each step." }

@@ -49,6 +49,6 @@ pub async fn wait_for_text(page: &TestPage, expected: &str) {
 
 /// Waits until the page has opened a lab and rendered its cluster panel, which appears last.
 pub async fn wait_for_lab(page: &TestPage) {
-    wait_until("a lab", || page.find(".cluster-header").is_some()).await;
+    wait_until("a lab", || page.find(".cluster-tab-panel").is_some()).await;
     wait_for_render().await;
 }
