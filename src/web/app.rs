@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::{
     addresses::{Route, use_route},
     browser, deferred,
+    effects::after_render,
     elements::{keyed, text_element},
     loading,
     masthead::masthead,
@@ -80,6 +81,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let in_lab =
         (matches!(route, Route::Lab(_)) || in_task_editor) && lesson.is_ok() && !is_waiting;
     let in_lesson = use_state_eq(|| false);
+    use_heading_focus(&route, lesson.is_ok() && !is_waiting);
 
     let title = route.title();
     let dialog = SettingsDialog {
@@ -157,6 +159,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
             { exam_banners }
             { page }
             { toast }
+            <div id={browser::ANNOUNCER_ID} class="visually-hidden no-print" aria-live="polite" />
         </div>
     }
 }
@@ -193,6 +196,22 @@ fn use_scroll_reset(route: &Route) {
     use_effect_with(route.clone(), move |_| {
         if !is_first_render.replace(false) {
             browser::scroll_to_top();
+        }
+    });
+}
+
+/// Focuses a new page's heading once the page has loaded, so that screen readers announce it. This
+/// skips the first page, and any page that has moved the focus itself.
+#[hook]
+fn use_heading_focus(route: &Route, is_loaded: bool) {
+    let announced = use_mut_ref(|| route.clone());
+    use_effect_with((route.clone(), is_loaded), move |(route, is_loaded)| {
+        if *is_loaded && announced.replace(route.clone()) != *route {
+            after_render(|| {
+                if !browser::focus_is_within("main") {
+                    browser::focus_first("main h1");
+                }
+            });
         }
     });
 }

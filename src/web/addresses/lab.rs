@@ -15,7 +15,7 @@ pub enum LabAddress {
     Lesson {
         /// The lesson or drill to open.
         exercise: Exercise,
-        /// The exercise's starting scenario.
+        /// The exercise's starting preset.
         preset: Preset,
         /// The exercise's target operating system.
         flavour: Flavour,
@@ -33,7 +33,7 @@ pub enum LabAddress {
     },
     /// A free-practice lab with no lesson.
     Sandbox {
-        /// The scenario to start from, selected by the URL's `preset` parameter.
+        /// The preset to start from, selected by the URL's `preset` parameter.
         preset: Preset,
         /// The machines' operating system, selected by the URL's `host` parameter.
         flavour: Flavour,
@@ -176,7 +176,7 @@ impl LabAddress {
         }
     }
 
-    /// Returns the URL fragment of the task editor for the sandbox with this lab's scenario.
+    /// Returns the URL fragment of the task editor for the sandbox with this lab's preset.
     pub fn task_editor_hash(self) -> String {
         let Start {
             preset, flavour, ..

@@ -28,6 +28,30 @@ pub fn element_as<T: JsCast>(id: &str) -> Option<T> {
     element(id)?.dyn_into().ok()
 }
 
+/// Returns the elements that match `selector`, in document order.
+pub(crate) fn select_all(selector: &str) -> Vec<Element> {
+    let Some(nodes) = document().and_then(|page| page.query_selector_all(selector).ok()) else {
+        return Vec::new();
+    };
+    (0..nodes.length())
+        .filter_map(|index| nodes.get(index)?.dyn_into().ok())
+        .collect()
+}
+
+/// Focuses the first visible element that matches `selector`, even if it's only a heading. Returns
+/// `false` if there isn't one.
+pub(crate) fn focus_first(selector: &str) -> bool {
+    let found = select_all(selector)
+        .into_iter()
+        .filter_map(|element| element.dyn_into::<HtmlElement>().ok())
+        .find(|element| element.offset_parent().is_some());
+    found.is_some_and(|element| {
+        // Setting the attribute is what makes an element with the default of -1 focusable.
+        element.set_tab_index(element.tab_index());
+        element.focus().is_ok()
+    })
+}
+
 /// Returns the element ID of a terminal's input field.
 pub fn terminal_input_id(terminal: TerminalId) -> String {
     format!("terminal-{terminal}-input")

@@ -12,6 +12,7 @@ mod network;
 mod offsets;
 mod promise;
 mod scroll_watcher;
+mod speech;
 mod window;
 mod worker;
 
@@ -25,6 +26,7 @@ pub use document::{
     normalize_newlines, prefers_reduced_motion, reveal, root_data, script_url, scroll_into_view,
     selected_text, set_input_value, set_root_data, set_root_style, set_title, terminal_input_id,
 };
+pub(crate) use document::{focus_first, select_all};
 pub use files::{
     FileUrl, download, dropped_files, file_url, read_exchange_file, read_text, take_selected_files,
 };
@@ -32,6 +34,7 @@ pub use network::fetch_text;
 pub use offsets::{byte_offset, utf16_range};
 pub use promise::{await_callback, when_settled};
 pub(crate) use scroll_watcher::ScrollWatcher;
+pub(crate) use speech::{ANNOUNCER_ID, announce, spoken_text};
 pub use window::{
     WIDE_MIN_WIDTH, base_url, fit_above_keyboard, hash, is_wide, micros, navigate, query_parameter,
     reload, replace, restart_at_home, scroll_to_top, seed, when_idle, width,

@@ -89,6 +89,12 @@ pub fn notification_area(
     let dismiss = Callback::from(move |_| set_status.set(OfflineStatus::Idle));
     let (feedback, actions) = match &**status {
         OfflineStatus::Idle => (None, Html::default()),
+        // A lab on a phone has no room for a message that needs no action.
+        OfflineStatus::Ready
+            if !browser::is_wide() && browser::element("pane-terminal").is_some() =>
+        {
+            (None, Html::default())
+        }
         OfflineStatus::Ready => (
             Some(Feedback::success("Ready to work offline.")),
             button("Dismiss", dismiss),

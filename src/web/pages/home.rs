@@ -48,6 +48,9 @@ pub fn Home() -> Html {
                     <Callout tone={Tone::Warning}><p>{ safe_text(warning) }</p></Callout>
                 </div>
             }
+            if storage::RehearsalRecord::exists() {
+                <p><a href={addresses::REHEARSE}>{ "Continue rehearsing your runbook" }</a></p>
+            }
             { courses(progress) }
             { featured_scenarios(progress) }
         </>

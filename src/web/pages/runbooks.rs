@@ -9,6 +9,7 @@ use crate::{
     web::{
         addresses,
         elements::{link_button, page, page_header},
+        storage::RehearsalRecord,
         ui::{Card, Variant},
     },
 };
@@ -33,10 +34,14 @@ pub fn runbooks() -> Html {
             </Card>
         }
     });
+    let label = match RehearsalRecord::read() {
+        Some(record) => format!("Continue rehearsing {}", record.name),
+        None => "Rehearse a runbook".to_owned(),
+    };
     let own = html! {
         <Card tag="section" heading="h2" title="Your own runbook">
             <p>{ REHEARSE }</p>
-            <p>{ link_button(Variant::Primary, addresses::REHEARSE, "Rehearse a runbook") }</p>
+            <p>{ link_button(Variant::Primary, addresses::REHEARSE, &label) }</p>
         </Card>
     };
     let built_in = html! {

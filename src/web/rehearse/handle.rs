@@ -14,6 +14,7 @@ use crate::{
     rehearsal::{Action, Rehearsal, Status, Stop},
     web::{
         browser,
+        effects::after_render,
         storage::RehearsalRecord,
         teaching::BrowserRunner,
         ui::{Feedback, Tone},
@@ -99,7 +100,6 @@ pub(super) struct Model {
     pub is_editing: bool,
     pub is_busy: bool,
     pub feedback: Option<Feedback>,
-    pub announcement: String,
     /// The element to focus after the next render.
     focus: Option<String>,
     /// What this page last read or wrote, for noticing another tab's changes.
@@ -145,7 +145,11 @@ impl Handle {
         let id = self.model.borrow_mut().focus.take();
         if let Some(id) = id {
             // The element may belong to a child component that hasn't rendered yet.
-            spawn_local(async move { browser::focus(&id) });
+            after_render(move || {
+                browser::focus(&id);
+                // Focusing doesn't scroll to a button that already had the focus.
+                browser::reveal(".rehearse-step :focus");
+            });
         }
     }
 
@@ -318,7 +322,8 @@ impl Model {
                 .findings
                 .first()
                 .map_or("", |finding| &finding.explanation);
-            self.announcement = format!("Step {position}: {}. {cause}", outcome.status.label());
+            let status = outcome.status.label();
+            browser::announce(&format!("Step {position}: {status}. {cause}").replace('`', ""));
         }
     }
 }

@@ -16,9 +16,9 @@ use yew::prelude::*;
 use self::handle::{Handle, Model, Run, Session};
 use super::{
     browser,
-    elements::{self, select, status, text_node},
+    elements::{select, status, text_node},
     lesson::system_name,
-    teaching,
+    storage, teaching,
     ui::{ConfirmButton, Variant},
 };
 use crate::{
@@ -67,17 +67,32 @@ fn RehearsePage() -> Html {
                 { report::totals(&report, model.is_busy) }
                 { status(model.feedback.clone()) }
             </header>
-            { scenario_picker(&handle, session) }
+            { preset_picker(&handle, session) }
             { steps::render(&handle, session, &report) }
             { report::conclusion(&report, model.selected) }
-            <p class="visually-hidden" role="status">{ text_node(&model.announcement) }</p>
         </div>
     };
     let lab = html! { <lab_view::LabView session={Rc::clone(session)} /> };
-    elements::page("rehearse", vec![runbook, lab])
+    html! {
+        <main id="main" tabindex="-1" class="page rehearse" onkeydown={|event| switch_side(&event)}>
+            { runbook }{ lab }
+        </main>
+    }
 }
 
-fn scenario_picker(handle: &Handle, session: &Session) -> Html {
+/// Makes F6 move between the steps and the transcript, as it moves between a lab's panes.
+fn switch_side(event: &KeyboardEvent) {
+    if event.key() == "F6" && storage::settings().is("keys", "on") {
+        event.prevent_default();
+        if browser::focus_is_within("rehearse-lab") {
+            browser::focus(NEXT_ACTION);
+        } else {
+            browser::focus_first(".rehearse-lab .terminal");
+        }
+    }
+}
+
+fn preset_picker(handle: &Handle, session: &Session) -> Html {
     let presets = Preset::ALL.map(|it| {
         (
             it.id().to_owned(),
@@ -104,9 +119,9 @@ fn scenario_picker(handle: &Handle, session: &Session) -> Html {
         });
     });
     html! {
-        <p class="row rehearse-scenario">
+        <p class="row rehearse-preset">
             <span class="help">{ "Start from" }</span>
-            { select("Starting scenario", presets.into(), onchange.clone()) }
+            { select("Starting preset", presets.into(), onchange.clone()) }
             { select("Operating system", systems.into(), onchange) }
         </p>
     }

@@ -65,7 +65,7 @@ pub(super) fn render(handle: &Handle) -> Html {
     )
 }
 
-/// Starts from the scenario that suits the earliest stage that the runbook mentions.
+/// Starts from the preset that suits the earliest stage that the runbook mentions.
 fn new_record(name: &str, source: String) -> RehearsalRecord {
     let preset = [
         ("create-cluster", Preset::EmptyAccount),

@@ -1,12 +1,14 @@
 //! The fields for a runbook's placeholders.
 
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use super::{Handle, Run, Session};
+use super::{Handle, NEXT_ACTION, Run, Session};
 use crate::{
     rehearsal::Placeholder,
     web::{
         browser,
+        effects::after_render,
         elements::{marked_up, text_node},
         ui::{Button, Dialog, open_dialog},
     },
@@ -14,7 +16,7 @@ use crate::{
 
 const DIALOG_ID: &str = "rehearse-values";
 const PASSWORD_HELP: &str = "Make up passwords. They aren't saved or put in the report. In \
-    scenarios with an active cluster, `admin` starts with `co12345`.";
+    presets with an active cluster, `admin` starts with `co12345`.";
 
 pub(super) fn field_id(scope: &str, placeholder: &Placeholder) -> String {
     format!("{scope}-value-{}", placeholder.key())
@@ -81,10 +83,25 @@ pub(super) fn fields(
     });
     html! {
         if !placeholders.is_empty() {
-            <div class="runbook-fields">{ for fields }</div>
+            <div class="runbook-fields" onkeydown={|event| run_on_enter(&event)}>{ for fields }</div>
             if placeholders.iter().any(|placeholder| placeholder.is_secret) {
                 <p class="help">{ marked_up(PASSWORD_HELP) }</p>
             }
         }
     }
+}
+
+/// Makes Enter in one of a step's fields choose the step's main button.
+fn run_on_enter(event: &KeyboardEvent) {
+    if event.key() != "Enter" || event.is_composing() || browser::is_dialog_open() {
+        return;
+    }
+    event.prevent_default();
+    // Leaving the field saves its value, which can change what the button does.
+    browser::focus(NEXT_ACTION);
+    after_render(|| {
+        if let Some(button) = browser::element_as::<HtmlElement>(NEXT_ACTION) {
+            button.click();
+        }
+    });
 }

@@ -121,7 +121,7 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
 
     let lab = SavedLab::read_tree(file).map_err(|error| error.to_string())?;
     let address = LabAddress::from_start(lab.start())
-        .ok_or("the lab doesn't match any lesson or scenario in this version of HSM Dojo")?;
+        .ok_or("the lab doesn't match any lesson or preset in this version of HSM Dojo")?;
     if address.exam().is_some() && is_stored(address) {
         return Err(
             "this exam is already saved in this browser, and you can't replace an exam \

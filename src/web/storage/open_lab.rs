@@ -211,7 +211,7 @@ impl OpenedLab {
                 storage,
                 &key,
                 "the saved lab",
-                "it belongs to a different lesson or scenario",
+                "it belongs to a different lesson or preset",
             ),
             Err(error) => self.set_aside(storage, &key, "the saved lab", &error.to_string()),
         }

@@ -22,6 +22,11 @@ impl RehearsalRecord {
         fallback_store::read(REHEARSAL_KEY)
     }
 
+    /// Unlike [`Self::read`], this doesn't need the code that parses a plan.
+    pub fn exists() -> bool {
+        fallback_store::read_text(REHEARSAL_KEY).is_some()
+    }
+
     pub fn write(&self) {
         fallback_store::replace(REHEARSAL_KEY, self);
         Dates::touch(REHEARSAL_KEY);
