@@ -4,7 +4,8 @@ use hsm_dojo::{authoring::script::START_CMU, course::Achievement, web::storage};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{
-    TestPage, assert_contains, focused_id, keydown_event, wait_for_render, wait_until,
+    TestPage, assert_contains, focused_id, keydown_event, wait_for_render, wait_for_text,
+    wait_until,
 };
 
 const GUIDED: &str = "#/lesson/activate-linux";
@@ -37,7 +38,8 @@ async fn activate_with_show_me(page: &TestPage) {
     page.click(CONNECT).await;
     page.submit_all(&ACTIVATE[..6]).await;
     page.click("Show me").await;
-    wait_until("the lesson to end", || page.find(".earned").is_some()).await;
+    wait_until("the lesson to end", || page.find(".quiz").is_some()).await;
+    page.click("Skip the questions").await;
     assert_eq!(page.text(".earned .badge"), "Watched");
 }
 
@@ -50,8 +52,10 @@ async fn a_watched_lesson_does_not_count_until_it_is_completed() {
     assert_contains(&page.text(".progress-row"), "0 of 11");
 
     let page = go(page, GUIDED).await;
+    page.click("Skip the questions").await;
     page.click("Try again").await;
     activate(&page).await;
+    page.click("Skip the questions").await;
     assert_eq!(
         page.get(".lesson-summary .primary")
             .get_attribute("href")
@@ -80,7 +84,9 @@ async fn older_progress_stays_completed() {
 
 #[wasm_bindgen_test]
 async fn unaided_takes_typing_and_no_hints() {
-    let page = TestPage::fresh(UNAIDED).await;
+    let page = TestPage::fresh(COURSE).await;
+    assert!(page.find(&format!("a[href='{UNAIDED}']")).is_some());
+    let page = go(page, UNAIDED).await;
     page.click("Commands").await;
     assert!(page.find(".commands .command").is_some());
     for label in ["Show me", "Insert", "Insert in terminal"] {
@@ -138,11 +144,13 @@ async fn a_missed_question_is_listed_but_does_not_change_the_result() {
     })
     .await;
     assert_contains(&page.text("#quiz-heading"), "2 of");
-    while page.button("Skip question").is_some() {
-        page.click("Skip question").await;
-    }
+    assert!(
+        page.find(".takeaways").is_none(),
+        "they give away the answers"
+    );
+    page.click("Skip the questions").await;
 
-    page.click("Answer again").await;
+    page.click("Answer the questions").await;
     assert!(!answer(&page, right % 3 + 1).await);
     assert!(answer(&page, right).await);
     let page = go(page, SUMMARY).await;
@@ -153,4 +161,10 @@ async fn a_missed_question_is_listed_but_does_not_change_the_result() {
     assert!(answer(&page, right).await);
     let page = go(page, SUMMARY).await;
     assert!(!page.text("main").contains("missed question"));
+    wait_for_text(&page, "PRECO").await;
+
+    let page = go(page, GUIDED).await;
+    assert_contains(&page.text("#quiz-heading"), "1 of 2");
+    page.click("Skip the questions").await;
+    assert_contains(&page.text(".earned"), "1 of 3 correct");
 }

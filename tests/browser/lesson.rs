@@ -65,8 +65,9 @@ async fn completing_steps_activates_cluster() {
     })
     .await;
 
+    page.click("Skip the questions").await;
     let next = page
-        .get("[aria-label='Lesson result'] a:not(.primary)")
+        .get("[aria-label='Lesson result'] a.button:not(.primary)")
         .get_attribute("href");
     assert_eq!(next.as_deref(), Some("#/lesson/users"));
 
@@ -276,12 +277,9 @@ async fn show_me_completes_every_step_without_adding_to_history() {
     let page = open_without_delays("#/lesson/activate-linux").await;
     let mut steps_shown = 0;
     while page.button("Show me").is_some() {
-        let before = page.text("[aria-label='Lesson progress']");
+        let before = page.text(".step-position");
         page.click("Show me").await;
-        wait_until("the next step", || {
-            page.text("[aria-label='Lesson progress']") != before
-        })
-        .await;
+        wait_until("the next step", || page.text(".step-position") != before).await;
         wait_until("the demonstration to finish", || {
             page.button("Stop demo").is_none()
         })
@@ -300,6 +298,7 @@ async fn show_me_completes_every_step_without_adding_to_history() {
     wait_for_render().await;
     assert_eq!(page.input().value(), "");
 
+    page.click("Skip the questions").await;
     let result = page.text("[aria-label='Lesson result']");
     assert_contains(&result, "Completed by \"Show me\"");
     assert!(!result.contains("Commands"), "{result}");
@@ -516,6 +515,7 @@ async fn result_lists_counts_and_explains_mistakes() {
         "quit",
     ])
     .await;
+    page.click("Skip the questions").await;
     let result = || page.text("[aria-label='Lesson result']");
     for expected in [
         "Commands7",
@@ -530,8 +530,10 @@ async fn result_lists_counts_and_explains_mistakes() {
 
     let sections = [
         "What you learned",
+        "isn't ready for production",
+        "New clusters use CloudHSM CLI",
+        "Try it unaided",
         "Takeaways from your mistakes",
-        "What's next",
     ];
     assert!(
         sections
@@ -577,17 +579,10 @@ async fn turning_off_assistance_disables_coach_and_completion() {
 }
 
 #[wasm_bindgen_test]
-async fn new_step_is_announced_outside_panes() {
-    let page = TestPage::fresh("#/lesson/activate-linux").await;
-    let announcement = || page.text("[role='status'][aria-label='Lesson progress']");
-    assert_eq!(
-        announcement(),
-        "Step 1 of 8: Connect to the client instance"
-    );
-
+async fn passwords_stay_outside_the_scrolling_text() {
+    let page = TestPage::fresh("#/lesson/users").await;
     page.click(CONNECT).await;
-    assert_eq!(announcement(), "Step 2 of 8: Start CMU");
-    assert!(page.find(".pane [aria-label='Lesson progress']").is_none());
+    assert_contains(&page.text("#pane-lesson > .logins"), "admin (CO) co12345");
 }
 
 #[wasm_bindgen_test]
@@ -613,10 +608,11 @@ async fn focus_stays_in_lesson_when_button_disappears() {
     page.click("Skip").await;
     assert_eq!(
         focused_id(),
-        "pane-lesson",
-        "the pane should get the focus when no steps remain"
+        "lesson-result-title",
+        "the ending should get the focus when no steps remain"
     );
 
+    page.click("Skip the questions").await;
     page.click("Try again").await;
     assert_eq!(focused_id(), "current-step-title");
 }
@@ -624,7 +620,6 @@ async fn focus_stays_in_lesson_when_button_disappears() {
 #[wasm_bindgen_test]
 async fn completion_is_announced_once_and_shown_above_terminal() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    let announcement = || page.text("[role='status'][aria-label='Lesson progress']");
     page.click(CONNECT).await;
     let lines = [
         CMU,
@@ -634,11 +629,8 @@ async fn completion_is_announced_once_and_shown_above_terminal() {
         "quit",
     ];
     page.submit_all(&lines).await;
-    assert!(
-        announcement().starts_with("Lesson complete. Step 7 of 8: "),
-        "{}",
-        announcement()
-    );
+    let announcement = page.take_announcements("An optional step remains").await;
+    assert_eq!(announcement.matches("Lesson complete").count(), 1);
     assert!(
         page.text(".step-banner")
             .starts_with("Lesson complete. Step 7 of 8"),
@@ -647,7 +639,7 @@ async fn completion_is_announced_once_and_shown_above_terminal() {
     );
 
     page.click("Skip").await;
-    assert_eq!(announcement(), "No steps remaining.");
+    page.take_announcements("Check your understanding").await;
     assert!(
         page.text(".step-banner").starts_with("Lesson complete"),
         "{}",
@@ -704,7 +696,7 @@ async fn drill_hides_answer_and_ends_when_learner_says_done() {
     assert!(page.text(".current-step pre").contains("co12345"));
     assert!(
         page.find(".current-step .code-block").is_none(),
-        "the handoff sheet isn't a command"
+        "the ticket isn't a command"
     );
 
     for tab in ["Users", "Audit log", "Diagram"] {
@@ -726,7 +718,7 @@ async fn drill_hides_answer_and_ends_when_learner_says_done() {
     page.click("I'm done").await;
     assert_contains(
         &page.text(".unmet-conditions"),
-        "A user listed on the handoff sheet is missing",
+        "A user listed in the ticket is missing",
     );
 
     page.submit_all(&["server 0", "syncUser 3 1", "exit"]).await;
@@ -747,7 +739,10 @@ async fn drill_hides_answer_and_ends_when_learner_says_done() {
     page.close().await;
     let home = TestPage::open("#/practice").await;
     let results = home.text("[aria-label='Recent results']");
-    assert_contains(&results, "Drill: less than a minute, 7 commands, 0 hints");
+    assert_contains(
+        &results,
+        "Users drill: less than a minute, 7 commands, 0 hints",
+    );
 }
 
 #[wasm_bindgen_test]

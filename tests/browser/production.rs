@@ -41,6 +41,7 @@ async fn completed_activation_offers_the_review_and_the_runbook() {
     .await;
     wait_for_text(&page, "Lesson complete").await;
 
+    page.click("Skip the questions").await;
     page.click("Open the review").await;
     assert_contains(&page.text("dialog[open]"), "The cluster has only one HSM");
     browser::close_dialog("review-dialog");

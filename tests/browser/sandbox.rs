@@ -1,4 +1,4 @@
-//! The sandbox pane and its scenario dialog.
+//! The sandbox pane and its preset dialog.
 
 use hsm_dojo::host::Preset;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -6,12 +6,12 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::support::{TestPage, assert_contains};
 
 #[wasm_bindgen_test]
-async fn dialog_links_to_every_other_scenario_by_its_title() {
+async fn dialog_links_to_every_other_preset_by_its_title() {
     let page = TestPage::fresh("#/sandbox?preset=single").await;
-    assert_eq!(page.text(".scenario h2"), "One HSM");
-    page.click("Change scenario").await;
-    assert!(page.get("#scenarios").has_attribute("open"));
-    assert_contains(&page.text("#scenarios li:not(:has(a))"), "Current");
+    assert_eq!(page.text(".preset h2"), "One HSM");
+    page.click("Change preset").await;
+    assert!(page.get("#presets").has_attribute("open"));
+    assert_contains(&page.text("#presets li:not(:has(a))"), "Current");
 
     page.choose("Windows").await;
     for preset in Preset::ALL {

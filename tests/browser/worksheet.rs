@@ -28,6 +28,7 @@ async fn step_result_and_home_page_link_to_worksheet() {
 
     page.submit_all(&["changePswd PRECO admin new-one-1", "y", "quit"])
         .await;
+    page.click("Skip the questions").await;
     assert!(
         page.find(&format!("[aria-label='Lesson result'] a[href='{link}']"))
             .is_some()

@@ -159,9 +159,9 @@ const SCENES: &[Scene] = &[
         setup: |page| page.await_text("No cluster yet"),
     },
     Scene {
-        name: "the scenario picker",
+        name: "the preset picker",
         route: "#/sandbox",
-        setup: |page| page.click("Change scenario"),
+        setup: |page| page.click("Change preset"),
     },
     Scene {
         name: "the keys",
@@ -283,7 +283,7 @@ const SCENES: &[Scene] = &[
     Scene {
         name: "the answer key",
         route: "#/instructors/answers",
-        setup: |page| page.await_text("Drill 8"),
+        setup: |page| page.await_text("Users drill 8"),
     },
     Scene {
         name: "the settings",
@@ -566,6 +566,8 @@ fn finish_lesson(page: &Page) {
 
 fn finish_lesson_and_go_home(page: &Page) {
     finish_lesson(page);
+    page.click("Skip the questions");
+    page.click("More options");
     page.click("All lessons");
     page.await_text("In progress");
 }

@@ -90,11 +90,15 @@ pub fn then_focus(onclick: Callback<MouseEvent>, ids: [&'static str; 2]) -> Call
     })
 }
 
-/// Wraps a click handler so that it also scrolls to the element that matches `selector`.
+/// Wraps a click handler so that it also scrolls to the element that matches `selector`, as far
+/// as it can without hiding the button.
 pub fn then_reveal(onclick: Callback<MouseEvent>, selector: &'static str) -> Callback<MouseEvent> {
     Callback::from(move |event| {
         onclick.emit(event);
-        after_render(move || browser::reveal(selector));
+        after_render(move || {
+            browser::reveal(selector);
+            browser::reveal(".lesson-body button:focus");
+        });
     })
 }
 

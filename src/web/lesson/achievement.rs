@@ -1,19 +1,16 @@
-//! Shows what an attempt has earned, and offers the lesson's unaided version.
+//! Shows what an attempt has earned.
 
 use yew::prelude::*;
 
 use crate::{
-    course::{Achievement, Entry, Exercise},
+    course::{Achievement, Exercise},
     lab::Lab,
     view,
     web::{
         addresses::lesson_hash,
-        ui::{Badge, Button, Icon, Tone, Variant},
+        ui::{Badge, Icon, Tone},
     },
 };
-
-const UNAIDED_OFFER: &str = "You get a ticket and a new lab, with no commands to copy. The command \
-    reference stays available.";
 
 pub(crate) fn achievement_badge(achievement: Achievement) -> Html {
     let (tone, icon) = match achievement {
@@ -24,8 +21,8 @@ pub(crate) fn achievement_badge(achievement: Achievement) -> Html {
     html! { <Badge label={achievement.label()} {tone} {icon} /> }
 }
 
-/// Renders what a finished attempt earned and why.
-pub(super) fn earned(lab: &Lab) -> Option<Html> {
+/// Renders what a finished attempt earned and why, with its `score` on the questions.
+pub(super) fn earned(lab: &Lab, score: Option<Html>) -> Option<Html> {
     let badge = if lab.announced_damage().is_empty() {
         achievement_badge(lab.achievement()?)
     } else {
@@ -33,24 +30,9 @@ pub(super) fn earned(lab: &Lab) -> Option<Html> {
     };
     Some(html! {
         <p class="earned">
-            { badge }{ " " }{ view::achievement_reason(lab) }
+            { badge }{ " " }{ score }{ " " }{ view::achievement_reason(lab) }
         </p>
     })
-}
-
-/// Renders the link to `unaided`, with `other_action` next to it.
-pub(super) fn unaided_offer(unaided: &Entry, other_action: Html) -> Html {
-    let href = lesson_hash(unaided.id);
-    html! {
-        <div class="prose">
-            <h3>{ "Now do it on your own" }</h3>
-            <p>{ UNAIDED_OFFER }</p>
-            <p class="row">
-                <Button label="Try it unaided" variant={Variant::Primary} {href} />
-                { other_action }
-            </p>
-        </div>
-    }
 }
 
 /// Says whether the attempt at an unaided lesson can still earn Unaided.
@@ -69,5 +51,5 @@ pub(super) fn unaided_status(lab: &Lab) -> Option<Html> {
             </>
         }
     };
-    Some(html! { <p class="help unaided-status" aria-live="polite">{ message }</p> })
+    Some(html! { <p class="help unaided-status">{ message }</p> })
 }

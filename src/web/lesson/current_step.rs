@@ -1,12 +1,11 @@
-//! Renders the current step in three forms: in full in the lesson pane, as a one-line banner above
-//! the terminal, and as a screen reader announcement.
+//! Renders the current step in full in the lesson pane, and as a one-line banner above the terminal.
 
 use yew::prelude::*;
 
 use super::{
     achievement::unaided_status,
     damage::damage_report,
-    hints::hints,
+    hints::{hints, skip_to_buttons},
     prose::{list_item, prose_around},
 };
 use crate::{
@@ -36,6 +35,7 @@ pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
                 if step.optional {
                     <Badge label="Optional" />
                 }
+                { skip_to_buttons(handle) }
             </div>
             if lab.is_complete() {
                 <p class="already-complete">
@@ -149,38 +149,6 @@ pub fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
             <span class="eyebrow">{ position }</span>
             { title }
         </button>
-    }
-}
-
-/// Renders a hidden live region so that screen readers announce each new step and the end of the
-/// lesson, no matter which pane is visible.
-pub fn step_status(handle: &LabHandle) -> Html {
-    html! { <StepStatus handle={handle.clone()} /> }
-}
-
-#[derive(PartialEq, Properties)]
-struct StepStatusProps {
-    handle: LabHandle,
-}
-
-#[function_component]
-fn StepStatus(StepStatusProps { handle }: &StepStatusProps) -> Html {
-    let lab = handle.model().lab();
-    // If an optional step outlasts the required ones, "Lesson complete." is announced with it.
-    let has_announced_completion = use_mut_ref(|| false);
-    let message = match lab.current_step() {
-        Some(step) => {
-            has_announced_completion.replace(lab.is_complete());
-            format!("{}: {}", progress_label(handle), step.title)
-        }
-        None if lab.lesson().is_none() => String::new(),
-        None if *has_announced_completion.borrow() => "No steps remaining.".to_owned(),
-        None => format!("{}.", view::completion_heading(lab)),
-    };
-    html! {
-        <p class="visually-hidden" role="status" aria-label="Lesson progress">
-            { text_node(&message) }
-        </p>
     }
 }
 

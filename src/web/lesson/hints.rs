@@ -8,6 +8,7 @@ use crate::{
     lab::Input,
     view,
     web::{
+        browser,
         effects::{then_focus, then_reveal},
         elements::{button, group, primary_button},
         state::{Action, LabHandle},
@@ -33,7 +34,7 @@ pub fn hints(handle: &LabHandle, step: &Step, extra_button: Html) -> Html {
         items.push(hint_item(None, lesson_prose(handle, hint)));
     }
     let list = html! {
-        <ol role="list" aria-label="Hints" aria-live="polite" id={LIST_ID} tabindex="-1">
+        <ol role="list" aria-label="Hints" id={LIST_ID} tabindex="-1">
             { for items }
         </ol>
     };
@@ -59,6 +60,13 @@ pub fn hints(handle: &LabHandle, step: &Step, extra_button: Html) -> Html {
     }
     buttons.push(extra_button);
     group("div", "hints", vec![list, group("p", "row", buttons)])
+}
+
+/// Renders a shortcut past the step's glossary terms and code blocks. It's visible only with focus.
+pub(super) fn skip_to_buttons(handle: &LabHandle) -> Option<Html> {
+    on_hint(handle)?;
+    let onclick = |_| _ = browser::focus_first(".hints > .row > button");
+    Some(html! { <Button class="skip-link" label="Skip to Hint" {onclick} /> })
 }
 
 fn hint_item(title: Option<&'static str>, text: Html) -> Html {

@@ -5,11 +5,11 @@ use yew::prelude::*;
 
 use super::{
     current_step::current_step,
+    damage::damage_report,
     hints::on_hint,
     more_below::MoreBelow,
-    prose::{handoff_sheet, lesson_prose},
+    overview::{logins, overview},
     steps::{STEP_LIST_ID, last_step_result, step_list, steps_completed_early},
-    summary::lesson_summary,
     undo_controls::undo_controls,
 };
 use crate::{
@@ -18,7 +18,7 @@ use crate::{
     view,
     web::{
         addresses::{self, LabAddress},
-        browser,
+        browser, deferred,
         elements::safe_text,
         state::LabHandle,
         ui::{Button, Icon, ProgressBar, Variant},
@@ -28,10 +28,14 @@ use crate::{
 /// Renders the lesson pane. `on_connect` handles the shortcut that connects to the client instance.
 pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()>) -> Html {
     let lab = handle.model().lab();
+    let has_progress = lab
+        .progress()
+        .is_some_and(|progress| !progress.done().is_empty());
 
-    // The shell basics lesson teaches how to connect, so it doesn't offer the shortcut.
+    // The shell basics lesson teaches how to connect, so it doesn't offer the shortcut. Neither do
+    // later steps, which can belong on the local computer.
     let connect = html! {
-        if !handle.model().is_connected() && lesson.id != SHELL_BASICS {
+        if !handle.model().is_connected() && !has_progress && lesson.id != SHELL_BASICS {
             <span class="shortcut">
                 { "Skip the typing:" }
                 <Button
@@ -45,9 +49,6 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
 
     // Omit "Save result" once the lesson is complete, because the summary already has the link.
     // Exams omit it too, because they have to be submitted first.
-    let has_progress = lab
-        .progress()
-        .is_some_and(|progress| !progress.done().is_empty());
     let has_started = has_progress || !lab.tally().has_no_activity();
     let offers_result = has_started && !lab.is_exam() && !lab.is_complete();
     let runbook = runbook_link(handle, lesson).filter(|_| !lab.is_exam() && !lab.is_complete());
@@ -59,19 +60,15 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Lesson">
             { header(handle, lesson) }
+            { logins(lab) }
             <div id="lesson-body" class="lesson-body">
-                <span id="lesson-start" />
                 if !is_single_job {
                     { overview(handle, lesson) }
                 }
                 <div class="lesson-now">
                     // The pane scrolls to this anchor whenever the current step changes.
                     <span id="current-step" />
-                    { last_step_result(handle) }
-                    { steps_completed_early(handle) }
-                    <span id="step-start" />
-                    { current_step(handle, connect) }
-                    { lesson_summary(handle) }
+                    { current_work(handle, connect) }
                     <span id="step-end" />
                     <div class="lesson-outline">
                         if is_single_job {
@@ -123,7 +120,10 @@ fn header(handle: &LabHandle, lesson: &Lesson) -> Html {
             if steps.len() > 1 {
                 <div class="progress-row">
                     <span class="step-position">{ position }</span>
-                    <ProgressBar name="Steps completed" value={finished} max={steps.len()} />
+                    // Screen readers would announce each change, and the position says the same.
+                    <span class="step-progress" aria-hidden="true">
+                        <ProgressBar name="Steps completed" value={finished} max={steps.len()} />
+                    </span>
                     <Button
                         label="All steps"
                         icon={Icon::List}
@@ -136,7 +136,7 @@ fn header(handle: &LabHandle, lesson: &Lesson) -> Html {
     }
 }
 
-fn course(handle: &LabHandle) -> Option<&'static Course> {
+pub(super) fn course(handle: &LabHandle) -> Option<&'static Course> {
     match handle.address() {
         LabAddress::Lesson { exercise, .. } => Course::of(exercise.entry),
         _ => None,
@@ -156,24 +156,46 @@ pub(super) fn runbook_link(handle: &LabHandle, lesson: &Lesson) -> Option<String
     is_included.then(|| addresses::runbook_hash(course.id))
 }
 
-fn overview(handle: &LabHandle, lesson: &Lesson) -> Html {
-    // A course's page already says who its lessons are for.
-    let shows_audience = !lesson.audience.is_empty() && course(handle).is_none();
-    let title = if handoff_sheet(handle).is_some() {
-        "Overview and handoff sheet"
-    } else {
-        "Overview"
-    };
-    html! {
-        <div class="overview-frame">
-            <details class="overview" open=true>
-                <summary>{ title }</summary>
-                { lesson_prose(handle, &lesson.text) }
-                if shows_audience {
-                    <p class="help">{ safe_text(&format!("Audience: {}", lesson.audience)) }</p>
+/// Renders the previous step's result and the current step or the ending, unless a question has to
+/// come first.
+fn current_work(handle: &LabHandle, connect: Html) -> Html {
+    let work = html! {
+        <>
+            { last_step_result(handle) }
+            { steps_completed_early(handle) }
+            <span id="step-start" />
+            { current_step(handle, connect) }
+            <div id="lesson-result" role="group" aria-label="Lesson result">
+                if handle.model().lab().is_complete() {
+                    { result(handle) }
                 }
-            </details>
-            <p class="overview-summary">{ safe_text(&lesson.summary) }</p>
-        </div>
+            </div>
+        </>
+    };
+    match deferred::learner_pages() {
+        Some(pages) => (pages.ask_before)(handle, work),
+        None => work,
+    }
+}
+
+fn result(handle: &LabHandle) -> Html {
+    let lab = handle.model().lab();
+    html! {
+        <section class="lesson-summary">
+            <h2 id="lesson-result-title" class="spoken" tabindex="-1">
+                { Icon::CheckCircle.render() }{ view::completion_heading(lab) }
+            </h2>
+            // An exam's takeaways could give away answers to others who are still taking it.
+            if lab.is_exam() {
+                <p class="spoken">{ "Choose \"Submit\" to see your result." }</p>
+            } else {
+                { damage_report(handle) }
+                if let Some(pages) = deferred::learner_pages() {
+                    { (pages.ending)(handle) }
+                } else {
+                    <p class="help">{ "The summary will appear when the rest of the app has loaded." }</p>
+                }
+            }
+        </section>
     }
 }

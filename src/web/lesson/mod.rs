@@ -1,26 +1,30 @@
 //! The pane next to the terminal, which shows either a lesson or the sandbox.
 //!
 //! [`lesson_pane()`] shows the current step with its hints, the list of steps, and a summary once
-//! the lesson is complete. [`sandbox_pane()`] describes the scenario and how to start each tool.
+//! the lesson is complete. [`sandbox_pane()`] describes the preset and how to start each tool.
 //! Both end with the undo controls, except during an exam.
 //!
 //! This module also renders lesson content that appears elsewhere on the page, such as the coach
 //! notes below the terminal ([`notes()`]), and the form for sharing a task ([`ShareForm`]).
 
 mod achievement;
+mod announcer;
 mod code_block;
 mod current_step;
 mod damage;
 mod demonstration;
+mod ending;
 mod hints;
 mod lesson_pane;
 mod more_below;
 mod notes;
+mod overview;
+mod presets;
 mod prose;
-mod quiz;
+mod question;
 mod sandbox_pane;
-mod scenarios;
 mod share;
+mod step_question;
 mod steps;
 mod summary;
 mod terms;
@@ -28,18 +32,20 @@ mod undo_controls;
 mod why;
 
 pub(super) use achievement::achievement_badge;
+pub use announcer::step_status;
 pub(super) use code_block::CopyableCode;
-pub use current_step::{step_banner, step_status};
+pub use current_step::step_banner;
 pub use demonstration::demonstration_status;
+pub(super) use ending::ending;
 pub use lesson_pane::lesson_pane;
 pub use notes::notes;
+pub(super) use presets::{system_name, system_picker};
 pub(super) use prose::{list_item, paragraph, prose};
-pub(super) use quiz::quiz;
 pub use sandbox_pane::sandbox_pane;
-pub(super) use sandbox_pane::{scenario, tools};
-pub(super) use scenarios::{system_name, system_picker};
+pub(super) use sandbox_pane::{preset_section, tools};
 pub(crate) use share::{Outcome as ShareOutcome, create_link};
 pub use share::{ShareForm, link_field, parse_time_limit};
+pub(super) use step_question::ask_before;
 pub(super) use terms::with_terms;
 pub(super) use undo_controls::undo_controls;
 pub(super) use why::why;

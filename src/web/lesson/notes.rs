@@ -33,7 +33,7 @@ const OTHER_TAB_IN_EXAM: &str = "You continued this exam in another tab, and tha
 /// Renders the coach notes, notices, and warnings. `placeholder` is the loading message to show
 /// while the learner's input is waiting for part of the app to download.
 ///
-/// The live region is always present and isn't atomic, so screen readers announce each note once.
+/// [`step_status`](super::step_status) announces the notes, so this region doesn't.
 pub fn notes(handle: &LabHandle, placeholder: &Html) -> Html {
     let model = handle.model();
     let (coach_notes, others): (Vec<_>, Vec<_>) = model
@@ -71,7 +71,7 @@ pub fn notes(handle: &LabHandle, placeholder: &Html) -> Html {
         <div
             class="notes"
             role="status"
-            aria-atomic="false"
+            aria-live="off"
             aria-label="Coach tips and notifications"
         >
             { for notes }

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use super::code_block::{code_block, plain_code};
+use super::code_block::{CopyableCode, code_block, plain_code};
 use crate::{
     course::{Block, Document, Inline},
     web::{
@@ -11,6 +11,9 @@ use crate::{
         state::LabHandle,
     },
 };
+
+/// The longest word of code that fits on one line of a phone.
+const UNBROKEN_WORD_MAX: usize = 32;
 
 /// Renders `document` after filling in its placeholders with values from the lab.
 pub fn lesson_prose(handle: &LabHandle, document: &Document) -> Html {
@@ -42,8 +45,12 @@ pub(super) fn prose_around(
     };
     let can_insert = !handle.model().lab().is_unaided();
     let blocks = lead.0.iter().chain(&rest.0).map(|block| match block {
-        Block::Code(code) if can_insert && handoff_sheet(handle) != Some(block) => {
+        Block::Code(code) if can_insert && ticket_table(handle) != Some(block) => {
             code_block(handle, code)
+        }
+        // Typing a URL from a ticket doesn't show any skill.
+        Block::Code(code) if code.contains("https://") => {
+            html! { <CopyableCode code={code.clone()} /> }
         }
         _ => render_block(block, &mut sentence),
     });
@@ -53,7 +60,7 @@ pub(super) fn prose_around(
 }
 
 /// Returns a built-in drill's table of users and passwords, which doesn't belong in the terminal.
-pub(super) fn handoff_sheet(handle: &LabHandle) -> Option<&Block> {
+pub(super) fn ticket_table(handle: &LabHandle) -> Option<&Block> {
     let lab = handle.model().lab();
     let drill = lab
         .lesson()
@@ -105,8 +112,22 @@ pub fn list_item(inlines: &[Inline]) -> Html {
 pub fn render_inline(inline: &Inline) -> Html {
     match inline {
         Inline::Text(text) => text_node(text),
-        Inline::Code(code) => text_element("code", "", code),
+        Inline::Code(code) => inline_code(code),
         Inline::Strong(text) => text_element("strong", "", text),
         Inline::Emphasis(text) => text_element("em", "", text),
     }
+}
+
+/// Lets code wrap between its words, but not at an option's hyphens.
+fn inline_code(code: &str) -> Html {
+    let words = code.split_inclusive(' ').map(|token| {
+        let word = token.trim_end();
+        let class = if word.len() <= UNBROKEN_WORD_MAX {
+            "unbroken"
+        } else {
+            ""
+        };
+        html! { <>{ text_element("span", class, word) }{ text_node(&token[word.len()..]) }</> }
+    });
+    group("code", "", words.collect())
 }

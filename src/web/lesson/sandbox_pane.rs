@@ -1,11 +1,11 @@
-//! The sandbox pane, which describes the scenario and shows how to start each tool.
+//! The sandbox pane, which describes the preset and shows how to start each tool.
 
 use dojo_cluster::{aws_cli, cloudhsm_cli, cmu, kmu};
 use yew::prelude::*;
 
 use super::{
     code_block::code_block,
-    scenarios::{ScenarioPicker, system_name},
+    presets::{PresetPicker, system_name},
     undo_controls::undo_controls,
 };
 use crate::{
@@ -30,7 +30,7 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
                 <p class="help">{ "Experiment freely, with no steps to follow." }</p>
             </div>
             <div class="lesson-body">
-                { scenario(handle, false) }
+                { preset_section(handle, false) }
                 { tools(handle) }
                 if handle.address().is_storable() {
                     <p class="row create-task">
@@ -44,24 +44,24 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
     }
 }
 
-/// Describes the sandbox's scenario, with a button to choose another. If `in_task_editor` is
-/// `true`, the other scenario opens in the task editor too.
-pub fn scenario(handle: &LabHandle, in_task_editor: bool) -> Html {
+/// Describes the sandbox's preset, with a button to choose another. If `in_task_editor` is
+/// `true`, the other preset opens in the task editor too.
+pub fn preset_section(handle: &LabHandle, in_task_editor: bool) -> Html {
     let Start {
         preset, flavour, ..
     } = *handle.model().lab().start();
     html! {
-        <section class="section scenario">
+        <section class="section preset">
             <div class="row">
                 <h2>{ preset.title() }</h2>
                 <Badge label={system_name(flavour)} />
-                <ScenarioPicker {preset} {flavour} {in_task_editor} />
+                <PresetPicker {preset} {flavour} {in_task_editor} />
             </div>
             <p>{ view::purpose(preset) }</p>
             { credentials(preset) }
             if !handle.address().is_storable() {
                 <Callout tone={Tone::Warning}>
-                    <p>{ "This scenario is too large to save, so your work here is lost when you \
+                    <p>{ "This preset is too large to save, so your work here is lost when you \
                           leave." }</p>
                 </Callout>
             }

@@ -18,8 +18,8 @@ use crate::{
 pub const STEP_LIST_ID: &str = "all-steps";
 
 /// The IDs of the elements to focus after the current step changes: the new step's title, or the
-/// lesson pane if no steps are left.
-pub const STEP_FOCUS_TARGETS: [&str; 2] = ["current-step-title", "pane-lesson"];
+/// summary's if no steps are left.
+pub const STEP_FOCUS_TARGETS: [&str; 2] = ["current-step-title", "lesson-result-title"];
 
 pub fn step_list(handle: &LabHandle) -> Html {
     let steps = handle.model().lab().steps();

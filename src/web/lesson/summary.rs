@@ -1,13 +1,10 @@
-//! The summary that appears when a lesson is complete: a recap, the learner's mistakes, and what to
-//! do next.
+//! A completed lesson's last screen: the score, the takeaways, the review's headline, and what to do
+//! next.
 
 use yew::prelude::*;
 
 use super::{
-    achievement::{earned, unaided_offer},
-    damage::damage_report,
-    lesson_pane::runbook_link,
-    prose::list_item,
+    achievement::earned, lesson_pane::runbook_link, overview::current_tool_link, prose::list_item,
     steps::STEP_FOCUS_TARGETS,
 };
 use crate::{
@@ -16,146 +13,109 @@ use crate::{
     view::{self, Summary},
     web::{
         addresses, deferred,
-        effects::then_focus,
-        elements::{bullet_list, description_list},
+        effects::{then_focus, then_reveal},
+        elements::{bullet_list, description_list, link_button, quiet_button},
         state::LabHandle,
-        ui::{Button, Card, Icon, Variant},
+        ui::{Badge, Menu, Variant},
     },
 };
 
-/// How many mistakes are listed at first. The rest are collapsed.
-const VISIBLE_MISTAKES: usize = 3;
-
-/// Renders the learner's result and links for what to do next. Until the lesson is complete, this
-/// renders an empty container.
-///
-/// This isn't a live region, because the lesson pane might be hidden.
-/// [`step_status`](super::step_status) announces completion instead.
-pub fn lesson_summary(handle: &LabHandle) -> Html {
+/// Renders the summary. `ask_again` is the button that reopens the lesson's questions.
+pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Option<Html>) -> Html {
     let lab = handle.model().lab();
-    let card = lab
-        .lesson()
-        .zip(view::summary(lab))
-        .map(|(lesson, summary)| {
-            html! {
-                <Card tag="section" class="lesson-summary">
-                    <h2>{ Icon::CheckCircle.render() }{ view::completion_heading(lab) }</h2>
-                    // An exam omits the findings and takeaways, which could give away answers to
-                    // other learners who are still taking it.
-                    if lab.is_exam() {
-                        <p>{ "Choose \"Submit\" to see your result." }</p>
-                    } else {
-                        { earned(lab) }
-                        { damage_report(handle) }
-                        { description_list(&summary.stats) }
-                        { next_exercise(lab, lesson) }
-                        { quiz(handle) }
-                        { recap(view::FINDINGS_HEADING, &lesson.findings) }
-                        { recap(view::DIAGNOSIS_HEADING, &lesson.diagnosis) }
-                        { recap(view::RECAP_HEADING, &lesson.recap) }
-                        { mistakes(&summary) }
-                        if lab.offers_review() {
-                            { deferred::learner_pages().map(|pages| (pages.review_summary)(handle)) }
-                        }
-                        { next_actions(handle, lesson) }
-                    }
-                </Card>
-            }
-        });
-    html! { <div id="lesson-result" role="group" aria-label="Lesson result">{ card }</div> }
-}
+    let Some((lesson, summary)) = lab.lesson().zip(view::summary(lab)) else {
+        return Html::default();
+    };
+    let id = handle.address().id().unwrap_or_default();
+    let mut links = onward_links(lab, lesson);
+    let prominent = links.len().clamp(1, 2);
+    links.push(("Save result", addresses::result_hash(&id)));
+    links.extend(runbook_link(handle, lesson).map(|href| ("Get the runbook", href)));
+    if lesson.chosen_credentials.is_some() {
+        links.push(("Password worksheet", addresses::WORKSHEET.to_owned()));
+    }
+    links.push(("All lessons", addresses::HOME.to_owned()));
 
-fn quiz(handle: &LabHandle) -> Html {
-    deferred::learner_pages()
-        .map(|pages| (pages.quiz)(handle))
-        .unwrap_or_default()
+    let (first, others) = links.split_at(prominent);
+    let first = first.iter().zip([Variant::Primary, Variant::Secondary]);
+    let others = others
+        .iter()
+        .map(|(label, href)| link_button(Variant::Quiet, href, label));
+    let on_retry = then_focus(handle.on_click_input(Input::Reset), STEP_FOCUS_TARGETS);
+    html! {
+        <>
+            <div class="takeaways spoken">
+                { earned(lab, score.map(|label| html! { <Badge {label} /> })) }
+                { recap(view::FINDINGS_HEADING, &lesson.findings) }
+                { recap(view::DIAGNOSIS_HEADING, &lesson.diagnosis) }
+                { recap(view::RECAP_HEADING, &lesson.recap) }
+                if lab.offers_review() {
+                    { deferred::learner_pages().map(|pages| (pages.review_summary)(handle)) }
+                }
+                { current_tool_link(lab) }
+            </div>
+            <div class="row next-actions" onclick={then_reveal(Callback::noop(), ".next-actions")}>
+                { for first.map(|((label, href), variant)| link_button(variant, href, label)) }
+                <Menu label="More options">
+                    { quiet_button("Try again", None, on_retry) }
+                    { ask_again }
+                    { for others }
+                </Menu>
+            </div>
+            { attempt_details(&summary) }
+        </>
+    }
 }
 
 fn recap(title: &'static str, sentences: &[Vec<Inline>]) -> Html {
     html! {
         if !sentences.is_empty() {
             <div class="prose">
-                <h3>{ title }</h3>
+                <h3 class={(title == view::RECAP_HEADING).then_some("recap-title")}>{ title }</h3>
                 <ul>{ for sentences.iter().map(|sentence| list_item(sentence)) }</ul>
             </div>
         }
     }
 }
 
-fn mistakes(summary: &Summary) -> Html {
-    let mut first: Vec<_> = summary.takeaways().collect();
-    let rest = first.split_off(first.len().min(VISIBLE_MISTAKES));
+fn attempt_details(summary: &Summary) -> Html {
+    let title = match summary.mistakes.len() {
+        0 => "About this attempt".to_owned(),
+        count => format!("{} ({count})", view::MISTAKES_HEADING),
+    };
     html! {
-        if !first.is_empty() {
-            <div class="prose">
-                <h3>{ view::MISTAKES_HEADING }</h3>
-                { bullet_list(first) }
-                if !rest.is_empty() {
-                    <details>
-                        <summary>{ format!("{} more", rest.len()) }</summary>
-                        { bullet_list(rest) }
-                    </details>
-                }
-            </div>
-        }
-    }
-}
-
-/// Links to the lesson's unaided version, the summary of a course that it ends, and the next lesson.
-/// The first of those links is the primary action.
-fn next_exercise(lab: &Lab, lesson: &Lesson) -> Html {
-    let unaided = view::unaided_version(lab);
-    let summary = Exercise::find(&lesson.id)
-        .and_then(|exercise| Course::ending_with(exercise.entry))
-        .map(|course| {
-            (
-                "Course summary".to_owned(),
-                addresses::course_summary_hash(course),
-            )
-        });
-    let next = lesson.next.as_deref().and_then(Exercise::find).map(|next| {
-        (
-            format!("Next: {}", next.title()),
-            addresses::lesson_hash(&next.id()),
-        )
-    });
-    let buttons = summary
-        .into_iter()
-        .chain(next)
-        .enumerate()
-        .map(|(index, (label, href))| {
-            let variant = if index == 0 && unaided.is_none() {
-                Variant::Primary
-            } else {
-                Variant::Secondary
-            };
-            html! { <Button {label} {variant} {href} /> }
-        })
-        .collect();
-    match unaided {
-        Some(entry) => unaided_offer(entry, buttons),
-        None => buttons,
-    }
-}
-
-fn next_actions(handle: &LabHandle, lesson: &Lesson) -> Html {
-    let id = handle.address().id().unwrap_or_default();
-    let on_retry = then_focus(handle.on_click_input(Input::Reset), STEP_FOCUS_TARGETS);
-    let variant = Variant::Quiet;
-    html! {
-        <div class="next-actions">
-            <h3>{ "What's next" }</h3>
-            if let Some(href) = runbook_link(handle, lesson) {
-                <Button label="Get the runbook" {href} />
+        <details class="attempt-details">
+            <summary>{ title }</summary>
+            if !summary.mistakes.is_empty() {
+                { bullet_list(summary.takeaways()) }
             }
-            <p class="row">
-                <Button label="Save result" {variant} href={addresses::result_hash(&id)} />
-                <Button label="Try again" {variant} onclick={on_retry} />
-                if lesson.chosen_credentials.is_some() {
-                    <Button label="Password worksheet" {variant} href={addresses::WORKSHEET} />
-                }
-                <Button label="All lessons" {variant} href={addresses::HOME} />
-            </p>
-        </div>
+            { description_list(&summary.stats) }
+        </details>
     }
+}
+
+/// Returns the label and URL of each place to go next, best first. An instructor's task has none.
+fn onward_links(lab: &Lab, lesson: &Lesson) -> Vec<(&'static str, String)> {
+    let exercise = Exercise::find(&lesson.id);
+    let mut links = Vec::new();
+    if let Some(unaided) = view::unaided_version(lab) {
+        links.push(("Try it unaided", addresses::lesson_hash(unaided.id)));
+    }
+    if let Some(course) = exercise.and_then(|it| Course::ending_with(it.entry)) {
+        links.push(("Course summary", addresses::course_summary_hash(course)));
+    }
+    if let Some(next) = lesson.next.as_deref().and_then(Exercise::find) {
+        let label = if next.is_drill() {
+            "Next drill"
+        } else if next.entry.is_repair_drill() {
+            "Next scenario"
+        } else {
+            "Next lesson"
+        };
+        links.push((label, addresses::lesson_hash(&next.id())));
+    }
+    if links.is_empty() && exercise.is_some() {
+        links.push(("Keep practicing", addresses::PRACTICE.to_owned()));
+    }
+    links
 }

@@ -18,15 +18,21 @@ const NOTICE: &str = "You're connected to the client instance, as you were earli
     To connect by hand, choose \"Undo.\"";
 
 /// Connects when the lab opens. This is an ordinary input, so it's recorded and can be undone.
+///
+/// Returns whether it connects.
 #[hook]
-pub(super) fn use_auto_connect(handle: &LabHandle) {
+pub(super) fn use_auto_connect(handle: &LabHandle) -> bool {
+    let connects = *use_memo((), |()| {
+        is_new_practice(handle) && has_connected_earlier(handle.address())
+    });
     let handle = handle.clone();
     use_effect_with((), move |()| {
-        if is_new_practice(&handle) && has_connected_earlier(handle.address()) {
+        if connects {
             handle.input(Input::Connect);
             handle.dispatch(Action::Notify(NOTICE));
         }
     });
+    connects
 }
 
 fn is_new_practice(handle: &LabHandle) -> bool {

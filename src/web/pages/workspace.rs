@@ -19,7 +19,7 @@ use crate::{
         addresses::LabAddress,
         browser,
         deferred::{self, Chunk},
-        effects::{use_demonstration, use_reveal, use_wake_timer},
+        effects::{use_demonstration, use_reveal_after, use_wake_timer},
         elements::text_element,
         lesson::{
             demonstration_status, lesson_pane, notes, sandbox_pane, step_banner, step_status,
@@ -68,12 +68,12 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     );
     use_certificates(&handle, &props.certificates);
     use_in_lesson(&handle, props.in_lesson.clone());
-    use_auto_connect(&handle);
+    let automatic_steps = usize::from(use_auto_connect(&handle));
     use_wake_timer(&handle);
     use_demonstration(&handle);
 
     let pane = use_selected_pane(address, props.in_task_editor, &handle);
-    use_reveal(&handle, pane.class());
+    use_reveal_after(&handle, pane.class(), automatic_steps);
     let show_pane = {
         let pane = pane.setter();
         Callback::from(move |selected: Pane| pane.set(selected))
@@ -90,7 +90,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
             lesson_side(&handle, lesson, &show_pane),
         ),
         (None, Some(pages)) => ("Create a task", "Task", (pages.task_editor)(&handle)),
-        (None, None) => ("Sandbox", "Scenario", sandbox_pane(&handle)),
+        (None, None) => ("Sandbox", "Preset", sandbox_pane(&handle)),
     };
     let mode_class = if lesson.is_some() {
         "in-lesson"

@@ -258,7 +258,7 @@ pub fn prepare_lab(version: &LessonFile) -> LabAddress {
 
 /// Copies the saved lab from address `from` to address `to`. The copy uses `version` as its lesson.
 ///
-/// Does nothing if `to` already has a saved lab or if `version` has a different starting scenario.
+/// Does nothing if `to` already has a saved lab or if `version` has a different starting preset.
 fn copy_progress(from: LabAddress, to: LabAddress, version: &LessonFile) {
     let old = storage::open_lab(from, None);
     let Some(lab) = old

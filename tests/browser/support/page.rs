@@ -277,6 +277,18 @@ impl TestPage {
             .unwrap()
     }
 
+    /// Waits until `expected` is announced, then removes and returns everything announced so far.
+    pub async fn take_announcements(&self, expected: &str) -> String {
+        wait_until(expected, || self.text("#announcer").contains(expected)).await;
+        let mut text = String::new();
+        while let Some(message) = self.find("#announcer > p") {
+            assert_eq!(message.child_element_count(), 0, "it should be plain text");
+            text += &(message.text_content().unwrap() + "\n");
+            message.remove();
+        }
+        text
+    }
+
     /// Returns the combined text of all coach notes and notices.
     pub fn notes(&self) -> String {
         self.text("[aria-label='Coach tips and notifications']")

@@ -66,6 +66,8 @@ fn long_input_line_wraps_and_shows_caret() {
     page.assert_no_errors();
 }
 
+const WAY_HOME: [&str; 3] = ["Skip the questions", "More options", "All lessons"];
+
 /// Completes the lesson from the home page with keystrokes alone. Nothing is clicked, and no script
 /// moves the focus.
 fn activate_by_keyboard(lesson: &Lesson) {
@@ -93,8 +95,10 @@ fn activate_by_keyboard(lesson: &Lesson) {
     page.await_cluster_state("ACTIVE");
     page.await_all_steps_done();
 
-    page.tab_to("All lessons");
-    page.press(Key::Enter);
+    for name in WAY_HOME {
+        page.tab_to(name);
+        page.press(Key::Enter);
+    }
     page.await_text(COURSE_PROGRESS);
     page.assert_no_errors();
 }
@@ -124,7 +128,9 @@ fn activate_by_touch(lesson: &Lesson) {
     page.await_cluster_state("ACTIVE");
     page.await_all_steps_done();
 
-    page.tap("All lessons");
+    for name in WAY_HOME {
+        page.tap(name);
+    }
     page.await_text(COURSE_PROGRESS);
     page.assert_no_errors();
 }

@@ -271,7 +271,7 @@ impl ScormVersion {
         page.await_prompt(LINUX.instance_prompt);
         page.run(LINUX.cmu_command, CMU_PROMPT);
         page.run("listUsers", CMU_PROMPT);
-        page.await_text("Here's the handoff sheet again");
+        page.await_text("Here's the ticket again");
         page.click("Show me");
         page.await_text("Your score is below");
 
@@ -461,7 +461,7 @@ fn cmi5_reports_mistake_and_failure_once_across_sessions() {
     page.run(LINUX.cmu_command, CMU_PROMPT);
     page.run("ls", CMU_PROMPT);
     page.run("listUsers", CMU_PROMPT);
-    page.await_text("Here's the handoff sheet again");
+    page.await_text("Here's the ticket again");
     page.click("Show me");
     page.await_text("Your score is below");
     page.wait_until("statements for the mistake and the drill", || {

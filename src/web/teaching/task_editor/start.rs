@@ -9,7 +9,7 @@ use super::{Step, Work};
 use crate::web::{
     browser,
     elements::text_element,
-    lesson::{scenario, tools},
+    lesson::{preset_section, tools},
     state::{Action, LabHandle, ScreenHistory},
     storage::{self, TaskStart},
     ui::{Button, Callout, ConfirmButton, Tone, Variant},
@@ -17,7 +17,7 @@ use crate::web::{
 
 const HELP: &str = "Use the terminal to create the problem that learners will solve. For example, \
     create a user that shouldn't exist, or break an HSM in the Faults tab. This lab is the same \
-    one as your sandbox for this scenario.";
+    one as your sandbox for this preset.";
 
 pub(super) fn start_step(
     handle: &LabHandle,
@@ -41,7 +41,7 @@ pub(super) fn start_step(
     };
     let actions = match work {
         _ if !handle.address().is_storable() => html! {
-            <p class="help">{ "To create a task, choose a smaller scenario." }</p>
+            <p class="help">{ "To create a task, choose a smaller preset." }</p>
         },
         None => html! {
             <Button
@@ -73,7 +73,7 @@ pub(super) fn start_step(
         <>
             { text_element("p", "", HELP) }
             { work.map(|work| captured_note(handle, work)).unwrap_or_default() }
-            { scenario(handle, true) }
+            { preset_section(handle, true) }
             { tools(handle) }
             <div class="task-actions">{ actions }</div>
         </>
@@ -103,7 +103,7 @@ fn capture_start(handle: &LabHandle) -> Rc<TaskStart> {
     Rc::new(start)
 }
 
-/// Tasks in the same scenario share a lab, so it may hold another task's work.
+/// Tasks in the same preset share a lab, so it may hold another task's work.
 fn reset_button(handle: &LabHandle, start: &Rc<TaskStart>) -> Html {
     let (handle, start) = (handle.clone(), Rc::clone(start));
     let on_confirm = move |()| {

@@ -1,4 +1,4 @@
-//! The dialog for choosing the sandbox's scenario and operating system.
+//! The dialog for choosing the sandbox's preset and operating system.
 
 use yew::prelude::*;
 
@@ -12,9 +12,9 @@ use crate::{
     },
 };
 
-const DIALOG_ID: &str = "scenarios";
+const DIALOG_ID: &str = "presets";
 
-/// The scenarios in display order, under the heading for each group.
+/// The presets in display order, under the heading for each group.
 const GROUPS: [(&str, &[Preset]); 3] = [
     (
         "Set up a cluster",
@@ -43,23 +43,23 @@ const GROUPS: [(&str, &[Preset]); 3] = [
 ];
 
 #[derive(PartialEq, Properties)]
-pub struct ScenarioPickerProps {
+pub struct PresetPickerProps {
     /// The sandbox that's open.
     pub preset: Preset,
     pub flavour: Flavour,
-    /// Whether to open the chosen scenario in the task editor instead of the sandbox.
+    /// Whether to open the chosen preset in the task editor instead of the sandbox.
     pub in_task_editor: bool,
 }
 
-/// The "Change scenario" button and its dialog, which links to every scenario.
+/// The "Change preset" button and its dialog, which links to every preset.
 #[function_component]
-pub fn ScenarioPicker(props: &ScenarioPickerProps) -> Html {
+pub fn PresetPicker(props: &PresetPickerProps) -> Html {
     let flavour = use_state_eq(|| props.flavour);
 
     let groups = GROUPS.map(|(title, presets)| {
         let cards = presets
             .iter()
-            .map(|&preset| scenario_card(props, preset, *flavour));
+            .map(|&preset| preset_card(props, preset, *flavour));
         html! {
             <section class="section">
                 <h3 class="eyebrow">{ title }</h3>
@@ -71,11 +71,11 @@ pub fn ScenarioPicker(props: &ScenarioPickerProps) -> Html {
     let actions = html! { <Button label="Cancel" onclick={close} /> };
     html! {
         <>
-            <Button label="Change scenario" onclick={|_| ui::open_dialog(DIALOG_ID)} />
-            <Dialog id={DIALOG_ID} class="scenario-picker" title="Choose a scenario" {actions}>
+            <Button label="Change preset" onclick={|_| ui::open_dialog(DIALOG_ID)} />
+            <Dialog id={DIALOG_ID} class="preset-picker" title="Choose a preset" {actions}>
                 <div class="section-header">
-                    <p class="help">{ "Your work is saved separately for each scenario." }</p>
-                    { system_picker("scenario-system", &flavour) }
+                    <p class="help">{ "Your work is saved separately for each preset." }</p>
+                    { system_picker("preset-system", &flavour) }
                 </div>
                 { for groups }
             </Dialog>
@@ -100,7 +100,7 @@ pub const fn system_name(flavour: Flavour) -> &'static str {
     }
 }
 
-fn scenario_card(props: &ScenarioPickerProps, preset: Preset, flavour: Flavour) -> Html {
+fn preset_card(props: &PresetPickerProps, preset: Preset, flavour: Flavour) -> Html {
     let is_current = (preset, flavour) == (props.preset, props.flavour);
     let address = LabAddress::Sandbox { preset, flavour };
     let href = match (is_current, props.in_task_editor) {

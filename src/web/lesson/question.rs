@@ -1,0 +1,156 @@
+//! The form for answering one question.
+
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+use super::prose::{inline_html, paragraph};
+use crate::{
+    view::{
+        plain_sentence,
+        quiz::{self, Feedback, Question, QuestionKind},
+    },
+    web::{
+        browser,
+        effects::after_render,
+        elements::{button, quiet_button},
+        ui::{Button, Callout, Tone, Variant},
+    },
+};
+
+/// The ID of the heading above the form.
+pub(super) const HEADING_ID: &str = "quiz-heading";
+const SUBMIT_ID: &str = "quiz-submit";
+
+const UNANSWERED: &str = "Answer the question first, or skip it.";
+
+#[derive(PartialEq, Properties)]
+pub(super) struct QuestionFormProps {
+    pub question: Question,
+    /// Receives whether the learner's first answer was right.
+    #[prop_or_default]
+    pub on_first_try: Callback<bool>,
+    /// Whether the question's explanation is only a clue, which a right answer doesn't need.
+    #[prop_or_default]
+    pub has_clue: bool,
+    pub on_next: Callback<()>,
+    pub skip_label: &'static str,
+    pub on_skip: Callback<()>,
+}
+
+/// The learner's work on one question.
+#[derive(Clone, Default, PartialEq)]
+struct Response {
+    answer: String,
+    is_submitted: bool,
+}
+
+/// An answer isn't checked until it's submitted, because the arrow keys select each option in turn.
+#[function_component]
+pub(super) fn QuestionForm(props: &QuestionFormProps) -> Html {
+    let question = &props.question;
+    let response = use_state_eq(Response::default);
+    let has_tried = use_mut_ref(|| false);
+    let mut feedback = quiz::check(question, &response.answer);
+    if let Some(feedback) = feedback.as_mut().filter(|it| it.correct && props.has_clue) {
+        feedback.explanation.clear();
+    }
+    let is_right = feedback.as_ref().map(|feedback| feedback.correct);
+    let is_done = response.is_submitted && is_right == Some(true);
+
+    let set_response = response.setter();
+    let on_answer = Callback::from(move |answer| {
+        set_response.set(Response {
+            answer,
+            is_submitted: false,
+        });
+    });
+    let submit = if is_done {
+        props.on_next.clone()
+    } else {
+        let on_first_try = props.on_first_try.clone();
+        let spoken = feedback.as_ref().map_or(UNANSWERED.to_owned(), |it| {
+            format!("{}. {}", it.verdict(), plain_sentence(&it.explanation))
+        });
+        let response = response.clone();
+        Callback::from(move |()| {
+            if let Some(correct) = is_right
+                && !has_tried.replace(true)
+            {
+                on_first_try.emit(correct);
+            }
+            browser::announce(&spoken);
+            response.set(Response {
+                is_submitted: true,
+                ..(*response).clone()
+            });
+            after_render(|| browser::reveal(".question > .row"));
+        })
+    };
+    // A learning platform's sandboxed frame can block forms, so handle Enter directly.
+    let onkeydown = |event: KeyboardEvent| {
+        if event.key() == "Enter"
+            && !event.is_composing()
+            && let Some(button) = browser::element_as::<HtmlElement>(SUBMIT_ID)
+        {
+            button.click();
+        }
+    };
+    let label = if is_done { "Continue" } else { "Check answer" };
+
+    html! {
+        <div class="question">
+            <div {onkeydown}>{ answer_field(question, &response.answer, &on_answer) }</div>
+            <div class="quiz-feedback">
+                if response.is_submitted {
+                    { explanation(feedback.as_ref()) }
+                }
+            </div>
+            <p class="row">
+                <Button id={SUBMIT_ID} {label} variant={Variant::Primary} onclick={submit.reform(|_| ())} />
+                if response.is_submitted && is_right == Some(false) {
+                    { button("Continue", props.on_next.reform(|_| ())) }
+                } else if !is_done {
+                    { quiet_button(props.skip_label, None, props.on_skip.reform(|_| ())) }
+                }
+            </p>
+        </div>
+    }
+}
+
+fn answer_field(question: &Question, answer: &str, on_answer: &Callback<String>) -> Html {
+    let text = inline_html(&question.text);
+    let QuestionKind::MultipleChoice(options) = &question.kind else {
+        let oninput = on_answer.reform(|event: InputEvent| browser::event_value(&event));
+        return html! {
+            <label class="field">
+                <span class="question-text spoken">{ text }</span>
+                <input type="text" autocomplete="off" spellcheck="false" {oninput} />
+            </label>
+        };
+    };
+    let options = (1_usize..).zip(options).map(|(number, option)| {
+        let checked = answer == number.to_string();
+        let onchange = on_answer.reform(move |_| number.to_string());
+        html! {
+            <label class={classes!("question-option", checked.then_some("selected"))}>
+                <input type="radio" name="question" {checked} {onchange} />
+                <span>{ inline_html(&option.text) }</span>
+            </label>
+        }
+    });
+    html! { <fieldset><legend class="question-text spoken">{ text }</legend>{ for options }</fieldset> }
+}
+
+fn explanation(feedback: Option<&Feedback>) -> Html {
+    let Some(feedback) = feedback else {
+        return html! { <p class="help">{ UNANSWERED }</p> };
+    };
+    let tone = if feedback.correct {
+        Tone::Success
+    } else {
+        Tone::Danger
+    };
+    html! {
+        <Callout {tone} title={feedback.verdict()}>{ paragraph(&feedback.explanation) }</Callout>
+    }
+}
