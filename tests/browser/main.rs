@@ -12,6 +12,7 @@
 mod achievements;
 mod activation;
 mod addresses;
+mod announcer;
 mod audit_tab;
 mod browser_tabs;
 mod cloudhsm_cli;

@@ -117,8 +117,7 @@ async fn search_applies_only_to_visible_terminal() {
     page.click("Search").await;
     page.click_labeled("Open another terminal").await;
     assert!(page.find("[aria-label='Search for']").is_none());
-    page.click_element("[aria-label='Terminal 2'] .terminal-tools > button")
-        .await;
+    page.click_element(".terminal-tools > button").await;
     assert_eq!(focused_id(), "terminal-2-find");
 }
 
@@ -346,16 +345,8 @@ async fn long_output_is_complete_announced_once_and_opens_as_plain_text() {
         "every user except admin and app_user should match"
     );
 
-    let announcement = page.text("[aria-label='Output length']");
-    let lines_before_command = output
-        .find("aws-cloudhsm>listUsers")
-        .map_or(0, |offset| output[..offset].lines().count());
-    // The line that echoes the command isn't counted.
-    let lines_printed = output.lines().count() - lines_before_command - 1;
-    assert_eq!(
-        announcement,
-        format!("Command 2 printed {lines_printed} lines.")
-    );
+    let announcement = page.take_announcements("too long to announce").await;
+    assert!(!announcement.contains("user_"));
 
     let muted_region = page
         .get("[aria-label='Terminal output'] .segment")

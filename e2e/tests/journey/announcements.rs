@@ -1,17 +1,12 @@
 //! Screen reader announcements. Each line of output and each step must be announced exactly once.
 
 use crate::{
-    lesson::{CONNECT_BUTTON, LINUX, Lesson, WINDOWS},
+    lesson::{CONNECT_BUTTON, LINUX, Lesson, PASSWORD, WINDOWS},
     page::{Page, accessibility::STATIC_TEXT_ROLE},
 };
 
-// The accessible names of the live regions.
-const OUTPUT_REGION: &str = "Terminal output";
-const PROGRESS_REGION: &str = "Lesson progress";
-const CLUSTER_REGION: &str = "Cluster state";
-
-/// A screen reader announcement, as `(live region name, announced text)`.
-type Announcement = (String, String);
+/// A screen reader announcement, as `(live region name, announced text)`. The announcer has no name.
+type Announcement = (Option<String>, String);
 
 #[test]
 fn linux_activation_is_announced_once() {
@@ -50,19 +45,17 @@ fn long_session_is_announced_once() {
     let page = Page::open("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance_prompt);
     let announcements = record_announcements(&page, |page| {
-        for _ in 0..8 {
-            page.paste(&"pwd\n".repeat(100));
-            page.await_prompt(LINUX.instance_prompt);
+        for batch in 0..8 {
+            page.paste(&format!("{}echo batch {batch}\n", "pwd\n".repeat(100)));
+            await_announcement(page, &format!("batch {batch}"));
         }
         page.wait_for("old output to collapse", || {
-            page.eval::<bool>(
-                "document.querySelector('[role=log] > .block[aria-live=off]') !== null",
-            )
-            .then_some(())
+            page.eval::<bool>("document.querySelector('[role=log] > .block > .segment') !== null")
+                .then_some(())
         });
     });
 
-    let announced = announced_in(&announcements, OUTPUT_REGION).concat();
+    let announced = announcer_text(&announcements);
     assert_eq!(announced.matches("/home/").count(), 800);
     assert_eq!(page.output().matches("/home/").count(), 800);
 }
@@ -74,7 +67,7 @@ fn accessibility_tree_contains_each_output_line_once() {
     complete_lesson(&page, &LINUX);
 
     let (text_nodes, containers): (Vec<_>, Vec<_>) = page
-        .accessible_descendants("log", OUTPUT_REGION)
+        .accessible_descendants("log", "Terminal output")
         .into_iter()
         .partition(|(role, _)| role == STATIC_TEXT_ROLE);
     let tree_text: String = text_nodes.into_iter().map(|(_, text)| text).collect();
@@ -105,26 +98,20 @@ fn assert_lesson_announced_once(lesson: &Lesson) {
     let titles = step_titles(&page);
     let announcements = record_announcements(&page, |page| complete_lesson(page, lesson));
 
-    let announced_lines: Vec<_> = announced_in(&announcements, OUTPUT_REGION)
-        .into_iter()
-        .flat_map(nonblank_lines)
-        .collect();
+    let text = announcer_text(&announcements);
+    let output: String = page.eval(
+        "[...document.querySelectorAll('[role=log] .line:not(:has(.prompt))')]
+            .map(line => line.textContent).join('')",
+    );
+    let printed = nonblank_lines(&output);
+    let announced: Vec<_> = text.lines().filter(|line| printed.contains(line)).collect();
     assert_eq!(
-        announced_lines,
-        nonblank_lines(&page.output()),
+        announced, printed,
         "each line should be announced once, in order"
     );
     assert_progress(&announcements, &titles);
-    assert_eq!(announced_in(&announcements, CLUSTER_REGION), ["ACTIVE"]);
-
-    let stray_steps: Vec<_> = announcements
-        .iter()
-        .filter(|(region, text)| region != PROGRESS_REGION && text.contains("Step "))
-        .collect();
-    assert!(
-        stray_steps.is_empty(),
-        "only the progress region should announce steps: {stray_steps:?}"
-    );
+    assert_eq!(text.matches("Cluster state: ACTIVE.").count(), 1);
+    assert!(!text.contains(PASSWORD));
     page.assert_no_errors();
 }
 
@@ -134,13 +121,22 @@ fn nonblank_lines(text: &str) -> Vec<&str> {
         .collect()
 }
 
+/// Listens to each response before typing the next line.
 fn complete_lesson(page: &Page, lesson: &Lesson) {
     page.click(CONNECT_BUTTON);
-    page.await_prompt(lesson.instance_prompt);
+    await_announcement(page, "Step 2");
     for (line, prompt) in lesson.all_lines() {
+        page.execute("announcer.replaceChildren()", Vec::new());
         page.run_with_keystrokes(&line, prompt);
+        await_announcement(page, prompt.trim());
     }
     page.await_all_steps_done();
+}
+
+fn await_announcement(page: &Page, text: &str) {
+    page.wait_until(text, || {
+        page.eval::<String>("announcer.textContent").contains(text)
+    });
 }
 
 /// Returns what a screen reader would announce while `action` runs, as modeled by `announced.js`.
@@ -150,12 +146,17 @@ fn record_announcements(page: &Page, action: impl FnOnce(&Page)) -> Vec<Announce
     page.eval("window.announced")
 }
 
-fn announced_in<'a>(announcements: &'a [Announcement], region: &str) -> Vec<&'a str> {
-    announcements
-        .iter()
-        .filter(|(name, _)| name == region)
-        .map(|(_, text)| text.as_str())
-        .collect()
+/// Joins the announcements, and asserts that no other live region competed with the announcer.
+fn announcer_text(announcements: &[Announcement]) -> String {
+    let mut text = String::new();
+    for (region, words) in announcements {
+        assert!(
+            region.is_none() || region.as_deref() == Some("Queued lines"),
+            "{region:?}: {words}"
+        );
+        text += &format!("{words}\n");
+    }
+    text
 }
 
 fn step_titles(page: &Page) -> Vec<String> {
@@ -170,21 +171,16 @@ fn step_titles(page: &Page) -> Vec<String> {
 /// The learner quits during the optional password test, which completes the lesson.
 fn assert_progress(announcements: &[Announcement], titles: &[String]) {
     let total = titles.len();
-    let mut expected = Vec::new();
-    for (number, title) in (1..).zip(titles).take(total - 1).skip(1) {
-        expected.push(format!("Step {number} of {total}: {title}"));
+    let expected: Vec<_> = (2..total)
+        .map(|number| format!("Step {number} of {total}: {}.", titles[number - 1]))
+        .collect();
+    let text = announcer_text(announcements);
+    let steps: Vec<_> = text
+        .lines()
+        .filter(|line| line.starts_with("Step ") && !line.starts_with("Step 1 "))
+        .collect();
+    assert_eq!(steps, expected, "each step should be announced once");
+    for ending in ["An optional step remains.", "Check your understanding"] {
+        assert_eq!(text.matches(ending).count(), 1, "{text}");
     }
-    expected.push(format!("Lesson complete. {}", expected.last().unwrap()));
-    expected.push("No steps remaining.".to_owned());
-    assert_eq!(
-        announced_in(announcements, PROGRESS_REGION),
-        expected,
-        "each step should be announced once"
-    );
-
-    let completions = announcements
-        .iter()
-        .filter(|(_, text)| text.contains("Lesson complete"))
-        .count();
-    assert_eq!(completions, 1, "{announcements:?}");
 }

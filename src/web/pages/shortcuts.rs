@@ -7,34 +7,62 @@ use yew::prelude::*;
 
 use super::panes::Pane;
 use crate::{
-    lab::TerminalId,
-    web::{browser, effects::after_render, state::LabHandle},
+    lab::{FIRST_TERMINAL, TerminalId},
+    web::{
+        browser,
+        effects::after_render,
+        state::{Action, LabHandle},
+    },
 };
+
+/// Where F6 lands in the lesson pane, in order of preference.
+const LESSON_TARGETS: [&str; 3] = [
+    "#current-step-title",
+    "#quiz-heading",
+    "#lesson-result-title",
+];
 
 /// Listens for the lab page's keyboard shortcuts, unless they're turned off in Settings.
 ///
-/// F6 moves to the next pane. Typing a character outside a text field focuses the terminal, so the
-/// keystroke isn't lost. Space and Enter still go to the focused element.
+/// F6 moves to the next pane, and Alt-N to the next terminal. Typing a character outside a text
+/// field focuses the terminal, so the keystroke isn't lost. Space and Enter still go to the
+/// focused element.
 #[hook]
 pub fn use_shortcuts(handle: &LabHandle, pane: Pane, show_pane: &Callback<Pane>) {
     let terminal = handle.terminal_id();
     let is_enabled = handle.settings().is("keys", "on");
     let show_pane = show_pane.clone();
-    use_effect_with((terminal, is_enabled, pane), move |_| {
-        let listener = if is_enabled {
-            listen(pane, terminal, show_pane)
-        } else {
-            None
-        };
-        move || drop(listener)
-    });
+    let next = handle.model().lab().terminals().find(|id| *id > terminal);
+    let next = handle.for_terminal(next.unwrap_or(FIRST_TERMINAL));
+    use_effect_with(
+        (terminal, next.terminal_id(), is_enabled, pane),
+        move |_| {
+            let listener = if is_enabled {
+                listen(pane, terminal, next, show_pane)
+            } else {
+                None
+            };
+            move || drop(listener)
+        },
+    );
 }
 
-fn listen(pane: Pane, terminal: TerminalId, show_pane: Callback<Pane>) -> Option<EventListener> {
+fn listen(
+    pane: Pane,
+    terminal: TerminalId,
+    next: LabHandle,
+    show_pane: Callback<Pane>,
+) -> Option<EventListener> {
     let document = web_sys::window()?.document()?;
     let options = EventListenerOptions::enable_prevent_default();
     let listener = EventListener::new_with_options(&document, "keydown", options, move |event| {
         if let Some(event) = event.dyn_ref::<KeyboardEvent>() {
+            if event.alt_key() && !event.ctrl_key() && event.key() == "n" {
+                event.prevent_default();
+                next.dispatch(Action::ShowTerminal);
+                let id = next.terminal_id();
+                after_render(move || browser::focus_terminal(id));
+            }
             handle_key(event, pane, terminal, &show_pane);
         }
     });
@@ -86,6 +114,9 @@ fn focus_next_pane(
         // The terminal can always take focus, which guarantees that the recursion ends.
         if next == Pane::Terminal {
             browser::focus_terminal(terminal);
+            return;
+        }
+        if next == Pane::Lesson && LESSON_TARGETS.into_iter().any(browser::focus_first) {
             return;
         }
         browser::focus(next.id());

@@ -15,7 +15,7 @@ use crate::{
 
 const DIALOG_ID: &str = "settings";
 
-const SHORTCUTS: [(&str, &str); 14] = [
+const SHORTCUTS: [(&str, &str); 15] = [
     ("↑ ↓", "Browse command history"),
     (
         "Ctrl-R",
@@ -40,8 +40,10 @@ const SHORTCUTS: [(&str, &str); 14] = [
     ("Ctrl-Y", "Paste the text that you cut"),
     (
         "F6, Shift-F6",
-        "Move to the next or previous panel (unless app keyboard shortcuts are off)",
+        "Move between the current step, the terminal, and the cluster panel (unless app keyboard \
+         shortcuts are off)",
     ),
+    ("Alt-N", "Switch to the next terminal (except on macOS)"),
     (
         "Any letter",
         "Jump to the terminal when you aren't in a text field (unless app keyboard shortcuts are \

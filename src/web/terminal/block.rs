@@ -9,7 +9,7 @@ use crate::view::Block;
 
 /// If a block has more lines than this, its output is rendered as plain text instead of as one
 /// styled element per line.
-pub const MAX_STYLED_LINES: usize = 1_000;
+const MAX_STYLED_LINES: usize = 1_000;
 
 /// The number of lines in each segment of plain text. The browser lays out full segments on demand,
 /// and `.segment.full` in `terminal.css` reserves this many lines for each.
@@ -79,7 +79,7 @@ fn styled_line(index: usize, line: &Text, ends_block: bool) -> Html {
     );
 
     // Without a key, Yew would reuse this element for a different line when lines are added, and
-    // screen readers would announce it again.
+    // a screen reader would lose its place.
     html! { <span key={index} {class}>{ for line.0.iter().map(styled_span) }{ newline }</span> }
 }
 
@@ -119,7 +119,7 @@ fn long_output(block_id: u64, lines: &[Text]) -> Html {
     }
 }
 
-/// Renders lines as plain text that screen readers don't announce.
+/// Renders lines as plain text.
 ///
 /// The text is split into segments that the browser lays out only when they scroll into view.
 pub fn unstyled_lines<'a>(lines: impl IntoIterator<Item = &'a Text>) -> Html {
@@ -141,5 +141,5 @@ pub fn unstyled_lines<'a>(lines: impl IntoIterator<Item = &'a Text>) -> Html {
     if line_count > 0 {
         segments.push(html! { <div class="segment">{ text }</div> });
     }
-    html! { <div class="block" aria-live="off">{ segments }</div> }
+    html! { <div class="block">{ segments }</div> }
 }

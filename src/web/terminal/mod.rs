@@ -1,6 +1,6 @@
 //! The lab's terminals.
 //!
-//! [`terminals`] renders a toolbar, a scrollback, and a prompt line for each terminal. The
+//! [`terminals`] renders a toolbar, and a scrollback and prompt line for each terminal. The
 //! scrollback comes from a [`Screen`](crate::view::Screen), which groups output into blocks (one
 //! per command) and blocks into pages. A block or page is rendered again only when it changes, so
 //! long sessions stay fast.

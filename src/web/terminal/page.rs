@@ -45,7 +45,7 @@ fn PageView(props: &PageProps) -> Html {
     let page = &props.page;
 
     // Once a page is plain text, it stays that way even after an undo. Switching back would create
-    // new elements, which screen readers would announce.
+    // new elements, and a screen reader would lose its place.
     let is_plain_text = use_state_eq(|| props.is_old);
     let setter = is_plain_text.setter();
     use_effect_with(props.is_old, |is_old| {

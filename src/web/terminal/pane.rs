@@ -1,4 +1,4 @@
-//! Assembles each terminal from its toolbar, scrollback, and prompt line.
+//! Assembles the toolbar and each terminal's scrollback and prompt line.
 
 use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, Element, HtmlInputElement};
@@ -6,7 +6,6 @@ use yew::prelude::*;
 
 use super::{
     auto_scroll::use_auto_scroll,
-    block::MAX_STYLED_LINES,
     double_click::extend_selection,
     find::{search_bar, search_field_id},
     names::{accessible_name, output_id},
@@ -30,7 +29,34 @@ use crate::{
 ///
 /// Hidden terminals stay mounted so that they keep their state, such as a partially typed line.
 pub fn terminals(handle: &LabHandle) -> Html {
+    html! { <><Terminals handle={handle.clone()} />{ plain_text::dialog() }</> }
+}
+
+#[derive(PartialEq, Properties)]
+struct TerminalsProps {
+    handle: LabHandle,
+}
+
+/// The terminals share one toolbar. If a tab disappeared along with its terminal, a screen reader
+/// would miss that the focus had moved to the other prompt.
+#[function_component]
+fn Terminals(TerminalsProps { handle }: &TerminalsProps) -> Html {
     let model = handle.model();
+    let terminal = model.active_terminal();
+    let active = handle.for_terminal(terminal);
+    let searched = use_state_eq(|| None);
+    let previous_view = use_mut_ref(|| "all");
+    let set_searched = searched.setter();
+    let open_search = Callback::from(move |()| {
+        set_searched.set(Some(terminal));
+        after_render(move || browser::focus(&search_field_id(terminal)));
+    });
+    let set_searched = searched.setter();
+    let close_search = Callback::from(move |()| {
+        set_searched.set(None);
+        browser::focus_terminal(terminal);
+    });
+
     // Yew ignores `key` attributes unless every sibling has one, so the terminals go in their own
     // list. Without keys, a new terminal could reuse a closed terminal's elements.
     let panes: Html = model
@@ -42,7 +68,15 @@ pub fn terminals(handle: &LabHandle) -> Html {
             html! { <TerminalPane key={id} handle={handle.for_terminal(id)} {hidden} /> }
         })
         .collect();
-    html! { <>{ panes }{ plain_text::dialog() }</> }
+    html! {
+        <div class="terminals">
+            { toolbar(&active, &open_search, &mut previous_view.borrow_mut()) }
+            if *searched == Some(terminal) {
+                { search_bar(&active, close_search) }
+            }
+            { panes }
+        </div>
+    }
 }
 
 #[derive(Clone, PartialEq, Properties)]
@@ -57,27 +91,11 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
     let terminal = handle.terminal_id();
     let screen = &handle.terminal().screen;
     let auto_scroll = use_auto_scroll(handle.terminal().submitted_lines());
-    let is_searching = use_state_eq(|| false);
-    let previous_view = use_mut_ref(|| "all");
 
     let on_jump = Callback::from(move |_| {
         auto_scroll.jump_to_latest.emit(());
         browser::focus_terminal(terminal);
     });
-    let open_search = {
-        let is_searching = is_searching.setter();
-        Callback::from(move |()| {
-            is_searching.set(true);
-            after_render(move || browser::focus(&search_field_id(terminal)));
-        })
-    };
-    let close_search = {
-        let is_searching = is_searching.setter();
-        Callback::from(move |()| {
-            is_searching.set(false);
-            browser::focus_terminal(terminal);
-        })
-    };
 
     html! {
         <section
@@ -86,10 +104,6 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
             hidden={*hidden}
             data-busy={screen.prompt().is_none().to_string()}
         >
-            { toolbar(handle, &open_search, &mut previous_view.borrow_mut()) }
-            if *is_searching && !*hidden {
-                { search_bar(handle, close_search) }
-            }
             <div
                 class="scroller"
                 ref={auto_scroll.scroller}
@@ -106,7 +120,7 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
                         role="log"
                         id={output_id(terminal)}
                         aria-label={accessible_name(terminal, " output")}
-                        aria-live="polite"
+                        aria-live="off"
                         class="log"
                     >
                         { scrollback(screen) }
@@ -123,9 +137,6 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
                 />
             }
             { touch_row(handle) }
-            <p class="visually-hidden" role="status" aria-label="Output length">
-                { long_output_announcement(handle) }
-            </p>
         </section>
     }
 }
@@ -173,21 +184,4 @@ fn truncation_notice() -> String {
         "Older output was discarded. The terminal keeps the last {SCREEN_LINES} lines of output. \
          If you reload the page, up to {SAVED_LINES} of the most recent lines are restored."
     )
-}
-
-/// Returns the message that screen readers announce when output is too long to read aloud.
-///
-/// The message includes the command's number so that it differs from the previous message. Screen
-/// readers announce a live region only when its text changes.
-fn long_output_announcement(handle: &LabHandle) -> String {
-    match handle.terminal().screen.last() {
-        Some(last) if last.visible_lines().len() > MAX_STYLED_LINES => {
-            format!(
-                "Command {} printed {} lines.",
-                last.id + 1,
-                last.visible_lines().len() - 1
-            )
-        }
-        _ => String::new(),
-    }
 }

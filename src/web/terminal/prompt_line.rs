@@ -67,14 +67,14 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
     html! {
         <>
             <div class={classes!("prompt-line", prompt.is_none().then_some("busy"))}>
-                <span class="prompt" id={prompt_id.clone()}>{ text_node(&prompt_text) }</span>
+                // As the input's description, each new prompt would be spoken before the output.
+                <span class="prompt" id={prompt_id}>{ text_node(&prompt_text) }</span>
                 <input
                     ref={input}
                     id={browser::terminal_input_id(terminal)}
                     type={if is_masked { "password" } else { "text" }}
                     aria-label={accessible_name(terminal, " input")}
                     {placeholder}
-                    aria-describedby={prompt_id}
                     enterkeyhint="send"
                     autocapitalize="off"
                     autocorrect="off"
