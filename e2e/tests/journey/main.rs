@@ -52,6 +52,7 @@ mod reloads;
 mod review;
 mod runbook_tabs;
 mod steps_in_view;
+mod zoom;
 
 /// Tests that need the release build.
 mod shipped {

@@ -8,7 +8,8 @@ use crate::{
     page::Page,
 };
 
-const LAPTOP: (u32, u32) = (1366, 768);
+/// A 1366x768 screen, less the browser's toolbars.
+const LAPTOP: (u32, u32) = (1366, 641);
 const TABLET: (u32, u32) = (768, 1024);
 const PHONE: (u32, u32) = (360, 740);
 
@@ -47,9 +48,14 @@ fn assert_steps_in_view(size: (u32, u32), is_selected: impl Fn(&str) -> bool) {
         page.goto(&format!("#/lesson/{}", lesson.id));
         for step in &lesson.steps {
             let name = format!("{}/{}", lesson.id, step.id);
-            page.wait_until(&name, || {
-                page.current_steps() == [&*step.id] && page.has_button("Show me")
-            });
+            await_step(&page, &step.id);
+            // The overview comes first, so it can push the first step out of view.
+            let has_room = size == LAPTOP && is_activation(&lesson.id);
+            if step.id == lesson.steps[0].id && !has_room {
+                page.await_in_view(".overview .prose > :first-child");
+                page.click("Show me");
+                continue;
+            }
             let mut hidden: Vec<String> = page.eval(HIDDEN_PARTS);
             if size == PHONE {
                 for pane in ["Lesson", "Terminal"] {
@@ -61,9 +67,80 @@ fn assert_steps_in_view(size: (u32, u32), is_selected: impl Fn(&str) -> bool) {
             page.click("Show me");
         }
         page.await_all_steps_done();
+        if size == LAPTOP && is_activation(&lesson.id) {
+            assert_ending_in_view(&page, lesson.questions.len());
+        }
         page.assert_no_errors();
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+fn await_step(page: &Page, id: &str) {
+    page.wait_until(id, || {
+        if page.has_button("Skip the question") {
+            page.click("Skip the question");
+            // The answer stays in view until the learner has read it.
+            page.await_in_view(".step-result");
+            page.execute(
+                "document.getElementById('step-start').scrollIntoView()",
+                Vec::new(),
+            );
+        }
+        page.current_steps() == [id] && page.has_button("Show me")
+    });
+}
+
+fn assert_ending_in_view(page: &Page, questions: usize) {
+    for number in 1..=questions {
+        page.await_text(&format!("{number} of {questions}"));
+        page.await_in_view(".lesson-summary");
+        page.with_element("document.querySelector('.question input')", async |field| {
+            field.click().await
+        });
+        page.send_keys("1");
+        page.click("Check answer");
+        page.await_in_view(".quiz-feedback .callout, .question > .row");
+        page.click("Continue");
+    }
+    page.await_text(&format!("of {questions} correct"));
+    page.await_in_view(".lesson-summary, .milestones");
+}
+
+#[test]
+fn both_regions_stay_in_view_and_a_question_comes_before_its_answer() {
+    let page = open_without_delays(LAPTOP);
+    let id = "recover-in-another-region";
+    page.goto(&format!("#/lesson/{id}"));
+    let lessons = course::lessons();
+    for step in &lessons.iter().find(|lesson| lesson.id == id).unwrap().steps {
+        await_step(&page, &step.id);
+        page.await_in_view(".region[aria-label=us-west-2]");
+        page.await_in_view(".region[aria-label=us-east-1]");
+        page.await_in_view(".logins");
+        page.click("Show me");
+        if step.question.is_some() {
+            page.await_in_view(".step-question");
+            assert!(page.eval::<bool>("!document.querySelector('.step-result, .current-step')"));
+            page.click("Skip the question");
+            page.await_text(&format!("Done: {}", step.title));
+        }
+    }
+    page.await_all_steps_done();
+    page.click("Users");
+    page.await_text("in us-east-1, the cluster that you used last");
+}
+
+#[test]
+fn a_hint_is_four_keystrokes_from_the_terminal_and_keeps_the_focus_in_view() {
+    let page = activate(3);
+    page.focus_terminal();
+    page.press_with(Key::Shift, Key::F6);
+    page.await_in_view("#current-step-title:focus");
+    for key in [Key::Tab, Key::Enter, Key::Enter] {
+        page.press(key);
+    }
+    page.await_in_view("#hints li");
+    page.await_in_view(".hints button:focus");
 }
 
 fn is_activation(id: &str) -> bool {

@@ -8,7 +8,7 @@ use png::{BitDepth, ColorType, Compression, Decoder, Encoder};
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CONNECT_BUTTON, LINUX},
+    lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX},
     page::Page,
 };
 
@@ -16,12 +16,14 @@ use crate::{
 const WIDTH: u32 = 1280;
 const HEIGHT: u32 = 760;
 
+const MISTAKE: &str = "loginHSM CO admin password";
+
 const CHARACTERS_PER_FRAME: usize = 5;
 
-// How long to show each kind of frame: typing, command output, and the final screen.
+// How long to show each kind of frame: typing, command output, and the coach's note or the last screen.
 const TYPING_DELAY_MS: u16 = 90;
 const READING_DELAY_MS: u16 = 1_200;
-const FINAL_DELAY_MS: u16 = 5_000;
+const STUDYING_DELAY_MS: u16 = 5_000;
 
 /// The maximum number of colors in an 8-bit indexed PNG.
 const PALETTE_SIZE: usize = 256;
@@ -75,20 +77,35 @@ fn record_activation() -> Vec<Frame> {
     page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance_prompt);
 
+    let [start, list, log_in, change, confirm, verify, _quit] = LINUX.activation_lines();
+    for (line, prompt) in [start, list] {
+        page.run(&line, prompt);
+    }
+
     let mut frames = vec![capture_frame(&page, READING_DELAY_MS)];
-    // Stop before the last line, `quit`.
-    for (line, prompt) in LINUX.activation_lines().into_iter().take(6) {
+    for (line, prompt) in [
+        (MISTAKE.to_owned(), CMU_PROMPT),
+        log_in,
+        change,
+        confirm,
+        verify,
+    ] {
         for characters in line.as_bytes().chunks(CHARACTERS_PER_FRAME) {
             page.type_text(str::from_utf8(characters).expect("commands should be ASCII"));
             frames.push(capture_frame(&page, TYPING_DELAY_MS));
         }
         page.press(Key::Enter);
         page.await_prompt(prompt);
-        frames.push(capture_frame(&page, READING_DELAY_MS));
+        if line == MISTAKE {
+            page.await_in_view(".note.mistake");
+            frames.push(capture_frame(&page, STUDYING_DELAY_MS));
+        } else {
+            frames.push(capture_frame(&page, READING_DELAY_MS));
+        }
     }
 
     page.await_cluster_state("ACTIVE");
-    frames.push(capture_frame(&page, FINAL_DELAY_MS));
+    frames.push(capture_frame(&page, STUDYING_DELAY_MS));
     frames
 }
 
