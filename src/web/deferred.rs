@@ -19,7 +19,7 @@ use super::{
     settings::{self, SettingsDialog},
     state::{LabHandle, panel::PanelTab},
     storage::{self, BrowserStorage, OpenedLab},
-    teaching,
+    teaching, terminal,
 };
 use crate::{
     course::{Exercise, Inline, Lesson},
@@ -64,6 +64,8 @@ pub(super) struct LearnerPages {
     pub account_diagram: fn(&Lab, &Pulses) -> Html,
     pub ask_before: fn(&LabHandle, Html) -> Html,
     pub ending: fn(&LabHandle) -> Html,
+    pub preset_picker: fn(&LabHandle, bool) -> Html,
+    pub search_bar: fn(&LabHandle, Callback<()>) -> Html,
     pub why: fn(&LabHandle) -> Html,
     pub with_terms: fn(&[Inline], &mut Vec<&'static Term>) -> Html,
     pub search_scenarios: fn(&str) -> pages::ScenarioSearch,
@@ -81,6 +83,8 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
     account_diagram: panel::account_diagram,
     ask_before: lesson::ask_before,
     ending: lesson::ending,
+    preset_picker: lesson::preset_picker,
+    search_bar: terminal::search_bar,
     why: lesson::why,
     with_terms: lesson::with_terms,
     search_scenarios: pages::search_scenarios,

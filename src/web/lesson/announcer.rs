@@ -47,7 +47,7 @@ fn Announcer(AnnouncerProps { handle }: &AnnouncerProps) -> Html {
             let rerender = rerender.clone();
             let main = browser::element("main")?;
             Some(EventListener::new(&main, event, move |_| {
-                rerender.force_update()
+                rerender.force_update();
             }))
         });
         move || drop(listeners)

@@ -39,7 +39,7 @@ pub use demonstration::demonstration_status;
 pub(super) use ending::ending;
 pub use lesson_pane::lesson_pane;
 pub use notes::notes;
-pub(super) use presets::{system_name, system_picker};
+pub(super) use presets::{preset_picker, system_name, system_picker};
 pub(super) use prose::{list_item, paragraph, prose};
 pub use sandbox_pane::sandbox_pane;
 pub(super) use sandbox_pane::{preset_section, tools};

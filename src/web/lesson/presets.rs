@@ -8,6 +8,7 @@ use crate::{
     web::{
         addresses::LabAddress,
         browser,
+        state::LabHandle,
         ui::{self, Badge, Button, Card, Dialog, Icon, Segmented, Tone},
     },
 };
@@ -41,6 +42,12 @@ const GROUPS: [(&str, &[Preset]); 3] = [
         &[Preset::ActiveCluster, Preset::Keys, Preset::NonFipsCluster],
     ),
 ];
+
+/// Renders the picker. Call this only through [`deferred`](crate::web::deferred).
+pub(crate) fn preset_picker(handle: &LabHandle, in_task_editor: bool) -> Html {
+    let start = handle.model().lab().start();
+    html! { <PresetPicker preset={start.preset} flavour={start.flavour} {in_task_editor} /> }
+}
 
 #[derive(PartialEq, Properties)]
 pub struct PresetPickerProps {

@@ -3,16 +3,13 @@
 use dojo_cluster::{aws_cli, cloudhsm_cli, cmu, kmu};
 use yew::prelude::*;
 
-use super::{
-    code_block::code_block,
-    presets::{PresetPicker, system_name},
-    undo_controls::undo_controls,
-};
+use super::{code_block::code_block, presets::system_name, undo_controls::undo_controls};
 use crate::{
     host::{Flavour, Preset},
     lab::Start,
     view,
     web::{
+        deferred,
         elements::{table, text_element},
         state::LabHandle,
         ui::{Badge, Button, Callout, Tone},
@@ -55,7 +52,7 @@ pub fn preset_section(handle: &LabHandle, in_task_editor: bool) -> Html {
             <div class="row">
                 <h2>{ preset.title() }</h2>
                 <Badge label={system_name(flavour)} />
-                <PresetPicker {preset} {flavour} {in_task_editor} />
+                { deferred::learner_pages().map(|pages| (pages.preset_picker)(handle, in_task_editor)) }
             </div>
             <p>{ view::purpose(preset) }</p>
             { credentials(preset) }

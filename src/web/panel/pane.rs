@@ -10,6 +10,7 @@ use super::{
     tabs::{tab_list, tab_panels},
 };
 use crate::web::{
+    deferred,
     effects::use_has_appeared,
     state::{LabHandle, panel::PanelChange},
     ui::{Badge, Button, Icon, Status, Tone, Variant},
@@ -17,18 +18,21 @@ use crate::web::{
 
 /// Renders the cluster panel: its tabs, the cluster's state, and any pending AWS operation.
 pub fn cluster_panel(handle: &LabHandle) -> Html {
-    html! { <ClusterPanel handle={handle.clone()} /> }
+    let has_every_tab = deferred::learner_pages().is_some();
+    html! { <ClusterPanel handle={handle.clone()} {has_every_tab} /> }
 }
 
 #[derive(PartialEq, Properties)]
 struct ClusterPanelProps {
+    /// Causes a render when the remaining tabs have loaded.
+    has_every_tab: bool,
     handle: LabHandle,
 }
 
 /// The tab's contents come a moment late, so that the lesson and the prompt appear sooner. The tab
 /// list can't, because a screen reader would take its selected tab for the focus.
 #[function_component]
-fn ClusterPanel(ClusterPanelProps { handle }: &ClusterPanelProps) -> Html {
+fn ClusterPanel(ClusterPanelProps { handle, .. }: &ClusterPanelProps) -> Html {
     let state = handle.model().panel();
     // An editor needs more room than the other tabs.
     let is_editing = handle.model().lab().editing(handle.terminal_id()).is_some();

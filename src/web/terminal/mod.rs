@@ -23,4 +23,5 @@ mod prompt_line;
 mod toolbar;
 mod touch;
 
+pub(super) use find::search_bar;
 pub use pane::terminals;

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::{
     auto_scroll::use_auto_scroll,
     double_click::extend_selection,
-    find::{search_bar, search_field_id},
+    find::search_field_id,
     names::{accessible_name, output_id},
     page::scrollback,
     plain_text,
@@ -18,7 +18,7 @@ use super::{
 use crate::{
     view::{SAVED_LINES, SCREEN_LINES},
     web::{
-        browser,
+        browser, deferred,
         effects::after_render,
         state::LabHandle,
         ui::{Button, Icon},
@@ -29,18 +29,21 @@ use crate::{
 ///
 /// Hidden terminals stay mounted so that they keep their state, such as a partially typed line.
 pub fn terminals(handle: &LabHandle) -> Html {
-    html! { <><Terminals handle={handle.clone()} />{ plain_text::dialog() }</> }
+    let can_search = deferred::learner_pages().is_some();
+    html! { <><Terminals handle={handle.clone()} {can_search} />{ plain_text::dialog() }</> }
 }
 
 #[derive(PartialEq, Properties)]
 struct TerminalsProps {
+    /// Causes a render when the search bar has loaded.
+    can_search: bool,
     handle: LabHandle,
 }
 
 /// The terminals share one toolbar. If a tab disappeared along with its terminal, a screen reader
 /// would miss that the focus had moved to the other prompt.
 #[function_component]
-fn Terminals(TerminalsProps { handle }: &TerminalsProps) -> Html {
+fn Terminals(TerminalsProps { handle, .. }: &TerminalsProps) -> Html {
     let model = handle.model();
     let terminal = model.active_terminal();
     let active = handle.for_terminal(terminal);
@@ -72,7 +75,11 @@ fn Terminals(TerminalsProps { handle }: &TerminalsProps) -> Html {
         <div class="terminals">
             { toolbar(&active, &open_search, &mut previous_view.borrow_mut()) }
             if *searched == Some(terminal) {
-                { search_bar(&active, close_search) }
+                if let Some(pages) = deferred::learner_pages() {
+                    { (pages.search_bar)(&active, close_search) }
+                } else {
+                    <p class="find">{ "Loading…" }</p>
+                }
             }
             { panes }
         </div>

@@ -6,13 +6,19 @@ use crate::{
     shipped::offline::OFFLINE_READY,
 };
 
+/// A lab on a phone doesn't get this particular message, so the window shrinks after it appears.
+fn open_with_notification(width: u32, height: u32) -> Page {
+    let page = Page::open_with_service_worker(LINUX.route);
+    page.click(CONNECT_BUTTON);
+    page.await_text(OFFLINE_READY);
+    page.resize(width, height);
+    page
+}
+
 #[test]
 fn notification_leaves_the_step_and_the_terminal_uncovered() {
     for (width, height) in [(1440, 900), (360, 740)] {
-        let page = Page::open_with_service_worker(LINUX.route);
-        page.resize(width, height);
-        page.click(CONNECT_BUTTON);
-        page.await_text(OFFLINE_READY);
+        let page = open_with_notification(width, height);
 
         for selector in [".current-step .code-block", ".scroller"] {
             let overlaps = format!(
@@ -34,13 +40,10 @@ fn notification_leaves_the_step_and_the_terminal_uncovered() {
 
 #[test]
 fn notification_does_not_move_or_resize_the_lab_on_phone() {
-    let page = Page::open_in_frame(LINUX.route, 360, 740);
-    page.await_button(CONNECT_BUTTON);
-
-    let positions =
-        "[page.button('Connect to the client instance'), document.querySelector('main')]
+    let page = open_with_notification(360, 740);
+    let positions = "[...document.querySelectorAll('.pane-switcher, main')]
         .map(element => element.getBoundingClientRect().bottom)";
     let before: Vec<f64> = page.eval(positions);
-    page.await_text(OFFLINE_READY);
+    page.wait_until("the message to go", || !page.text().contains(OFFLINE_READY));
     assert_eq!(page.eval::<Vec<f64>>(positions), before);
 }
