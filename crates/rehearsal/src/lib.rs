@@ -20,6 +20,7 @@ mod placeholders;
 mod rehearsal;
 mod report;
 mod run;
+mod syntax;
 
 pub use document::{Correction, Document, Kind, Place, Step};
 pub use outcome::{Finding, Outcome, Status};

@@ -9,6 +9,7 @@ use super::{
     quoting::Scanner,
     vocabulary::{self, Target},
 };
+use crate::syntax::{self, Invocation};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Command {
@@ -31,6 +32,16 @@ impl Command {
         regex!(r"[\w-]+")
             .find_iter(&self.text)
             .map(|word| word.as_str())
+    }
+
+    pub fn invocations(&self) -> Vec<Invocation> {
+        syntax::invocations(&self.text)
+    }
+
+    /// Returns `true` if the command is for an HSM tool, or runs one or the CloudHSM API.
+    pub fn is_cloudhsm(&self) -> bool {
+        matches!(self.target, Target::Tool(_))
+            || self.invocations().iter().any(Invocation::is_cloudhsm)
     }
 
     pub fn connects(&self) -> bool {

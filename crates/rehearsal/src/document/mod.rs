@@ -104,6 +104,8 @@ pub struct Step {
     /// Why the step can't be undone on a real cluster, if it can't.
     pub irreversible: Option<&'static str>,
     pub(crate) commands: Vec<Command>,
+    /// The lines that look like a command, or part of one, but aren't in `commands`.
+    pub(crate) unread: Vec<UnreadLine>,
     /// Whether the prose asks for a change that a rehearsal can't make, such as in the console.
     pub(crate) has_manual_change: bool,
     /// Text that a "Passes if" paragraph requires in the output of this step's section.
@@ -117,6 +119,14 @@ pub struct Step {
     prose_answers: Vec<String>,
     form: Form,
     range: Range<usize>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct UnreadLine {
+    pub line: usize,
+    pub text: String,
+    /// A sentence that says why the line wasn't run and what to change.
+    pub reason: &'static str,
 }
 
 impl Step {

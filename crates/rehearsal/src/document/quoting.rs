@@ -31,6 +31,10 @@ impl Scanner {
         self.is_continued || self.depth > 0 || self.document.is_some() || !self.stack.is_empty()
     }
 
+    pub fn is_in_document(&self) -> bool {
+        self.document.is_some()
+    }
+
     /// Reads a line, and returns the quoting at each of its bytes.
     pub fn scan(&mut self, line: &str) -> Vec<Quoting> {
         if let Some((delimiter, quoting)) = &self.document {
