@@ -73,3 +73,47 @@ fn the_report_escapes_the_documents_markup() {
         "{report}"
     );
 }
+
+#[test]
+fn the_lab_supplies_what_the_reader_need_not_choose() {
+    for code in [
+        "aws cloudhsmv2 create-hsm --cluster-id [TARGET] --availability-zone <where>",
+        "aws cloudhsmv2 describe-clusters --filters clusterIds=YOUR_CLUSTER_ID --region [REGION]",
+        "sudo /opt/cloudhsm/bin/configure-cli -a <HSM IP addresses>",
+        "login --username <me> --role admin --password co12345\n\
+         user create --username <new-hire> --role crypto-user --password Own-Passw0rd",
+        "login --username alice --role crypto-user --password password1\n\
+         key generate-symmetric aes --label <x> --key-length-bytes 32\n\
+         key delete --filter key-reference=<y>",
+    ] {
+        let rehearsal = rehearse(&block(code), Preset::ActiveCluster, &[]);
+        assert_eq!(
+            statuses(&rehearsal),
+            [Status::Ran],
+            "{}",
+            transcript(&rehearsal)
+        );
+    }
+}
+
+#[test]
+fn position_decides_what_is_requested_and_what_is_secret() {
+    let source = block(
+        "docker run <image> <count>\nsleep <count>\nexport A=b CLOUDHSM_PIN=<both>\n\
+         export CLOUDHSM_PIN=<who>:<what>\necho <adminPin> <ADMINPW> <pat.token> \"[INFO] ok\"\n\
+         aws ec2 describe-vpcs --query '[ID]' | tr [A-Z] x\n[ -f a ] && echo ${A[KEY]}",
+    );
+    let rehearsal = open(&source, world(Preset::Single, Flavour::Linux), &[]);
+    let missing = rehearsal.missing_values([0]);
+    let found: Vec<_> = missing.iter().map(|it| (&*it.name, it.is_secret)).collect();
+    assert_eq!(
+        found,
+        [
+            ("count", false),
+            ("both", true),
+            ("what", true),
+            ("adminPin", true),
+            ("ADMINPW", true)
+        ]
+    );
+}
