@@ -22,7 +22,7 @@ mod report;
 mod run;
 mod syntax;
 
-pub use document::{Correction, Document, Kind, Place, Step};
+pub use document::{Correction, Document, Kind, Place, Step, decode};
 pub use outcome::{Finding, Outcome, Status};
 pub use placeholders::Placeholder;
 pub use rehearsal::{Action, Plan, Rehearsal, Stop};

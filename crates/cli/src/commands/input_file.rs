@@ -10,6 +10,11 @@ use dojo_classroom::exchange_file;
 ///
 /// Returns a message for the user if the file can't be read, is too large, or isn't text.
 pub(crate) fn read(path: &Path) -> Result<String, String> {
+    exchange_file::decode_text(&read_bytes(path)?)
+}
+
+/// Like [`read`], but leaves decoding, and rejecting a file that's too large, to the caller.
+pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
     File::open(path)
         .and_then(|file| {
@@ -17,5 +22,5 @@ pub(crate) fn read(path: &Path) -> Result<String, String> {
                 .read_to_end(&mut bytes)
         })
         .map_err(|error| format!("the file can't be read: {error}"))?;
-    exchange_file::decode_text(&bytes)
+    Ok(bytes)
 }

@@ -1,12 +1,13 @@
 //! Separates a code block's commands from its prompts, answers, comments, and output.
 
-use std::iter::Peekable;
+use std::{collections::BTreeSet, iter::Peekable};
 
 use dojo_world::host::Flavour;
 
 use super::{
-    Kind, Step, prose,
+    COMMANDS_MAX, Distribution, Form, Kind, Step, prose,
     quoting::Scanner,
+    shape,
     vocabulary::{self, Target},
 };
 use crate::syntax::{self, Invocation};
@@ -22,9 +23,12 @@ pub(crate) struct Command {
     pub host: Option<Flavour>,
     /// Whether the runbook states `host`, which is otherwise inferred from the syntax.
     pub is_labeled: bool,
-    /// Whether the runbook also has a version for the other operating system.
+    /// Whether the runbook also has a version for another operating system or distribution.
     pub has_alternative: bool,
     pub answers: Vec<Answer>,
+    pub(super) distribution: Option<Distribution>,
+    /// Whether another distribution's version was selected instead.
+    pub(super) is_other_distribution: bool,
 }
 
 impl Command {
@@ -49,7 +53,16 @@ impl Command {
     }
 
     pub fn runs_on(&self, flavour: Flavour) -> bool {
-        self.host.is_none_or(|host| host == flavour)
+        !self.is_other_distribution && self.host.is_none_or(|host| host == flavour)
+    }
+
+    /// Returns `true` if the output is likely to quote commands, as help text and scripts do.
+    pub(super) fn prints_commands(&self) -> bool {
+        self.invocations().last().is_some_and(|last| {
+            last.outputs.is_empty()
+                && (["cat", "history", "man", "ps", "grep"].contains(&last.program())
+                    || ["help", "--help", "-h"].iter().any(|word| last.has(word)))
+        })
     }
 }
 
@@ -96,6 +109,21 @@ pub(super) const fn language_for(kind: Kind) -> &'static str {
     }
 }
 
+/// Returns `true` if a fence's label says that nothing in it is meant to run.
+pub(super) fn is_declared_inert(info: &str) -> bool {
+    ["output", "log", "mermaid", "manual"].contains(&&*language_name(info))
+}
+
+/// Returns `true` if `line` opens a group of shell commands, as opposed to a JSON object.
+fn opens_group(line: &str, next: Option<&str>) -> bool {
+    line.trim() == "{"
+        && next.map(str::trim).is_some_and(|next| {
+            next.starts_with('#')
+                || !next.starts_with(['"', '{', '[']) && vocabulary::known_command(next).is_some()
+                || shape::has_option(next) && vocabulary::resembles_command(next)
+        })
+}
+
 fn comment(line: &str) -> Option<&str> {
     ["#", "::", "REM ", "rem ", "// "]
         .iter()
@@ -137,32 +165,69 @@ pub(super) fn classify(code: &str, info: &str, follows_output_cue: bool) -> (Kin
             (Kind::Commands, false)
         }
         _ if (is_shell || is_plain) && is_known(first) => (Kind::Commands, follows_output_cue),
+        _ if (is_shell || is_plain) && opens_group(first, lines.clone().nth(1)) => {
+            (Kind::Commands, false)
+        }
         _ if follows_output_cue && language != "shell" => (Kind::Output, is_shell),
         _ if is_shell && !vocabulary::is_output(first) => (Kind::Commands, false),
+        _ if shape::is_command(first) && shape::is_cloudhsm(first) => (Kind::Commands, true),
         _ if !is_shell && !is_plain => (Kind::Manual, is_known(first)),
-        _ if vocabulary::resembles_command(first) || lines.any(is_known) => (Kind::Commands, true),
+        _ if vocabulary::resembles_command(first)
+            || lines.any(|line| {
+                is_known(line) && !shape::is_sentence(line) && !line.starts_with(['{', '['])
+            }) =>
+        {
+            (Kind::Commands, true)
+        }
         _ => (Kind::Output, true),
     }
 }
 
-pub(super) fn commands(step: &Step) -> Vec<Command> {
+/// Returns `true` if a line of a shell transcript is a command, even though it has no prompt.
+fn lacks_prompt(raw: &str, known: Option<Target>, is_listing: bool) -> bool {
+    raw.starts_with('#')
+        || matches!(known, Some(Target::Tool(_) | Target::Foreground))
+        || regex!(r"^(aws|openssl|sudo|/opt/cloudhsm/bin/[\w-]+) ").is_match(raw)
+        || !is_listing && raw.starts_with(char::is_lowercase) && shape::is_command(raw)
+}
+
+const fn host_of(target: Target) -> Option<Flavour> {
+    match target {
+        Target::Bash => Some(Flavour::Linux),
+        Target::Cmd | Target::PowerShell => Some(Flavour::Windows),
+        _ => None,
+    }
+}
+
+/// Returns a block's commands, and the line numbers of its sample output.
+pub(super) fn commands(step: &Step) -> (Vec<Command>, BTreeSet<usize>) {
     let language = language_name(&step.language);
     let shell = shell_of(&language);
     let mut commands: Vec<Command> = Vec::new();
     let mut host = step.host;
+    let mut distribution = step.distribution;
+    let mut output = BTreeSet::new();
+    let mut is_listing = false;
+    let is_script = step.form == Form::Script;
     // Whether an unfamiliar line is more likely to be output than a command.
     let mut in_output = false;
     let mut has_shell_prompt = false;
     let mut is_root = false;
     let mut lines = (step.line..).zip(step.code.lines()).peekable();
-    while let Some((line, raw)) = lines.next() {
-        let text = raw.trim_start_matches([' ', '\t']);
+    while let Some((line, raw)) = lines.next()
+        && commands.len() <= COMMANDS_MAX
+    {
+        let text = raw.trim_start_matches([' ', '\t', '\u{a0}']);
         if text.is_empty() {
+            distribution = step.distribution;
             continue;
         }
         let text = root_command(text, &language, is_root).unwrap_or(text);
         if let Some(comment) = comment(text) {
-            host = prose::host_label(comment).or(step.host);
+            if !is_script {
+                host = prose::host_label(comment).or(step.host);
+                distribution = Distribution::labeled(comment).or(step.distribution);
+            }
             in_output = false;
             continue;
         }
@@ -179,18 +244,25 @@ pub(super) fn commands(step: &Step) -> Vec<Command> {
             continue;
         }
         let known = vocabulary::known_command(text.trim_end());
-        let lacks_prompt = raw.starts_with('#')
-            || matches!(known, Some(Target::Tool(_) | Target::Foreground))
-            || regex!(r"^(aws|openssl|sudo|/opt/cloudhsm/bin/[\w-]+) ").is_match(raw);
+        let is_group = opens_group(text, lines.peek().map(|next| next.1));
+        output.insert(line);
         let target = match (&prompted, known) {
             (Some(prompted), _) => prompted.target,
-            _ if has_shell_prompt && !lacks_prompt => {
+            _ if has_shell_prompt && !lacks_prompt(raw, known, is_listing) => continue,
+            _ if in_output && raw.starts_with("  ") => continue,
+            _ if in_output
+                && known.is_some()
+                && shape::is_sentence(text)
+                && !shape::has_option(text)
+                && !text.starts_with("echo ") =>
+            {
                 continue;
             }
-            _ if in_output && raw.starts_with("  ") => continue,
+            _ if is_group => Target::Bash,
             (_, Some(Target::Shell)) => shell.unwrap_or(Target::Shell),
             (_, Some(Target::Cmd)) if shell == Some(Target::PowerShell) => Target::PowerShell,
             (_, Some(target)) => target,
+            _ if is_script => Target::Foreground,
             _ if vocabulary::is_output(text)
                 || (in_output && (shell.is_none() || !vocabulary::resembles_command(text))) =>
             {
@@ -201,6 +273,7 @@ pub(super) fn commands(step: &Step) -> Vec<Command> {
                 .filter(|shell| *shell == Target::PowerShell)
                 .unwrap_or(Target::Foreground),
         };
+        output.remove(&line);
         in_output = prompted.is_some();
         is_root |= regex!(r"^sudo (su|-[is])\b").is_match(text);
         has_shell_prompt |= in_output && !matches!(target, Target::Tool(_));
@@ -208,11 +281,7 @@ pub(super) fn commands(step: &Step) -> Vec<Command> {
             continue;
         }
         let is_labeled = host.is_some();
-        let host = host.or(match target {
-            Target::Bash => Some(Flavour::Linux),
-            Target::Cmd | Target::PowerShell => Some(Flavour::Windows),
-            _ => None,
-        });
+        let host = host.or(host_of(target));
         commands.push(Command {
             line,
             text: whole_command(text, target, host, in_output, &mut lines),
@@ -222,9 +291,12 @@ pub(super) fn commands(step: &Step) -> Vec<Command> {
             is_labeled,
             has_alternative: false,
             answers: Vec::new(),
+            distribution,
+            is_other_distribution: false,
         });
+        is_listing = in_output && commands.last().is_some_and(Command::prints_commands);
     }
-    commands
+    (commands, output)
 }
 
 fn answer(line: &str) -> Option<Answer> {

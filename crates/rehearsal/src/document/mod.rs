@@ -1,11 +1,15 @@
-//! A runbook's steps, as read from Markdown.
+//! A runbook's steps, as read from Markdown, plain text, or a shell script.
 
 mod block;
+mod distribution;
+mod format;
 mod irreversible;
 mod markdown;
 mod prose;
 pub(crate) mod quoting;
 mod rewrite;
+mod shape;
+mod unread;
 mod vocabulary;
 
 use std::{
@@ -14,9 +18,12 @@ use std::{
     rc::Rc,
 };
 
+use dojo_base::clock::Era;
 use dojo_world::host::Flavour;
 use serde::{Deserialize, Serialize};
 
+use self::distribution::Distribution;
+pub use self::format::decode;
 pub(crate) use self::{
     block::{Answer, Command},
     rewrite::fenced,
@@ -24,6 +31,7 @@ pub(crate) use self::{
 };
 
 const BYTES_MAX: usize = 1_000_000;
+const COMMANDS_MAX: usize = 5_000;
 const STEPS_MAX: usize = 2_000;
 
 /// A parsed runbook. Every code block is a step, even one that won't run.
@@ -78,6 +86,10 @@ enum Form {
     Fenced,
     Indented,
     Inline,
+    /// Lines of ordinary text, or a table cell.
+    Unfenced,
+    /// Part of a shell script, which has no sample output.
+    Script,
     /// There's no code. A new block needs this many spaces of indentation.
     Absent(usize),
 }
@@ -115,6 +127,11 @@ pub struct Step {
     /// Identifies the heading or list item that the step belongs to.
     pub(crate) section: usize,
     host: Option<Flavour>,
+    distribution: Option<Distribution>,
+    /// What `unread` is while the step's distribution is selected.
+    unread_in_any_tab: Vec<UnreadLine>,
+    /// The line numbers of the sample output between the commands.
+    output_lines: BTreeSet<usize>,
     language: String,
     prose_answers: Vec<String>,
     form: Form,
@@ -136,13 +153,51 @@ impl Step {
         self.range.start
     }
 
+    /// Returns the first command, without its prompt. It can have several lines.
+    pub fn first_command(&self) -> Option<&str> {
+        self.commands.first().map(|command| command.text.as_str())
+    }
+
+    /// Returns each line of the code, and whether it's sample output.
+    pub fn code_lines(&self) -> Vec<(&str, bool)> {
+        let is_output = |line| self.kind == Kind::Output || self.output_lines.contains(&line);
+        self.code
+            .lines()
+            .zip(self.line..)
+            .map(|(text, line)| (text, is_output(line)))
+            .collect()
+    }
+
+    /// Returns the unread lines, unless the step is for the other operating system.
+    pub(crate) fn unread_on(&self, flavour: Flavour) -> &[UnreadLine] {
+        let applies = if self.commands.is_empty() {
+            self.host.is_none_or(|host| host == flavour)
+        } else {
+            self.commands.iter().any(|command| command.runs_on(flavour))
+        };
+        if applies { &self.unread } else { &[] }
+    }
+
     /// Derives the commands from the code and the answers in the prose.
     fn read_commands(&mut self) {
-        self.commands = if self.kind == Kind::Commands {
-            block::commands(self)
-        } else {
-            Vec::new()
-        };
+        if self.kind == Kind::Commands {
+            (self.commands, self.output_lines) = block::commands(self);
+        }
+        self.unread_in_any_tab = unread::lines(self);
+        // Among real commands, a syntax summary is more likely to be a mistake.
+        let is_synopsis = |command: &Command| shape::is_synopsis(&command.text, &self.title);
+        if self.form != Form::Script
+            && !self.commands.is_empty()
+            && self
+                .commands
+                .iter()
+                .all(|it| is_synopsis(it) || it.text.ends_with(" -h"))
+            && self.commands.iter().any(is_synopsis)
+        {
+            self.commands.clear();
+            self.unread_in_any_tab.clear();
+            (self.kind, self.is_guess) = (Kind::Output, true);
+        }
         if let Some(last) = self.commands.last_mut() {
             last.answers
                 .extend(self.prose_answers.iter().map(|text| Answer::bare(text)));
@@ -155,10 +210,10 @@ impl Step {
 }
 
 impl Document {
-    /// Reads Markdown and applies `corrections`, which are keyed by [`Step::offset`].
+    /// Reads a runbook and applies `corrections`, which are keyed by [`Step::offset`].
     ///
     /// # Errors
-    /// Returns a message for the user if the runbook is too large or isn't text.
+    /// Returns a message for the user if the runbook is too large or is in a format such as HTML.
     pub fn parse(source: &str, corrections: &BTreeMap<usize, Correction>) -> Result<Self, String> {
         let corrected: usize = corrections.values().map(|it| it.code.len()).sum();
         if source.len().max(corrected) > BYTES_MAX {
@@ -171,8 +226,10 @@ impl Document {
             .trim_start_matches('\u{feff}')
             .replace("\r\n", "\n")
             .replace('\r', "\n");
-        let mut steps =
-            markdown::steps(&source).ok_or("the runbook has more than the limit of 2,000 steps")?;
+        format::check_markup(&source)?;
+        let steps = markdown::steps(&source);
+        let mut steps = steps.ok_or("the runbook has more than the limit of 2,000 steps")?;
+        let mut commands = 0;
         for step in &mut steps {
             if let Some(correction) = corrections.get(&step.offset()) {
                 step.code.clone_from(&correction.code);
@@ -185,12 +242,19 @@ impl Document {
                 }
             }
             step.read_commands();
+            commands += step.commands.len();
+            if commands > COMMANDS_MAX {
+                return Err(
+                    "the runbook has more than the limit of 5,000 commands, so split it up".into(),
+                );
+            }
         }
-        mark_alternatives(&mut steps);
-        Ok(Self {
+        let mut document = Self {
             source: source.into(),
             steps,
-        })
+        };
+        document.select_distribution(Era::Y2026);
+        Ok(document)
     }
 
     /// Returns `true` if the first command, apart from assignments, connects to the instance.
@@ -243,5 +307,8 @@ fn mark_alternatives(steps: &mut [Step]) {
                 };
             }
         }
+    }
+    for command in steps.iter_mut().flat_map(|step| &mut step.commands) {
+        command.has_alternative |= command.is_other_distribution;
     }
 }

@@ -83,6 +83,7 @@ impl Scanner {
                 .find(|word| !["do", "then", "else"].contains(word))
             {
                 Some("if" | "for" | "while" | "until" | "case" | "{") => self.depth += 1,
+                Some("function") if command.contains(" {") => self.depth += 1,
                 Some("fi" | "done" | "esac" | "}") => self.depth = self.depth.saturating_sub(1),
                 _ => {}
             }

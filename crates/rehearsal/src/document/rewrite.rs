@@ -35,7 +35,7 @@ impl Document {
             };
             let code = match step.form {
                 Form::Fenced => fenced(&step.code, &step.language),
-                Form::Indented => step.code.clone(),
+                Form::Indented | Form::Unfenced | Form::Script => step.code.clone(),
                 Form::Inline if step.code.contains('`') => {
                     format!("`` {} ``", step.code.replace('\n', " ``, then run `` "))
                 }

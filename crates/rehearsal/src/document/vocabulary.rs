@@ -27,16 +27,25 @@ pub(super) struct Prompted<'a> {
 pub(super) fn prompted(line: &str) -> Option<Prompted<'_>> {
     let (target, prompt) = [
         (Target::Tool(Tool::Cmu), regex!(r"^(?:aws-cloudhsm|server\d*)>")),
-        (Target::Tool(Tool::Cli), regex!(r"^(?:aws-cloudhsm\s|cloudhsm-cli)>")),
-        (Target::Tool(Tool::Kmu), regex!(r"^Command:")),
+        (Target::Tool(Tool::Cli), regex!(r"^(?:aws-cloudhsm[\s\xa0]+|cloudhsm(?:-cli)? ?|",
+            r"\S+@cluster-[\w-]+ ?)>")),
+        (Target::Tool(Tool::Kmu), regex!(r"^(?:[*-] )?Command:")),
         (Target::PowerShell, regex!(r"^PS ?([A-Za-z]:\\[^<>]*)?>")),
         (Target::Cmd, regex!(r"^([A-Za-z]:\\[^<>.]*)>")),
         (Target::Bash, regex!(r"^(?:\[\S+@[^\]]+\][$#]|[\w.-]+@[\w.-]+:[^\s$#]*[$#]|(?:(?:ba)?sh-[\d.]+|~ ?)?[$%](?:[\s\xa0]|$))")),
+        (Target::Bash, regex!(r"^(?:\([\w.-]+\) )?(?:[A-Za-z][\w.@-]*(?::[~/][^\s$#]*)?[$#]|",
+            r"[\w.-]+@[\w.-]+(?: \S+)? ?[$%#]|\[[\w .~/-]+\] ?\$|[$❯])[\s\xa0]")),
     ].into_iter().find_map(|(target, pattern)| Some((target, pattern.captures(line)?)))?;
     let command = line[prompt[0].len()..].trim_start();
     // Writers don't reliably copy the space that distinguishes CloudHSM CLI's prompt from CMU's.
     let target = match (target, tool_of(command)) {
         (Target::Tool(Tool::Cmu | Tool::Cli), Some(tool)) => Target::Tool(tool),
+        // "Command:" is also an ordinary label.
+        (Target::Tool(Tool::Kmu), _)
+            if regex!(r"^(aws |sudo |openssl |/opt/)").is_match(command) =>
+        {
+            Target::Shell
+        }
         _ => target,
     };
     Some(Prompted {
@@ -79,6 +88,7 @@ pub(super) fn known_command(line: &str) -> Option<Target> {
         r"sed|awk|jq|diff|cmp|base64|sha256sum|touch|sleep|tar|unzip|nc|curl|wget|yum|dnf|rpm|apt|",
         r"apt-get|systemctl|service|bash|sh|vim?|nano|git|make|docker|kubectl|helm|terraform|vault|",
         r"java|keytool|python3?|pip3?|pkcs11-tool|cloudhsm-cli|cloudhsm_mgmt_util|key_mgmt_util|",
+        r"npm|mvn|gpg|dpkg|jarsigner|",
         r"pwd|id|whoami|hostname|date|head|tail|less|find|which|tee|ln|shred|history|ping|",
         r"configure(-\w+)?|mstsc|msiexec|copy|dir|del|type)( |$))",
     );
@@ -109,6 +119,9 @@ pub(super) fn resembles_command(line: &str) -> bool {
 pub(super) fn is_output(line: &str) -> bool {
     regex!(
         r#"^([\[\]{}],?$|\{ *"|"[^"]*" *:|\*{3}|-{3}|\.{3}|[│├└]|\w+ success on |"#,
+        r"[^\x00-\x7f–—“‘\xa0]|[\w.]+[^\x00-\x7f\xa0–—]|={3}|```|\d+[.)]? |",
+        r"[-dl][-rwxst]{9}|total \d+$|",
+        r"(subnet|vpc|sg|cluster|hsm|backup|eni|i)-[\w.]*\d[\w.]*(\s|$)|(subject|issuer)=(/|\w+ ?=)|",
         r"[A-Z][a-z]+:? [A-Za-z]+\b|[\w.]+: )",
     )
     .is_match(line)

@@ -77,6 +77,7 @@ fn limits_are_errors() {
     assert_eq!(steps(&block("ls").repeat(2_000)).len(), 2_000);
     assert!(error(block("ls").repeat(2_001)).contains("2,000 steps"));
     assert!(error("a".repeat(1_000_001)).contains("1 MB"));
+    assert!(error(block(&"ls\n".repeat(5_001))).contains("5,000 commands"));
 }
 
 #[test]
@@ -95,4 +96,23 @@ fn commands_can_be_added_to_a_manual_step() {
         document.rewritten([0]),
         "1. Look.\n   ```shell\n   pwd\n   ```\n2. Leave.\n"
     );
+}
+
+#[test]
+fn other_formats_are_named() {
+    for (bytes, name) in [
+        (&b"%PDF-1.7"[..], "pdftotext"),
+        (b"PK\x03\x04word/document.xml", "Word"),
+        (b"{\\rtf1 ls}", "RTF"),
+        (b"<!DOCTYPE html>", "HTML"),
+        (b"{code}\nls\n{code}", "Jira"),
+        (b"caf\xe9", "Windows-1252"),
+    ] {
+        assert!(
+            dojo_rehearsal::decode(bytes).unwrap_err().contains(name),
+            "{name}"
+        );
+    }
+    assert_eq!(dojo_rehearsal::decode(b"\xff\xfel\0s\0").unwrap(), "ls");
+    assert!(Document::parse("<ol><li>quit</li></ol>", &BTreeMap::new()).is_err());
 }

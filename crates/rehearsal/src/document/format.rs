@@ -1,0 +1,89 @@
+//! Recognizes the file formats that can't be rehearsed, and says how to convert them.
+
+use dojo_classroom::exchange_file;
+
+/// Decodes a runbook that's in UTF-8, or in UTF-16 with a byte order mark.
+///
+/// # Errors
+/// Returns a message for the user if the file is empty, too large, or in another format.
+pub fn decode(bytes: &[u8]) -> Result<String, String> {
+    let contains = |part: &[u8]| bytes.windows(part.len()).any(|window| window == part);
+    let advice = match bytes {
+        [b'%', b'P', b'D', b'F', b'-', ..] => {
+            "the runbook is a PDF file. Convert it with `pdftotext -layout FILE runbook.txt`, and \
+             check for commands that were split across lines"
+        }
+        [b'P', b'K', 3, 4, ..] if contains(b"opendocument.text") => {
+            &conversion("an OpenDocument file", "odt")
+        }
+        [b'P', b'K', 3, 4, ..] if contains(b"word/") => &conversion("a Word document", "docx"),
+        [b'P', b'K', 3, 4, ..] => {
+            "the runbook is a ZIP archive or an Office file, such as a Word document. Open it, and \
+             save the runbook as plain text"
+        }
+        [0xd0, 0xcf, 0x11, 0xe0, ..] => {
+            "the runbook is an older Word or Office document. Open it, and save it as plain text"
+        }
+        _ => return decode_text(bytes),
+    };
+    Err(advice.to_owned())
+}
+
+fn decode_text(bytes: &[u8]) -> Result<String, String> {
+    let text = exchange_file::decode_text(bytes).map_err(|error| {
+        let is_legacy_text = bytes.len() <= exchange_file::BYTES_MAX
+            && !bytes.contains(&0)
+            && str::from_utf8(bytes).is_err();
+        if is_legacy_text {
+            format!(
+                "{error}. It may be Windows-1252, so save the file as UTF-8, or convert it with \
+                 `iconv -f WINDOWS-1252 -t UTF-8 FILE`"
+            )
+        } else {
+            error
+        }
+    })?;
+    check_markup(&text)?;
+    Ok(text)
+}
+
+fn conversion(name: &str, format: &str) -> String {
+    format!(
+        "the runbook is {name}. Copy its text into a plain text file, or convert it with \
+         `pandoc -f {format} -t gfm FILE -o runbook.md`"
+    )
+}
+
+/// Rejects markup that would be mistaken for part of a command.
+pub(super) fn check_markup(text: &str) -> Result<(), String> {
+    let text = text.trim_start();
+    if text.starts_with(r"{\rtf") {
+        return Err(conversion("an RTF file", "rtf"));
+    }
+    // Markdown can have HTML in it, and can quote any other markup.
+    let may_be_markup = !(text.starts_with("#!") || text.contains("```") || text.contains("\n~~~"));
+    let is_html = text.starts_with('<')
+        && (regex!(r"(?i)^(<\?xml[^>]*>\s*)?<(!doctype html|html|head|body|meta)\b")
+            .is_match(text)
+            || may_be_markup
+                && text.trim_end().ends_with('>')
+                && !text.contains("\n## ")
+                && regex!(r"(?i)</(p|li|h\d|td|div)>").is_match(text));
+    let has_line = |pattern: &regex_lite::Regex| {
+        may_be_markup
+            && text
+                .lines()
+                .any(|line| line.contains(['<', '=', '{']) && pattern.is_match(line))
+    };
+    if is_html {
+        Err(conversion("HTML", "html"))
+    } else if has_line(regex!(r"^[#*: ]*<(syntaxhighlight|source lang)\b"))
+        || text.contains("<pre>") && has_line(regex!(r"^==[^=]+==$"))
+    {
+        Err(conversion("MediaWiki markup", "mediawiki"))
+    } else if has_line(regex!(r"^\s*\{(code|noformat)[:}]")) {
+        Err(conversion("Jira markup", "jira"))
+    } else {
+        Ok(())
+    }
+}
