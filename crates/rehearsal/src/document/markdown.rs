@@ -1,16 +1,17 @@
 //! Walks a Markdown document, turning its code blocks and instructions into steps.
 
-use std::{mem, ops::Range};
+use std::{collections::VecDeque, mem, ops::Range};
 
 use dojo_world::host::Flavour;
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Parser, Tag, TagEnd};
 
-use super::{Form, Kind, Place, STEPS_MAX, Step, block, prose};
+use super::{Distribution, Form, Kind, Place, STEPS_MAX, Step, block, masking, prose, unfenced};
 
 /// What the prose has said about the blocks that follow it.
 #[derive(Clone, Copy, Default)]
 struct Cues {
     host: Option<Flavour>,
+    distribution: Option<Distribution>,
     place: Place,
     is_on_request: bool,
 }
@@ -43,33 +44,35 @@ struct Reader<'a> {
     text: String,
     language: Option<String>,
     in_code_or_heading: bool,
+    /// The commands outside code blocks that the parser hasn't reached yet.
+    unfenced: VecDeque<Step>,
+    /// The open tab's cues, and whether a horizontal rule will close it.
+    tab: Option<(Cues, bool)>,
 }
 
 /// Returns `None` as soon as there are too many steps.
 pub(super) fn steps(source: &str) -> Option<Vec<Step>> {
-    // An HTML block would swallow a fence that follows a tag such as `<details>`. Hiding the bracket
-    // from the parser keeps every offset the same.
-    let masked =
-        regex!(r"(?m)^( *)<(/?[A-Za-z]\w*)").replace_all(source, |tag: &regex_lite::Captures| {
-            let bracket = if tag[2].trim_start_matches('/') == "pre" {
-                '<'
-            } else {
-                '%'
-            };
-            format!("{}{bracket}{}", &tag[1], &tag[2])
-        });
+    let mut masked = masking::without_wrappers(source);
+    let unfenced = unfenced::steps(source, &masked);
+    if unfenced.len() > STEPS_MAX {
+        return None;
+    }
+    for step in &unfenced {
+        masking::hide(&mut masked, step.range.clone());
+    }
     let line_starts = [0]
         .into_iter()
         .chain(source.match_indices('\n').map(|(at, _)| at + 1));
     let mut reader = Reader {
         source,
         line_starts: line_starts.collect(),
+        unfenced: unfenced.into(),
         ..Reader::default()
     };
     for (event, range) in Parser::new(&masked).into_offset_iter() {
         match event {
             Event::Text(text) if *text == masked[range.clone()] => {
-                reader.push_text(&source[range.clone()], range.end);
+                reader.read_text(range);
             }
             event => reader.read(event, range),
         }
@@ -77,11 +80,55 @@ pub(super) fn steps(source: &str) -> Option<Vec<Step>> {
             return None;
         }
     }
+    reader.read_text(source.len()..source.len());
     reader.start_section(Section::default());
     (reader.steps.len() <= STEPS_MAX).then_some(reader.steps)
 }
 
+pub(super) fn unescape(html: &str) -> String {
+    html.replace("&lt;", "<")
+        .replace("&gt;", ">")
+        .replace("&quot;", "\"")
+        .replace("&#39;", "'")
+        .replace("&nbsp;", " ")
+        .replace("&amp;", "&")
+}
+
 impl Reader<'_> {
+    /// Reads literal text, and any unfenced commands up to its end.
+    fn read_text(&mut self, Range { mut start, end }: Range<usize>) {
+        while self
+            .unfenced
+            .front()
+            .is_some_and(|step| step.range.start < end)
+            && let Some(step) = self.unfenced.pop_front()
+        {
+            self.text += &self.source[start..step.range.start.max(start)];
+            start = step.range.end.clamp(start, end);
+            self.end_paragraph();
+            for inline in mem::take(&mut self.section.inline_commands) {
+                self.push_block(inline);
+            }
+            self.push_classified(step);
+        }
+        if start < end {
+            self.push_text(&self.source[start..end], end);
+        }
+    }
+
+    fn close_tab(&mut self) {
+        if self.tab.take().is_some() {
+            self.end_label();
+        }
+    }
+
+    /// A label such as "On Windows:" covers one block, or shared steps after it would be skipped.
+    fn end_label(&mut self) {
+        let outer = self.tab.map_or(self.heading_cues(), |(cues, _)| cues);
+        self.cues.host = outer.host;
+        self.cues.distribution = outer.distribution;
+    }
+
     fn read(&mut self, event: Event, range: Range<usize>) {
         let raw = &self.source[range.clone()];
         match event {
@@ -117,12 +164,7 @@ impl Reader<'_> {
             }
             Event::Start(Tag::HtmlBlock) if raw.trim_start().starts_with("<pre") => {
                 self.end_paragraph();
-                let code = regex!(r"</?(pre|code|b|i)\b[^<>]*>\n?")
-                    .replace_all(raw, "")
-                    .replace("&lt;", "<")
-                    .replace("&gt;", ">")
-                    .replace("&quot;", "\"")
-                    .replace("&amp;", "&");
+                let code = unescape(&regex!(r"</?(pre|code|b|i)\b[^<>]*>\n?").replace_all(raw, ""));
                 self.push_block(Step {
                     code,
                     range,
@@ -141,6 +183,7 @@ impl Reader<'_> {
                 self.end_paragraph();
                 self.lists.push(first.is_some());
             }
+            Event::Rule => self.close_tab(),
             Event::End(TagEnd::List(_)) => _ = self.lists.pop(),
             Event::Start(Tag::Item) if self.lists.last() == Some(&true) => self.start_item(range),
             Event::End(TagEnd::Paragraph | TagEnd::Item) => self.end_paragraph(),
@@ -220,10 +263,17 @@ impl Reader<'_> {
     fn end_heading(&mut self, level: HeadingLevel, range: Range<usize>) {
         let text = mem::take(&mut self.text);
         // AWS's guides write a tab as a heading in square brackets, in the middle of a step.
-        if text.starts_with('[') && prose::host(&text).is_some() {
+        let distribution = Distribution::named(&text);
+        if text.starts_with('[') && (prose::host(&text).is_some() || distribution.is_some()) {
             self.cues.host = prose::host(&text);
+            self.cues.distribution = distribution;
+            self.tab = Some((
+                self.cues,
+                self.source[..range.start].trim_end().ends_with("---"),
+            ));
             return;
         }
+        self.tab = None;
         let is_document_title = self.headings.is_empty() && self.steps.is_empty();
         let title = prose::title(&text);
         self.headings.retain(|(outer, _)| *outer < level);
@@ -232,6 +282,7 @@ impl Reader<'_> {
             level,
             Cues {
                 host: prose::host(&title).or(outer.host),
+                distribution: distribution.or(outer.distribution),
                 place: prose::place(&title).unwrap_or(outer.place),
                 is_on_request: outer.is_on_request
                     || (!is_document_title && prose::is_on_request(&title)),
@@ -276,6 +327,14 @@ impl Reader<'_> {
                 return;
             }
         }
+        if self.tab.is_some_and(|(_, is_ruled)| !is_ruled)
+            && self.steps.last().is_some_and(|last| {
+                (last.host, last.distribution) == (self.cues.host, self.cues.distribution)
+            })
+        {
+            self.close_tab();
+        }
+        self.cues.distribution = Distribution::labeled(&text).or(self.cues.distribution);
         self.cues.host = prose::host_label(&text).or(self.cues.host);
         self.cues.place = prose::place(&text).unwrap_or(self.cues.place);
         self.paragraphs.push(text);
@@ -287,9 +346,17 @@ impl Reader<'_> {
         step.range.end = step.range.start + self.source[step.range.clone()].trim_end().len();
         (step.kind, step.is_guess) =
             block::classify(&step.code, &step.language, prose::introduces_output(lead));
-        step.line = self.line_of(step.range.start) + usize::from(step.form == Form::Fenced);
+        self.push_classified(step);
+    }
+
+    fn push_classified(&mut self, mut step: Step) {
+        let lead = self.paragraphs.last().map_or("", String::as_str);
+        let starts_on_same_line =
+            regex!(r"^ *(<(pre|code)[^<>]*>)+[^<\n]").is_match(&self.source[step.range.clone()]);
+        step.line = self.line_of(step.range.start)
+            + usize::from(step.form == Form::Fenced && !starts_on_same_line);
         step.repeats = lead.starts_with("Repeat ");
-        step.is_on_request = prose::is_on_request(lead);
+        step.is_on_request |= prose::is_on_request(lead);
         step.prose_answers = prose::answers(lead);
         step.has_manual_change = step.kind == Kind::Manual
             || self
@@ -312,13 +379,13 @@ impl Reader<'_> {
             title: title.to_owned(),
             text: mem::take(&mut self.paragraphs).join("\n"),
             host: self.cues.host,
+            distribution: self.cues.distribution,
             place: self.cues.place,
             is_on_request: step.is_on_request || self.cues.is_on_request,
             section: self.section.range.start,
             ..step
         });
-        // A label such as "On Windows:" covers one block, or shared steps after it would be skipped.
-        self.cues.host = self.heading_cues().host;
+        self.end_label();
     }
 
     fn start_section(&mut self, next: Section) {
@@ -348,5 +415,7 @@ impl Reader<'_> {
         self.paragraphs.clear();
         self.section = next;
         self.cues = self.heading_cues();
+        self.tab.take_if(|(_, is_ruled)| !*is_ruled);
+        self.end_label();
     }
 }

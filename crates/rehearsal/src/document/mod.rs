@@ -5,10 +5,15 @@ mod distribution;
 mod format;
 mod irreversible;
 mod markdown;
+mod masking;
 mod prose;
 pub(crate) mod quoting;
 mod rewrite;
+mod script;
 mod shape;
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod tests;
+mod unfenced;
 mod unread;
 mod vocabulary;
 
@@ -227,7 +232,11 @@ impl Document {
             .replace("\r\n", "\n")
             .replace('\r', "\n");
         format::check_markup(&source)?;
-        let steps = markdown::steps(&source);
+        let steps = if script::is_script(&source) {
+            script::steps(&source)
+        } else {
+            markdown::steps(&source)
+        };
         let mut steps = steps.ok_or("the runbook has more than the limit of 2,000 steps")?;
         let mut commands = 0;
         for step in &mut steps {
