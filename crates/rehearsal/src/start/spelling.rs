@@ -1,0 +1,27 @@
+//! Tells a likely typo from a different name.
+
+use crate::placeholders::key;
+
+/// Longer text isn't a name, and would be slow to compare.
+const LENGTH_MAX: usize = 64;
+
+/// Returns `true` if two names are the same apart from case, punctuation, and a typo or two.
+pub(super) fn is_near(one: &str, other: &str) -> bool {
+    if one.len().max(other.len()) > LENGTH_MAX {
+        return one == other;
+    }
+    let (one, other) = (key(one), key(other));
+    let typos = if one.len().min(other.len()) < 8 { 1 } else { 2 };
+    strsim::osa_distance(&one, &other) <= typos
+}
+
+/// Returns `true` for members of a series, such as `officer1` and `officer2`.
+pub(super) fn is_series(one: &str, other: &str) -> bool {
+    fn stem(name: &str) -> &str {
+        match name.rsplit_once(['_', '-']) {
+            Some((stem, suffix)) if suffix.len() == 1 => stem,
+            _ => name.trim_end_matches(|c: char| c.is_ascii_digit()),
+        }
+    }
+    key(one) != key(other) && stem(one) == stem(other)
+}
