@@ -1,0 +1,419 @@
+//! Infers what's already set up on the client instance.
+
+use dojo_base::clock::Era;
+use dojo_cluster::service::identity;
+use dojo_lab::lab::staging;
+use dojo_lesson::{Change, Stage, WorldChange};
+use dojo_machine::files::Contents;
+use dojo_world::host::{
+    ClientFiles, ClientPaths, Flavour, MachineId, Preset, Software, Tool, World,
+    account::{ROOTS, complete_stage},
+};
+
+use super::{
+    choices::Decisions,
+    script::{Call, Script},
+    spelling::is_near,
+};
+use crate::{Document, syntax::file_name};
+
+pub(super) fn host(document: &Document, decisions: &mut Decisions) -> Flavour {
+    let written_for = |flavour| {
+        document
+            .steps
+            .iter()
+            .filter(|step| !step.is_on_request)
+            .flat_map(|step| &step.commands)
+            .filter(move |command| command.host == Some(flavour))
+    };
+    let only_windows = written_for(Flavour::Windows)
+        .filter(|it| !it.has_alternative)
+        .count();
+    let inferred = if only_windows > written_for(Flavour::Linux).count() {
+        Flavour::Windows
+    } else {
+        Flavour::Linux
+    };
+    let flavour = decisions.choices.flavour().unwrap_or(inferred);
+    decisions.record(
+        "host",
+        flavour.id(),
+        match flavour {
+            Flavour::Linux => "The client instance runs Linux.",
+            Flavour::Windows => "The client instance runs Windows.",
+        },
+    );
+    flavour
+}
+
+fn installs(call: &Call, packages: &[&str]) -> bool {
+    let is_installer = match call.program() {
+        "yum" | "dnf" | "apt" | "apt-get" => call.has_any(&["install", "localinstall"]),
+        "rpm" | "dpkg" => call.has_any(&["-i", "-ivh", "--install"]),
+        _ => call.mentions("msiexec"),
+    };
+    is_installer && packages.iter().any(|package| call.mentions(package))
+}
+
+pub(super) fn software(script: &Script, era: Era, decisions: &mut Decisions) -> Software {
+    let simulated: &[&str] = match era {
+        Era::Y2023 => &[".el7.", "*"],
+        Era::Y2026 => &[".amzn2023.", ".msi", "*"],
+    };
+    // The lab's own copy stands in for another distribution's package, unless it's used too early.
+    let is_missing = |packages: &[&str], uses: fn(&Call) -> bool| {
+        let earlier = script.before(|call| installs(call, packages));
+        let is_upgrade = earlier.iter().any(|call| {
+            call.mentions("cloudhsm")
+                && call.has_any(&["remove", "erase", "stop", "--version", "-q"])
+        });
+        !is_upgrade
+            && script.any(|call| installs(call, packages))
+            && (earlier.iter().any(uses)
+                || script.any(|call| installs(call, packages) && installs(call, simulated)))
+    };
+    let sdk_3 = [
+        "cloudhsm-client-latest",
+        "cloudhsm-client-3",
+        "cloudhsm-client_",
+        "cloudhsm-mgmt-util",
+    ];
+    let cli = [
+        "cloudhsm-cli-",
+        "cloudhsm-cli_",
+        "cloudhsm-cli*",
+        "awscloudhsmcli-",
+    ];
+    let inferred = match (
+        is_missing(&sdk_3, Call::uses_sdk_3),
+        is_missing(&cli, Call::uses_cli),
+    ) {
+        (false, false) => Software::Both,
+        (false, true) if script.any(Call::uses_sdk_3) => Software::Sdk3,
+        (true, false) if script.any(Call::uses_cli) => Software::Sdk5,
+        _ => Software::None,
+    };
+    let software = match (
+        decisions
+            .chosen("client")
+            .and_then(Software::find)
+            .unwrap_or(inferred),
+        era,
+    ) {
+        (Software::Both, Era::Y2026) => Software::Sdk5,
+        (Software::Sdk3, Era::Y2026) => Software::None,
+        (software, _) => software,
+    };
+    decisions.record(
+        "client",
+        software.id(),
+        match software {
+            Software::Sdk3 => "Client SDK 3 is installed.",
+            Software::Sdk5 => "CloudHSM CLI is installed.",
+            Software::Both => "Client SDK 3 and CloudHSM CLI are installed.",
+            Software::None => "No client software is installed.",
+        },
+    );
+    software
+}
+
+/// Points the installed tools at the current cluster's HSMs.
+pub(super) fn configure(world: &mut World) {
+    let account = world.effective_account().into_owned();
+    let addresses: Vec<_> = account
+        .clusters
+        .iter()
+        .flat_map(super::aliases::hsms)
+        .map(|(_, address)| address)
+        .collect();
+    for (path, text) in world.instance.configurations_for(&addresses) {
+        replace_file(world, path, text);
+    }
+}
+
+fn replace_file(world: &mut World, path: &str, text: String) {
+    if world.instance.read_file(path).is_some() {
+        _ = world.put_file(MachineId::Instance, path, Some(text));
+    }
+}
+
+/// Writes a file and its directories. A relative `path` starts at the home directory.
+pub(super) fn add_file(world: &mut World, path: &str, text: &str) {
+    let machine = &mut world.instance;
+    let style = machine.files.style();
+    let owner = if path == machine.flavour.customer_ca() {
+        machine.flavour.owner()
+    } else {
+        &machine.user
+    };
+    let path = style.display(&style.resolve(&machine.home, path));
+    machine
+        .files
+        .put(&path, Contents::text(text), owner, 0o644, world.clock);
+}
+
+pub(super) fn set_up(
+    world: &mut World,
+    software: Software,
+    script: &Script,
+    decisions: &mut Decisions,
+) {
+    let flavour = world.instance.flavour;
+    let is_claimed = !world.cluster.current().nodes().is_empty();
+    if software == Software::None && world.era() == Era::Y2026 && is_claimed {
+        world.instance = Preset::EmptyAccount
+            .world_with(software, flavour, 0)
+            .instance;
+        let anchor = world.cluster.current().trust_anchor().to_owned();
+        add_file(world, flavour.customer_ca(), &anchor);
+    }
+    if software != Software::None && !world.effective_account().clusters.is_empty() {
+        decide_configuration(world, script, decisions);
+    }
+    decide_roots(world, script, decisions);
+    if is_claimed {
+        decide_certificate(world, script, decisions);
+    }
+    if is_claimed && (flavour, world.era()) == (Flavour::Linux, Era::Y2026) {
+        let inferred = script
+            .any(|call| call.program().contains("pkcs11"))
+            .then(|| !script.any(|call| installs(call, &["cloudhsm-pkcs11"])));
+        let texts = [
+            "The PKCS #11 library is installed and configured.",
+            "The PKCS #11 library isn't installed.",
+        ];
+        if decisions.either("pkcs11", inferred, texts) {
+            complete_stage(world, Stage::Pkcs11);
+        }
+    }
+    if matches!(software, Software::Sdk3 | Software::Both) {
+        decide_daemon(world, script, decisions);
+    }
+}
+
+/// Returns `true` if the runbook runs `program` to set a tool up, and not because the HSMs changed.
+fn bootstraps(script: &Script, program: &str, options: &[&str]) -> bool {
+    script
+        .before(|call| {
+            ["create-cluster", "create-hsm", "delete-hsm"]
+                .iter()
+                .any(|it| call.is_api(it))
+        })
+        .iter()
+        .any(|call| {
+            call.program() == program
+                && call.has_any(options)
+                && !call.has_any(&["add-cluster", "remove-cluster"])
+        })
+}
+
+fn decide_configuration(world: &mut World, script: &Script, decisions: &mut Decisions) {
+    let flavour = world.instance.flavour;
+    // `-a` configures both tools, but a runbook that has already used CMU may mean only the daemon.
+    let is_for_daemon = script.any(Call::controls_daemon)
+        && script
+            .before(|call| call.program() == "configure")
+            .iter()
+            .any(|call| call.tool == Some(Tool::Cmu));
+    let files = [
+        (
+            flavour.cli_config(),
+            bootstraps(script, "configure-cli", &["-a", "--cluster-id"]),
+        ),
+        (
+            flavour.cmu_config(),
+            bootstraps(
+                script,
+                "configure",
+                if is_for_daemon {
+                    &["--cmu"]
+                } else {
+                    &["-a", "--cmu"]
+                },
+            ),
+        ),
+        (
+            flavour.daemon_config(),
+            bootstraps(script, "configure", &["-a"]),
+        ),
+    ];
+    let is_chosen = decisions.chosen("configured").is_some();
+    let has_hsms = world
+        .effective_account()
+        .clusters
+        .iter()
+        .any(|it| super::aliases::hsms(it).next().is_some());
+    let inferred = has_hsms
+        && decisions.choices.preset() != Some(Preset::NewClient)
+        && !files.iter().any(|file| file.1);
+    let texts = [
+        "The client is configured for the cluster.",
+        "The client doesn't have an HSM's IP address yet.",
+    ];
+    if !decisions.either("configured", Some(inferred), texts) {
+        let mut fresh = world.clone();
+        fresh.unconfigure();
+        for (path, _) in files.into_iter().filter(|file| file.1 || is_chosen) {
+            let text = String::from_utf8_lossy(fresh.instance.read_file(path).unwrap_or_default());
+            replace_file(world, path, text.into_owned());
+        }
+    } else if is_chosen && has_hsms {
+        configure(world);
+    }
+}
+
+/// Returns the source and destination of a command that copies or moves a file.
+fn copied(call: &Call) -> Option<(&str, &str)> {
+    match (call.program(), call.arguments()) {
+        ("cp" | "mv" | "install" | "copy" | "Copy-Item", [.., from, to]) => Some((from, to)),
+        _ => None,
+    }
+}
+
+fn decide_certificate(world: &mut World, script: &Script, decisions: &mut Decisions) {
+    let flavour = world.instance.flavour;
+    let (directory, _) = flavour
+        .customer_ca()
+        .rsplit_once(['/', '\\'])
+        .unwrap_or_default();
+    let is_installed = |path: &str| path.starts_with(directory);
+    let installed_from = script
+        .selected()
+        .iter()
+        .filter_map(copied)
+        .find(|(from, to)| {
+            is_installed(to)
+                && !is_installed(from)
+                && [from, to]
+                    .iter()
+                    .any(|path| file_name(path) == "customerCA.crt")
+        });
+    let source = installed_from.map(|(from, _)| from).or_else(|| {
+        script.selected().iter().find_map(|call| {
+            call.option("--trust-anchor-certificate")?
+                .strip_prefix("file://")
+        })
+    });
+    let home = [
+        "~/",
+        "$HOME/",
+        "${HOME}/",
+        r"%USERPROFILE%\",
+        r"$env:USERPROFILE\",
+    ];
+    let source = source.map(|path| {
+        home.iter()
+            .find_map(|it| path.strip_prefix(it))
+            .unwrap_or(path)
+    });
+    let Some(source) =
+        source.filter(|path| !is_installed(path) && !path.contains(['$', '%', '{', '*']))
+    else {
+        return;
+    };
+    let is_created = script.any(|call| {
+        let copy = copied(call).filter(|(_, to)| !is_installed(to));
+        call.outputs
+            .iter()
+            .map(String::as_str)
+            .chain(call.option("-out"))
+            .chain(
+                copy.into_iter()
+                    .flat_map(|(from, to)| [to, if is_installed(from) { from } else { to }]),
+            )
+            .any(|path| is_near(file_name(path), file_name(source)))
+    });
+    let texts: [&str; 2] = [
+        &format!("`{source}` is the cluster's issuing certificate."),
+        &format!("`{source}` doesn't exist yet."),
+    ];
+    if decisions.either("certificate", (!is_created).then_some(true), texts) {
+        let anchor = world.cluster.current().trust_anchor().to_owned();
+        add_file(world, source, &anchor);
+        if installed_from.is_some() {
+            _ = world.put_file(MachineId::Instance, flavour.customer_ca(), None);
+        }
+    }
+}
+
+/// Supplies the root certificates for verifying an HSM, which readers download in a browser.
+fn decide_roots(world: &mut World, script: &Script, decisions: &mut Decisions) {
+    let roots = ROOTS.map(|(stem, asset)| (format!("{stem}.crt"), asset));
+    let is_used = script.any(|call| roots.iter().any(|(file, _)| call.has(file)));
+    let extracts = script.any(|call| ["unzip", "Expand-Archive"].contains(&call.program()));
+    let texts = [
+        "The hardware root certificates are in the home directory.",
+        "The hardware root certificates haven't been extracted.",
+    ];
+    if decisions.either("roots", is_used.then_some(!extracts), texts) {
+        for (file, asset) in roots {
+            add_file(world, &file, identity::pem(asset));
+        }
+    }
+}
+
+fn decide_daemon(world: &mut World, script: &Script, decisions: &mut Decisions) {
+    let is_needed = script.any(|call| {
+        call.tool == Some(Tool::Kmu) || (call.program() == "configure" && call.has("-m"))
+    });
+    let starts_it = script
+        .before(|call| call.controls_daemon() && call.mentions("stop"))
+        .iter()
+        .any(|call| {
+            (call.controls_daemon() && !call.has_any(&["status", "is-active", "restart"]))
+                || (call.program() == "configure" && call.has("-a"))
+        });
+    let texts = [
+        "The client daemon is running.",
+        "The client daemon is stopped.",
+    ];
+    if decisions.either("daemon", is_needed.then_some(!starts_it), texts) {
+        let line = match world.instance.flavour {
+            Flavour::Linux => "sudo systemctl start cloudhsm-client",
+            Flavour::Windows => "net start AWSCloudHSMClient",
+        };
+        let action = WorldChange::RunLines(vec![line.to_owned()]);
+        _ = staging::apply(
+            &Change {
+                after: None,
+                until: None,
+                server: None,
+                since: None,
+                action,
+            },
+            world,
+        );
+    }
+}
+
+/// Decides whether the tools are on the reader's `PATH`.
+pub(super) fn has_path(script: &Script, document: &Document, decisions: &mut Decisions) -> bool {
+    let tools: Vec<_> = script
+        .selected()
+        .iter()
+        .filter(|call| call.is_cloudhsm() && !["aws", "pkcs11-tool"].contains(&call.program()))
+        .filter_map(|call| call.words.first())
+        .collect();
+    let is_bare = |word: &&String| file_name(word) == *word;
+    let sets_it = script.any(|call| {
+        call.assignments.iter().any(|(name, value)| {
+            name.eq_ignore_ascii_case("PATH") && value.to_lowercase().contains("hsm")
+        })
+    });
+    let inferred = if document.assumes_path() {
+        Some(true)
+    } else {
+        tools
+            .iter()
+            .any(is_bare)
+            .then(|| tools.iter().all(is_bare) && !sets_it)
+    };
+    decisions.either(
+        "path",
+        inferred,
+        [
+            "The CloudHSM tools are on the PATH.",
+            "The CloudHSM tools aren't on the PATH.",
+        ],
+    )
+}
