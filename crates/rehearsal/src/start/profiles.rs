@@ -1,0 +1,65 @@
+//! Infers the AWS CLI profiles that the reader already has.
+
+use std::collections::BTreeSet;
+
+use dojo_cluster::service::network::REGION;
+use dojo_world::host::World;
+
+use super::{
+    SUBJECTS_MAX,
+    choices::Decisions,
+    client::add_file,
+    script::{Call, Script},
+    spelling::{is_near, is_series},
+};
+
+/// Returns `true` if the call changes the AWS CLI's settings.
+pub(super) fn configures(call: &Call) -> bool {
+    call.program() == "aws"
+        && call.has("configure")
+        && !call.has_any(&["list", "get", "list-profiles", "sso"])
+}
+
+fn profile(call: &Call) -> Option<&str> {
+    let variable = call
+        .assignments
+        .iter()
+        .find(|(name, _)| name == "AWS_PROFILE");
+    call.option("--profile")
+        .filter(|_| call.program() == "aws")
+        .or(variable.map(|(_, value)| value.as_str()))
+        .filter(|name| regex!(r"^\w[\w.@+-]*$").is_match(name))
+}
+
+pub(super) fn assume(world: &mut World, script: &Script, decisions: &mut Decisions) {
+    let mut known: BTreeSet<_> = script
+        .selected()
+        .iter()
+        .filter(|call| configures(call))
+        .filter_map(profile)
+        .chain(["default"])
+        .collect();
+    let mut config = Vec::new();
+    let mut seen = known.clone();
+    let names = script
+        .calls
+        .iter()
+        .filter_map(profile)
+        .chain(decisions.subjects("profile:"));
+    for name in names.filter(|name| seen.insert(name)).take(SUBJECTS_MAX) {
+        let is_typo = known
+            .iter()
+            .any(|other| is_near(name, other) && !is_series(name, other));
+        let texts: [&str; 2] = [
+            &format!("The AWS CLI has the `{name}` profile."),
+            &format!("The AWS CLI has no `{name}` profile."),
+        ];
+        if decisions.either(&format!("profile:{name}"), Some(!is_typo), texts) {
+            config.push(format!("[profile {name}]\nregion = {REGION}\n"));
+            known.insert(name);
+        }
+    }
+    if !config.is_empty() {
+        add_file(world, ".aws/config", &config.concat());
+    }
+}

@@ -1,0 +1,294 @@
+//! Infers the HSM users and passwords that a runbook takes for granted.
+
+use std::collections::BTreeSet;
+
+use dojo_cluster::{
+    cloud::ClusterState,
+    hsm::{UserType, is_valid_user_name},
+    secret::Secret,
+    service::KMS_USER,
+};
+use dojo_world::host::{Tool, World};
+
+use super::{
+    SUBJECTS_MAX,
+    choices::Decisions,
+    script::{Call, Script},
+    spelling::{is_near, is_series},
+};
+use crate::placeholders::key;
+
+/// The password of an assumed user if the runbook doesn't give one. It's also `admin`'s.
+const LAB_PASSWORD: &str = "co12345";
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Verb {
+    LogIn,
+    Create,
+    ChangePassword,
+    Other,
+}
+
+/// A command's reference to a user.
+struct Mention {
+    verb: Verb,
+    name: String,
+    role: Option<UserType>,
+    /// The password as written, so that two placeholders differ even if their values don't.
+    password: Option<String>,
+    is_on_request: bool,
+}
+
+fn role(word: &str) -> Option<UserType> {
+    match word {
+        "CO" | "PCO" | "admin" => Some(UserType::Co),
+        "CU" | "crypto-user" => Some(UserType::Cu),
+        _ => None,
+    }
+}
+
+/// Reads the user that a command's arguments name.
+fn in_arguments(call: &Call) -> Option<Mention> {
+    let word = |index: usize| call.words.get(index).map(String::as_str);
+    let (verb, kind, name, password) = if call.has("loginHSM") && call.has("-s") {
+        (
+            Verb::LogIn,
+            call.option("-u"),
+            call.option("-s")?,
+            call.option("-p"),
+        )
+    } else if call.is_api("create-custom-key-store") {
+        (
+            Verb::LogIn,
+            Some("CU"),
+            KMS_USER,
+            Some(call.option("--key-store-password")?),
+        )
+    } else if let Some(name) = call.option("--username") {
+        if call.tool.is_none() && !["login", "user"].contains(&call.program()) {
+            return None;
+        }
+        let verb = match call.option("user") {
+            _ if call.has("login") => Verb::LogIn,
+            Some(verb) if is_near(verb, "create") => Verb::Create,
+            Some(verb) if is_near(verb, "change-password") => Verb::ChangePassword,
+            _ => Verb::Other,
+        };
+        (verb, call.option("--role"), name, call.option("--password"))
+    } else {
+        let verb = match word(0)? {
+            "loginHSM" => Verb::LogIn,
+            "deleteUser" | "registerQuorumPubKey" => Verb::Other,
+            verb if is_near(verb, "createUser") => Verb::Create,
+            verb if is_near(verb, "changePswd") => Verb::ChangePassword,
+            _ => return None,
+        };
+        (
+            verb,
+            word(1),
+            word(2)?,
+            word(3).filter(|word| *word != "-hpswd"),
+        )
+    };
+    Some(Mention {
+        verb,
+        name: name.to_owned(),
+        role: kind.and_then(role),
+        password: password.or(call.answer.as_deref()).map(str::to_owned),
+        is_on_request: call.is_on_request,
+    })
+}
+
+/// Reads a login of the form `NAME:PASSWORD`.
+fn in_pin(call: &Call, script: &Script) -> Option<Mention> {
+    let (pin, kind) = if call.program() == "pkcs11-tool" {
+        (
+            call.option("--pin")
+                .or(call.option("-p"))
+                .or(call.answer.as_deref())?,
+            Some("CU"),
+        )
+    } else if call.tool == Some(Tool::Cli) && call.is_cloudhsm() && !call.has("interactive") {
+        (call.pin.as_deref()?, call.role.as_deref())
+    } else {
+        return None;
+    };
+    let pin = if pin == "env:CLOUDHSM_PIN" {
+        call.pin.as_deref()?
+    } else {
+        pin
+    };
+    let pin = if pin.contains(':') {
+        pin.to_owned()
+    } else {
+        script.reveal(pin)?
+    };
+    let (name, password) = pin.split_once(':').filter(|(name, _)| *name != "env")?;
+    Some(Mention {
+        verb: Verb::LogIn,
+        name: script.reveal(name)?,
+        role: role(kind.unwrap_or(if name == "admin" { "CO" } else { "CU" })),
+        password: Some(password.to_owned()),
+        is_on_request: call.is_on_request,
+    })
+}
+
+/// Adds the assumed users to an active cluster, and returns the passwords that it gave them.
+pub(super) fn assume(
+    world: &mut World,
+    script: &Script,
+    decisions: &mut Decisions,
+) -> BTreeSet<String> {
+    let mut passwords = BTreeSet::new();
+    if world.cluster.current().state() != ClusterState::Active {
+        return passwords;
+    }
+    let mut mentions: Vec<_> = script
+        .calls
+        .iter()
+        .flat_map(|call| [in_pin(call, script), in_arguments(call)])
+        .flatten()
+        .collect();
+    mentions.extend(decisions.subjects("user:").into_iter().map(|name| Mention {
+        verb: Verb::Other,
+        name: name.to_owned(),
+        role: None,
+        password: None,
+        is_on_request: true,
+    }));
+    let mut seen = BTreeSet::new();
+    let firsts = mentions
+        .iter()
+        .enumerate()
+        .filter(|(_, it)| is_valid_user_name(&it.name) && seen.insert(&it.name));
+    let mut has_password = BTreeSet::new();
+    for (index, mention) in firsts.take(SUBJECTS_MAX) {
+        let name = &mention.name;
+        if !world.cluster.current().has_user(name) {
+            let inferred = mention.role.filter(|_| !is_doubtful(&mentions, index));
+            decide_user(world, mention, inferred, decisions);
+        }
+        if world.cluster.current().has_user(name)
+            && has_password.insert(name.to_lowercase())
+            && let Some(password) = first_password(&mentions, name, script)
+        {
+            decide_password(world, name, &password, decisions);
+            passwords.insert(password);
+        }
+    }
+    passwords
+}
+
+/// Returns `true` if the user at `index` could be one that the runbook creates, or a typo.
+fn is_doubtful(mentions: &[Mention], index: usize) -> bool {
+    let user = &mentions[index];
+    let resembles_admin = is_near(&user.name, "admin") && !is_series(&user.name, "admin");
+    resembles_admin
+        || mentions.iter().enumerate().any(|(at, other)| {
+            let is_near = || is_near(&user.name, &other.name);
+            let is_distinct = || {
+                is_series(&user.name, &other.name)
+                    || (user.role != other.role && key(&user.name) != key(&other.name))
+            };
+            match (other.verb, at <= index) {
+                // A name that's computed as the runbook runs could be any name.
+                (Verb::Create, true) => is_near() || other.name.contains('$'),
+                // A rollback can recreate a user that the runbook deleted.
+                (Verb::Create, false) => {
+                    other.is_on_request == user.is_on_request && is_near() && !is_distinct()
+                }
+                _ => at < index && is_near() && !is_distinct(),
+            }
+        })
+}
+
+fn decide_user(
+    world: &mut World,
+    mention: &Mention,
+    inferred: Option<UserType>,
+    decisions: &mut Decisions,
+) {
+    let name = &mention.name;
+    let assumption = format!("user:{name}");
+    let chosen = decisions.chosen(&assumption);
+    if mention.verb == Verb::Create && chosen.is_none() {
+        return;
+    }
+    let role = chosen.map_or(inferred, role);
+    let (value, text) = match role {
+        Some(UserType::Cu) => ("crypto-user", format!("The crypto user `{name}` exists.")),
+        Some(_) => ("admin", format!("The admin `{name}` exists.")),
+        None => (
+            "absent",
+            format!("There's no user named `{name}` at the start."),
+        ),
+    };
+    decisions.record(&assumption, value, text);
+    if let Some(role) = role {
+        let secret = Secret::new(&world.salt, LAB_PASSWORD);
+        for hsm in world.hsms_mut() {
+            hsm.set_user_password(role, name, secret.clone());
+        }
+    }
+}
+
+/// Returns the first password that `name` logs in with, if the user could have it at the start.
+fn first_password(mentions: &[Mention], name: &str, script: &Script) -> Option<String> {
+    let own = || {
+        mentions
+            .iter()
+            .filter(|it| it.name.eq_ignore_ascii_case(name))
+    };
+    let sets = |it: &&Mention| matches!(it.verb, Verb::Create | Verb::ChangePassword);
+    let login = own()
+        .take_while(|it| !sets(it))
+        .find(|it| it.verb == Verb::LogIn && it.password.is_some())?;
+    let written = login.password.as_deref()?;
+    // Only the first change counts, because a later one can restore the original password.
+    let is_set_later = own()
+        .find(sets)
+        .is_some_and(|it| it.is_on_request == login.is_on_request && it.password == login.password);
+    let is_preco_default = name.eq_ignore_ascii_case("admin") && written == "password";
+    script
+        .reveal(written)
+        .filter(|password| (7..=32).contains(&password.len()) && !is_set_later && !is_preco_default)
+}
+
+fn decide_password(world: &mut World, name: &str, password: &str, decisions: &mut Decisions) {
+    let secret = Secret::new(&world.salt, password);
+    let copies = || {
+        world
+            .cluster
+            .current()
+            .nodes()
+            .iter()
+            .flat_map(|node| node.hsm().users())
+            .filter(|user| user.name().eq_ignore_ascii_case(name))
+    };
+    let Some(original) = copies()
+        .next()
+        .filter(|user| user.user_type() != UserType::Au)
+        .cloned()
+    else {
+        return;
+    };
+    let texts: [&str; 2] = [
+        &format!("The first password that `{name}` logs in with is correct."),
+        &format!("`{name}` has the lab's usual password."),
+    ];
+    // The assumption is listed either way, so that the list doesn't reveal a preset's password.
+    if decisions.either(&format!("password:{name}"), Some(true), texts)
+        && !copies().any(|user| user.has_password(&secret))
+    {
+        let (role, name) = (original.user_type(), original.name());
+        for hsm in world.hsms_mut() {
+            // HSMs that are out of sync stay that way.
+            if hsm
+                .user(role, name)
+                .is_some_and(|user| user.shares_password(&original))
+            {
+                hsm.set_user_password(role, name, secret.clone());
+            }
+        }
+    }
+}
