@@ -20,6 +20,7 @@ mod placeholders;
 mod rehearsal;
 mod report;
 mod run;
+mod start;
 mod syntax;
 
 pub use document::{Correction, Document, Kind, Place, Step, decode};
@@ -27,6 +28,7 @@ pub use outcome::{Finding, Outcome, Status};
 pub use placeholders::Placeholder;
 pub use rehearsal::{Action, Plan, Rehearsal, Stop};
 pub use report::{Report, StepReport, Verdict};
+pub use start::{Assumption, Choices};
 
 /// A runbook with three deliberate mistakes. It starts from the `activation` preset.
 pub const SAMPLE: &str = include_str!("../sample.md");

@@ -10,7 +10,7 @@ use dojo_base::text::Meaning;
 use dojo_classroom::results::ReplayRunner;
 use dojo_lab::lab::{LINE_MAX, Lab};
 use dojo_view::runbook::Values;
-use dojo_world::host::World;
+use dojo_world::host::{Preset, World};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -18,6 +18,7 @@ use crate::{
     offers::Offer,
     placeholders::Placeholders,
     run::{State, StepRun},
+    start::{Assumption, Choices, Inference, Setup},
 };
 
 /// What to do with a step.
@@ -60,6 +61,8 @@ pub struct Rehearsal {
     document: Rc<Document>,
     placeholders: Rc<Placeholders>,
     start: Rc<State>,
+    /// `None` if the caller supplied the world.
+    inference: Option<Rc<Inference>>,
     /// Each finished step's outcome, and the state after it.
     finished: Vec<Rc<(Outcome, State)>>,
 }
@@ -69,23 +72,77 @@ impl Rehearsal {
     ///
     /// # Errors
     /// Returns a message for the user if the runbook can't be read.
-    pub fn new(mut plan: Plan, world: World) -> Result<Self, String> {
+    pub fn new(plan: Plan, world: World) -> Result<Self, String> {
         let document = Document::parse(&plan.source, &plan.corrections)?;
-        plan.actions.truncate(document.steps.len());
-        Ok(Self {
-            plan,
-            placeholders: Rc::new(Placeholders::new(&document, world.instance.flavour)),
-            start: Rc::new(State::new(world, &document)),
-            document: Rc::new(document),
-            finished: Vec::new(),
-        })
+        let setup = Setup::given(world, &document);
+        Ok(Self::with_setup(plan, Rc::new(document), setup))
     }
 
-    /// Starts over in another world, keeping the corrections and values.
+    /// Like [`Self::new`], but infers the starting point from the runbook's commands.
+    ///
+    /// # Errors
+    /// Returns a message for the user if the runbook can't be read or a choice isn't valid.
+    pub fn infer(plan: Plan, choices: Choices, seed: u64) -> Result<Self, String> {
+        let document = Document::parse(&plan.source, &plan.corrections)?;
+        let inference = Inference::new(&document, &plan.values, choices, seed)?;
+        let mut rehearsal = Self::with_setup(plan, Rc::new(document), inference.setup.clone());
+        rehearsal.inference = Some(Rc::new(inference));
+        Ok(rehearsal)
+    }
+
+    fn with_setup(mut plan: Plan, document: Rc<Document>, setup: Setup) -> Self {
+        plan.actions.truncate(document.steps.len());
+        Self {
+            plan,
+            placeholders: Rc::new(Placeholders::new(&document, setup.world.instance.flavour)),
+            start: Rc::new(State::new(setup, &document)),
+            inference: None,
+            document,
+            finished: Vec::new(),
+        }
+    }
+
+    /// Starts over in another world, keeping the corrections and values. Nothing is assumed.
     pub fn restart_in(&mut self, world: World) {
         self.rewind(0);
-        self.placeholders = Rc::new(Placeholders::new(&self.document, world.instance.flavour));
-        self.start = Rc::new(State::new(world, &self.document));
+        let setup = Setup::given(world, &self.document);
+        *self = Self::with_setup(self.plan.clone(), Rc::clone(&self.document), setup);
+    }
+
+    /// Starts over with other choices, keeping the corrections and values.
+    ///
+    /// # Errors
+    /// Returns a message for the user, and changes nothing, if a choice isn't valid.
+    pub fn choose(&mut self, choices: Choices) -> Result<(), String> {
+        let seed = self.inference.as_ref().map_or(1, |it| it.seed);
+        *self = Self::infer(self.plan.clone(), choices, seed)?;
+        self.rewind(0);
+        Ok(())
+    }
+
+    /// Returns the user's choices, or `None` if the starting point wasn't inferred.
+    pub fn choices(&self) -> Option<&Choices> {
+        self.inference.as_ref().map(|it| &it.choices)
+    }
+
+    /// Returns what's taken to be true before the first step. If a correction or a value changes
+    /// the starting point, the finished steps become [pending](Self::pending_action) again.
+    pub fn assumptions(&self) -> &[Assumption] {
+        self.inference.as_ref().map_or(&[], |it| &it.assumptions)
+    }
+
+    /// Returns the world before the first step, with the assumptions applied.
+    pub fn starting_world(&self) -> &World {
+        self.start.lab.world()
+    }
+
+    /// Returns the chosen preset, or the one that has the inferred cluster if there is one.
+    pub fn starting_preset(&self) -> Option<Preset> {
+        self.inference.as_ref()?.preset
+    }
+
+    fn inferred_setup(&self) -> Option<&Setup> {
+        self.inference.as_ref().map(|it| &it.setup)
     }
 
     /// Returns the plan without its passwords.
@@ -205,6 +262,19 @@ impl Rehearsal {
         } else {
             self.plan.values.insert(key, value.to_owned());
         }
+        if let Some(old) = &self.inference {
+            let new = Inference::new(
+                &self.document,
+                &self.plan.values,
+                old.choices.clone(),
+                old.seed,
+            )?;
+            if new.setup != old.setup {
+                self.start = Rc::new(State::new(new.setup.clone(), &self.document));
+                self.finished.clear();
+            }
+            self.inference = Some(Rc::new(new));
+        }
         Ok(())
     }
 
@@ -222,9 +292,14 @@ impl Rehearsal {
             correction,
         );
         plan.actions.truncate(index);
-        let mut corrected = Self::new(plan, self.start.lab.world().clone())?;
+        let mut corrected = match &self.inference {
+            Some(old) => Self::infer(plan, old.choices.clone(), old.seed)?,
+            None => Self::new(plan, self.starting_world().clone())?,
+        };
         // An edit can change how earlier steps are read, such as by setting a variable.
-        if corrected.document.starts_locally() == self.document.starts_locally() {
+        if corrected.document.starts_locally() == self.document.starts_locally()
+            && corrected.inferred_setup() == self.inferred_setup()
+        {
             let unchanged = (0..index.min(self.position())).take_while(|&at| {
                 corrected.placeholders.by_step[at] == self.placeholders.by_step[at]
             });
@@ -276,6 +351,8 @@ impl Rehearsal {
         let outcome = if action == Action::Skip || step.commands.is_empty() {
             outcome_without_running(step, action)
         } else if self.missing_values([index]).is_empty() {
+            let step = &mut step.clone();
+            step.expected = step.expected.as_ref().map(|text| state.translate(text));
             StepRun::new(&mut state, runner, &self.placeholders, &self.plan.values)
                 .run(step, self.section_output(step))
                 .await?

@@ -40,6 +40,8 @@ pub(crate) struct State {
     terminal: TerminalId,
     source: Rc<str>,
     assumes_path: bool,
+    assumes_region: bool,
+    aliases: crate::start::Aliases,
     has_started_tool: bool,
     /// How many commands had to be stopped because they didn't finish.
     timeouts: u32,

@@ -11,6 +11,7 @@ use super::{State, StepRun};
 use crate::{
     Document, Place, Stop,
     document::{Command, Target},
+    start::Setup,
 };
 
 const SECOND_TERMINAL: TerminalId = 2;
@@ -23,7 +24,8 @@ const SPARE_TERMINAL: TerminalId = 4;
 const CLIENT_BASE: u32 = 1 << 30;
 
 impl State {
-    pub fn new(mut world: World, document: &Document) -> Self {
+    pub fn new(setup: Setup, document: &Document) -> Self {
+        let mut world = setup.world;
         // Runbooks take working AWS credentials for granted.
         world.cluster.grant_role();
         let mut lab = Lab::new(
@@ -41,10 +43,12 @@ impl State {
             place: Place::First,
             terminal: FIRST_TERMINAL,
             source: Rc::clone(&document.source),
-            assumes_path: document.assumes_path(),
+            assumes_path: setup.has_path,
+            assumes_region: setup.has_region,
+            aliases: setup.aliases,
             has_started_tool: false,
             timeouts: 0,
-            passwords: Rc::default(),
+            passwords: Rc::new(setup.passwords),
             passphrase: None,
         };
         state.open_shell(if document.starts_locally() {
@@ -53,6 +57,11 @@ impl State {
             MachineId::Instance
         });
         state
+    }
+
+    /// Replaces the runbook's own Region, IDs, and HSM IP addresses in `text` with the lab's.
+    pub fn translate(&mut self, text: &str) -> String {
+        self.aliases.translate(text, self.lab.world())
     }
 
     /// Returns the world as it would be after closing the rehearsal's terminals.
@@ -67,8 +76,9 @@ impl State {
         let client = Client(CLIENT_BASE + self.terminal);
         self.lab.drop_lost_clients(|other| other != client);
         self.lab.open_shell_on(machine, self.terminal, client);
-        if !self.source.contains("aws configure")
-            && self.lab.world().home_file(".aws/config").is_none()
+        if self.assumes_region
+            || (!self.source.contains("aws configure")
+                && self.lab.world().home_file(".aws/config").is_none())
         {
             let line = match self.lab.world().instance.flavour {
                 Flavour::Linux => format!("export AWS_DEFAULT_REGION={REGION}"),
@@ -76,9 +86,15 @@ impl State {
             };
             Driver::line(&self.lab, self.terminal, &line).finish(&mut self.lab);
         }
-        if self.assumes_path && self.lab.world().instance.flavour == Flavour::Linux {
-            Driver::line(&self.lab, self.terminal, "PATH=$PATH:/opt/cloudhsm/bin")
-                .finish(&mut self.lab);
+        if self.assumes_path {
+            let line = match self.lab.world().instance.flavour {
+                Flavour::Linux => "PATH=$PATH:/opt/cloudhsm/bin",
+                Flavour::Windows => concat!(
+                    r"set PATH=%PATH%;C:\Program Files\Amazon\CloudHSM;",
+                    r"C:\Program Files\Amazon\CloudHSM\bin"
+                ),
+            };
+            Driver::line(&self.lab, self.terminal, line).finish(&mut self.lab);
         }
     }
 

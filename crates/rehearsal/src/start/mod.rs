@@ -1,0 +1,103 @@
+//! Infers a runbook's starting point from its commands.
+//!
+//! Nothing that the runbook creates is assumed, and neither is a near miss of it. That would hide
+//! typos and steps that are out of order.
+
+mod aliases;
+mod choices;
+mod client;
+mod cluster;
+mod profiles;
+mod script;
+mod spelling;
+mod users;
+
+use std::collections::BTreeSet;
+
+use dojo_view::runbook::Values;
+use dojo_world::host::{Preset, World};
+
+pub(crate) use self::aliases::Aliases;
+pub use self::choices::{Assumption, Choices};
+use self::{choices::Decisions, cluster::StartingCluster, script::Script};
+use crate::Document;
+
+/// The limit on assumed users, profiles, or IDs. Each is compared with the rest of the runbook.
+const SUBJECTS_MAX: usize = 64;
+
+/// Everything that determines the state before the first step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Setup {
+    pub world: World,
+    pub aliases: Aliases,
+    /// The assumed users' passwords, for prompts that the runbook leaves blank.
+    pub passwords: BTreeSet<String>,
+    pub has_path: bool,
+    /// Whether every shell gets a default Region, even if the AWS CLI has a configuration file.
+    pub has_region: bool,
+}
+
+impl Setup {
+    /// Takes `world` as it is.
+    pub fn given(world: World, document: &Document) -> Self {
+        Self {
+            world,
+            aliases: Aliases::default(),
+            passwords: BTreeSet::new(),
+            has_path: document.assumes_path(),
+            has_region: false,
+        }
+    }
+}
+
+/// An inferred starting point, with what's needed to infer it again after an edit.
+#[derive(Debug)]
+pub(crate) struct Inference {
+    pub choices: Choices,
+    pub seed: u64,
+    pub preset: Option<Preset>,
+    pub assumptions: Vec<Assumption>,
+    pub setup: Setup,
+}
+
+impl Inference {
+    pub fn new(
+        document: &Document,
+        values: &Values,
+        choices: Choices,
+        seed: u64,
+    ) -> Result<Self, String> {
+        let mut decisions = Decisions::new(&choices)?;
+        let flavour = client::host(document, &mut decisions);
+        let script = Script::read(document, flavour, values);
+        let cluster = StartingCluster::decide(&script, document, &mut decisions);
+        let software = client::software(&script, cluster.era, &mut decisions);
+        let mut world = cluster.world(software, flavour, seed);
+        let passwords = users::assume(&mut world, &script, &mut decisions);
+        cluster
+            .finish(&mut world, &script, &mut decisions)
+            .ok_or("the starting cluster couldn't be created, so choose a preset")?;
+        client::set_up(&mut world, software, &script, &mut decisions);
+        profiles::assume(&mut world, &script, &mut decisions);
+        let setup = Setup {
+            has_path: client::has_path(&script, document, &mut decisions),
+            has_region: !script.any(|call| {
+                profiles::configures(call)
+                    || call
+                        .outputs
+                        .iter()
+                        .any(|path| path.ends_with(".aws/config"))
+            }),
+            aliases: Aliases::assume(&world, &script, &mut decisions),
+            passwords,
+            world,
+        };
+        Ok(Self {
+            assumptions: decisions.assumptions,
+            choices,
+            seed,
+            preset: cluster.preset(),
+            setup,
+        })
+    }
+}
