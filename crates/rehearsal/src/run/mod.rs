@@ -194,6 +194,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                     ..Trace::default()
                 };
             }
+            let line: &str = &self.state.translate(line);
             self.trace.text.extend([line, "\n"]);
             self.enter(line, shown).await?;
             self.answer_prompts(&mut answers).await?;
