@@ -3,7 +3,9 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod built_in;
+mod planted;
 mod reading;
+mod starting;
 mod values;
 mod verdicts;
 
