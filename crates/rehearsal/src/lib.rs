@@ -20,6 +20,7 @@ mod placeholders;
 mod rehearsal;
 mod report;
 mod run;
+mod secrets;
 mod start;
 mod syntax;
 

@@ -23,7 +23,6 @@ pub struct Placeholder {
     /// The name without its brackets or dollar sign.
     pub name: String,
     /// The shell variable that the placeholder is assigned to, which works as another name for it.
-    /// Without one, this can be the role that its position implies, in parentheses: `(cluster ID)`.
     pub variable: Option<String>,
     /// Whether the value is a password, which is never saved or reported.
     pub is_secret: bool,
@@ -64,6 +63,8 @@ impl Placeholder {
             .any(|own| key(own) == key(name))
     }
 
+    /// Returns what the placeholder's position implies. The type can't gain a field, so inside this
+    /// crate, `variable` holds the role in parentheses.
     pub(crate) fn role(&self) -> Option<&str> {
         self.variable
             .as_deref()?
@@ -71,7 +72,8 @@ impl Placeholder {
             .strip_suffix(')')
     }
 
-    /// Returns `true` if the lab can make up the value, or supply it once the resource exists.
+    /// Returns `true` if the lab can supply the value, going only by its name. See also
+    /// [`Rehearsal::is_offered`](crate::Rehearsal::is_offered).
     pub fn is_offered(&self) -> bool {
         Offer::of(self).is_some()
     }
@@ -93,6 +95,8 @@ pub(crate) struct Placeholders {
     /// The shell functions that the runbook defines.
     functions: BTreeSet<String>,
     pub by_key: BTreeMap<String, Placeholder>,
+    /// The same placeholders without their roles, for callers outside this crate.
+    pub public: BTreeMap<String, Placeholder>,
     /// The keys that each step uses.
     pub by_step: Vec<Vec<String>>,
 }
@@ -159,6 +163,10 @@ impl Placeholders {
             if placeholder.is_secret && placeholder.role().is_some() {
                 placeholder.variable = None;
             }
+        }
+        all.public.clone_from(&all.by_key);
+        for placeholder in all.public.values_mut().filter(|it| it.role().is_some()) {
+            placeholder.variable = None;
         }
         all
     }

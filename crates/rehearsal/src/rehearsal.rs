@@ -17,7 +17,8 @@ use crate::{
     Correction, Document, Kind, Outcome, Placeholder, Status, Step,
     offers::Offer,
     placeholders::Placeholders,
-    run::{State, StepRun},
+    run::{State, StepRecord, StepRun},
+    secrets,
     start::{Assumption, Choices, Inference, Setup},
 };
 
@@ -90,7 +91,8 @@ impl Rehearsal {
         Ok(rehearsal)
     }
 
-    fn with_setup(mut plan: Plan, document: Rc<Document>, setup: Setup) -> Self {
+    fn with_setup(mut plan: Plan, mut document: Rc<Document>, setup: Setup) -> Self {
+        Rc::make_mut(&mut document).select_distribution(setup.world.era());
         plan.actions.truncate(document.steps.len());
         Self {
             plan,
@@ -178,6 +180,15 @@ impl Rehearsal {
             .map_or(&self.start, |finished| &finished.1)
     }
 
+    /// Returns the record of each finished step.
+    pub(crate) fn records(&self) -> impl Iterator<Item = &StepRecord> {
+        self.state().ledger.records()
+    }
+
+    pub(crate) fn mask(&self, text: &str) -> String {
+        secrets::mask(text, &self.plan.values, &self.placeholders)
+    }
+
     /// Returns the lab after the last finished step.
     pub fn lab(&self) -> &Lab {
         &self.state().lab
@@ -213,14 +224,14 @@ impl Rehearsal {
             .filter_map(|index| self.placeholders.by_step.get(index))
             .flatten()
             .filter(|key| seen.insert(*key))
-            .filter_map(|key| self.placeholders.by_key.get(key))
+            .filter_map(|key| self.placeholders.public.get(key))
             .collect()
     }
 
     /// Like [`Self::placeholders`], but only those that neither the user nor the lab supplies.
     pub fn missing_values(&self, indexes: impl IntoIterator<Item = usize>) -> Vec<&Placeholder> {
         let mut placeholders = self.placeholders(indexes);
-        placeholders.retain(|it| self.value(it).is_none() && !it.is_offered());
+        placeholders.retain(|it| self.value(it).is_none() && !self.is_offered(it));
         placeholders
     }
 
@@ -229,10 +240,24 @@ impl Rehearsal {
         self.plan.values.get(&placeholder.key()).map(String::as_str)
     }
 
+    /// Returns `true` if the lab can supply the value, going by its name or how it's used.
+    pub fn is_offered(&self, placeholder: &Placeholder) -> bool {
+        self.offer_for(placeholder).is_some()
+    }
+
+    fn offer_for(&self, placeholder: &Placeholder) -> Option<Offer> {
+        Offer::of(
+            self.placeholders
+                .by_key
+                .get(&placeholder.key())
+                .unwrap_or(placeholder),
+        )
+    }
+
     /// Returns the lab's own value, if the resource exists yet.
     pub fn offer(&self, placeholder: &Placeholder) -> Option<String> {
         let used = self.state().offered.get(&placeholder.key()).cloned();
-        used.or_else(|| Offer::of(placeholder)?.value(self.lab().world()))
+        used.or_else(|| self.offer_for(placeholder)?.value(self.lab().world()))
     }
 
     /// Sets a value, or clears it if `value` is empty.
@@ -344,11 +369,13 @@ impl Rehearsal {
             return Ok(());
         };
         let mut state = self.state().clone();
-        let is_left_out = action == Action::Skip && !step.commands.is_empty();
-        if !step.is_on_request && (step.has_manual_change || is_left_out) {
-            state.undone = Some(step.line);
-        }
-        let outcome = if action == Action::Skip || step.commands.is_empty() {
+        state.ledger.start_step(
+            step,
+            state.lab.world().instance.flavour,
+            action == Action::Skip,
+        );
+        state.read_wait(step);
+        let mut outcome = if action == Action::Skip || step.commands.is_empty() {
             outcome_without_running(step, action)
         } else if self.missing_values([index]).is_empty() {
             let step = &mut step.clone();
@@ -359,6 +386,11 @@ impl Rehearsal {
         } else {
             return Err(Stop::MissingValues);
         };
+        for problem in &state.ledger.current.problems {
+            outcome.status = outcome.status.max(problem.finding.status);
+            outcome.findings.push(problem.finding.clone());
+        }
+        state.ledger.finish_step();
         if self.pending_action() != Some(action) {
             self.plan.actions.truncate(index);
             self.plan.actions.push(action);

@@ -52,6 +52,53 @@ impl Invocation {
         self.words.iter().any(|other| other == word)
     }
 
+    /// Returns `true` if `second` directly follows `first`, as a subcommand does.
+    pub fn has_pair(&self, first: &str, second: &str) -> bool {
+        self.words.windows(2).any(|pair| pair == [first, second])
+    }
+
+    pub fn creates_key(&self) -> bool {
+        let starts = [
+            "generate-sym",
+            "generate-asym",
+            "genSymKey",
+            "genRSA",
+            "genECC",
+            "genDSA",
+            "imSymKey",
+            "importP",
+            "unWrapKey",
+            "--keypairgen",
+            "--keygen",
+        ];
+        self.has_pair("key", "import")
+            || self.has_pair("key", "unwrap")
+            || self
+                .words
+                .iter()
+                .any(|word| starts.iter().any(|start| word.starts_with(start)))
+    }
+
+    /// Returns `true` if the program is a path, a variable, or an interpreter, so it could do anything.
+    pub fn is_script(&self) -> bool {
+        let interpreters = [
+            "bash",
+            "sh",
+            "source",
+            ".",
+            "python",
+            "python3",
+            "java",
+            "node",
+            "ansible-playbook",
+        ];
+        interpreters.contains(&self.program())
+            || self
+                .words
+                .first()
+                .is_some_and(|word| word.contains(['/', '$']))
+    }
+
     /// Returns the value in `NAME VALUE` or `NAME=VALUE`.
     pub fn option(&self, name: &str) -> Option<&str> {
         self.words

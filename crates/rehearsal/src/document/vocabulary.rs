@@ -118,7 +118,7 @@ pub(super) fn resembles_command(line: &str) -> bool {
 
 pub(super) fn is_output(line: &str) -> bool {
     regex!(
-        r#"^([\[\]{}],?$|\{ *"|"[^"]*" *:|\*{3}|-{3}|\.{3}|[│├└]|\w+ success on |"#,
+        r#"^([\[\]{}],?$|\{ *"|"[^"]*" *:|\*{3}|-{3}|\.{3}|[│├└]|\w+ success on |[a-z]+[A-Z]\w+ success$|"#,
         r"[^\x00-\x7f–—“‘\xa0]|[\w.]+[^\x00-\x7f\xa0–—]|={3}|```|\d+[.)]? |",
         r"[-dl][-rwxst]{9}|total \d+$|",
         r"(subnet|vpc|sg|cluster|hsm|backup|eni|i)-[\w.]*\d[\w.]*(\s|$)|(subject|issuer)=(/|\w+ ?=)|",

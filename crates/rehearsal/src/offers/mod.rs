@@ -152,6 +152,11 @@ impl Offer {
             (regex!("^(az|(availability)?zone)[abc]?$"), Resource::Zone),
             (regex!("^backupid$"), Resource::Backup),
             (regex!("^(default)?region$"), Resource::Region),
+            (regex!("^destinationregion$"), Resource::Fixed("us-east-1")),
+            (
+                regex!("days.*(retain|backup)|retention"),
+                Resource::Fixed("90"),
+            ),
             (regex!("^accountid$"), Resource::Fixed(ACCOUNT)),
             (regex!("^vpcid$"), Resource::Vpc),
             (
@@ -167,6 +172,15 @@ impl Offer {
             index,
             is_restored,
         })
+    }
+
+    /// Returns the value if it doesn't depend on the lab, as with a made-up username.
+    pub fn made_up_value(self) -> Option<String> {
+        match self.resource {
+            Resource::MadeUp(value) => Some(value),
+            Resource::Fixed(value @ "admin") => Some(value.to_owned()),
+            _ => None,
+        }
     }
 
     /// Returns `None` if the resource doesn't exist yet.

@@ -5,11 +5,12 @@ use dojo_classroom::results::ReplayRunner;
 use dojo_cluster::secret::Secret;
 use dojo_lab::lab::{Prompt, PromptKind};
 
-use super::StepRun;
+use super::{StepRun, needs};
 use crate::{
     Stop,
     document::Answer,
     placeholders::{key, names_secret},
+    syntax::{self, Invocation},
 };
 
 const PROMPTS_MAX: usize = 40;
@@ -18,7 +19,7 @@ const PROMPTS_MAX: usize = 40;
 const PRESET_PASSWORDS: [&str; 3] = ["co12345", "password1", "password"];
 
 fn is_yes_or_no(prompt: &Prompt) -> bool {
-    regex!(r"(?i)y(es)?/n|overwrite").is_match(&prompt.text)
+    regex!(r"(?i)y(es)?/(d/)?n|overwrite").is_match(&prompt.text)
 }
 
 fn fits(answer: &Answer, prompt: &Prompt) -> bool {
@@ -39,9 +40,14 @@ fn fits(answer: &Answer, prompt: &Prompt) -> bool {
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Answers prompts until the terminal is ready for another command line.
     pub(super) async fn answer_prompts(&mut self, answers: &mut Vec<Answer>) -> Result<(), Stop> {
-        if let Some(found) = regex!(r"-passout \W?pass:(\S+)").captures(&self.trace.text) {
-            self.state.passphrase = Some(found[1].replace(['\'', '"'], ""));
+        let calls = syntax::invocations(&self.trace.text);
+        if let Some(passphrase) = calls
+            .iter()
+            .find_map(|call| call.option("-passout")?.strip_prefix("pass:"))
+        {
+            self.state.passphrase = Some(passphrase.to_owned());
         }
+        let is_openssl = calls.iter().any(|call| call.program() == "openssl");
         let mut last_password = None;
         for _ in 0..PROMPTS_MAX {
             let Some(prompt) = self.state.lab.prompt(self.state.terminal) else {
@@ -50,7 +56,6 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             if prompt.kind == PromptKind::Command || self.is_continuing() {
                 return Ok(());
             }
-            let is_openssl = self.trace.text.contains("openssl");
             let answer = if prompt.kind == PromptKind::Key {
                 "q".to_owned()
             } else if let Some(password) = self.password_of_named_user(&prompt, answers) {
@@ -61,7 +66,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             } else if !prompt.echoes() {
                 last_password
                     .take()
-                    .unwrap_or_else(|| self.choose_password(is_openssl))
+                    .unwrap_or_else(|| self.choose_password(&calls, is_openssl))
             } else if let Some(answer) = self.usual_answer(&prompt, is_openssl) {
                 answer.to_owned()
             } else {
@@ -137,30 +142,24 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 
     /// Returns the user's current password if it's known, or else makes one up.
-    fn choose_password(&mut self, is_openssl: bool) -> String {
+    fn choose_password(&mut self, calls: &[Invocation], is_openssl: bool) -> String {
         self.outcome
             .note("The runbook doesn't name the password, so the rehearsal supplied one.");
         if is_openssl {
-            if self.state.passphrase.is_none()
-                && !regex!("genrsa|genpkey|-newkey").is_match(&self.trace.text)
-            {
-                self.state.undone = Some(self.trace.line);
-            }
+            self.trace.has_guessed_password = true;
             return self
                 .state
                 .passphrase
                 .clone()
                 .unwrap_or_else(|| "Rehearsal-passphrase".into());
         }
-        let text = &self.trace.text;
-        let named = regex!(r#"(?:--username[ =]+|(?:loginHSM|createUser|changePswd) \w+ |loginHSM .*-s )["']?(\w+)"#).captures(text);
-        let name = named.as_ref().map_or("admin", |found| &found[1]);
-        if !regex!("activate|create|change").is_match(text) {
-            let current = self.current_password(name);
-            // A wrong guess mustn't count against the runbook.
-            if current.is_none() || named.is_none() {
-                self.state.undone = Some(self.trace.line);
-            }
+        let named = calls.iter().find_map(needs::username);
+        if !calls.iter().any(needs::sets_password) {
+            let current = self.current_password(named.unwrap_or("admin"));
+            // A wrong guess mustn't count against the runbook, but a missing user does.
+            let cluster = self.state.lab.world().cluster.current();
+            self.trace.has_guessed_password =
+                named.is_none_or(|name| current.is_none() && cluster.has_user(name));
             if let Some(password) = current {
                 return password;
             }

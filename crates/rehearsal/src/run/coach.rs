@@ -9,22 +9,38 @@ use dojo_base::{
 use dojo_lab::course::Scene;
 use dojo_view::reference::{Cause, diagnose};
 
-/// Returns `true` if the command is wrong as written, whatever state the cluster is in.
-pub(super) fn is_always_wrong(rejection: &Rejection) -> bool {
+pub(super) fn rejections(events: &[ToolEvent]) -> impl Iterator<Item = &Rejection> {
+    events.iter().filter_map(|event| match event {
+        ToolEvent::CommandRejected(rejection) => Some(rejection),
+        _ => None,
+    })
+}
+
+/// Returns `true` if the command is wrong whatever values its variables have.
+pub(super) fn is_misspelled(rejection: &Rejection) -> bool {
     [
-        Reason::Usage,
         Reason::UnknownOption,
         Reason::UnknownCommand,
+        Reason::AmbiguousCommand,
         Reason::WrongCapitals,
-        Reason::BadUserName,
-        Reason::BadUserType,
-        Reason::BadPasswordLength,
         Reason::NoMode,
-        Reason::HsmType,
         Reason::Syntax,
     ]
     .map(Reason::id)
     .contains(&rejection.reason)
+}
+
+/// Returns `true` if the command is wrong as typed, whatever state the cluster is in.
+pub(super) fn is_always_wrong(rejection: &Rejection) -> bool {
+    let bad_arguments = [
+        Reason::Usage,
+        Reason::BadUserName,
+        Reason::BadUserType,
+        Reason::BadPasswordLength,
+        Reason::HsmType,
+        Reason::ConfigureArguments,
+    ];
+    is_misspelled(rejection) || bad_arguments.map(Reason::id).contains(&rejection.reason)
 }
 
 /// Explains `rejection`, which is one of `events`, from the error catalog.

@@ -1,10 +1,17 @@
 //! Runs one step's commands, standing in for the person at the keyboard.
 
 mod answers;
+mod blame;
+mod chores;
 mod coach;
 mod judge;
+mod ledger;
+mod needs;
+mod outside;
+mod proofreading;
 mod routing;
 mod typing;
+mod waiting;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -13,14 +20,17 @@ use std::{
 
 use dojo_base::{event::ToolEvent, program::InputKind, text::MASK};
 use dojo_classroom::results::ReplayRunner;
-use dojo_cluster::service::Account;
 use dojo_lab::lab::{Input, Lab, LineError, TerminalId};
+use dojo_world::host::Tool;
 
+pub(crate) use self::ledger::{Problem, StepRecord, Subject};
+use self::{ledger::Ledger, needs::Need, outside::Created};
 use crate::{
-    Finding, Outcome, Place, Status, Step, Stop,
-    document::{Answer, Command},
+    Outcome, Place, Status, Step, Stop,
+    document::{Answer, Command, Target},
     offers::Offer,
     placeholders::{self, Placeholders},
+    secrets, syntax,
 };
 
 /// How often to run a step that says to repeat it until it passes.
@@ -32,10 +42,12 @@ pub(crate) struct State {
     pub lab: Lab,
     /// The lab's values that have been used, by key. They don't change afterward.
     pub offered: Rc<BTreeMap<String, String>>,
-    /// The first line that wasn't simulated, which makes every later failure inconclusive.
-    unsimulated: Option<usize>,
-    /// The latest line whose work wasn't done, which could explain a missing file, user, or HSM.
-    pub undone: Option<usize>,
+    pub ledger: Ledger,
+    /// Whether the starting point was inferred, and so lacks the reader's own keys and directories.
+    is_inferred: bool,
+    created: Rc<Created>,
+    /// The line and name of a slow AWS operation that the runbook hasn't waited for yet.
+    unawaited: Option<(usize, &'static str)>,
     place: Place,
     terminal: TerminalId,
     source: Rc<str>,
@@ -55,6 +67,8 @@ pub(crate) struct State {
 struct Trace {
     /// The command, with its placeholders filled in.
     text: String,
+    /// The command as the runbook has it.
+    written: String,
     line: usize,
     output: String,
     events: Vec<ToolEvent>,
@@ -63,6 +77,7 @@ struct Trace {
     /// Why the command was interrupted.
     stopped: Option<&'static str>,
     has_failed: bool,
+    has_guessed_password: bool,
 }
 
 pub(crate) struct StepRun<'a, R> {
@@ -72,6 +87,11 @@ pub(crate) struct StepRun<'a, R> {
     values: &'a BTreeMap<String, String>,
     outcome: Outcome,
     trace: Trace,
+    /// The HSM tool that the current command is typed into.
+    tool: Option<Tool>,
+    is_cloudhsm: bool,
+    /// Whether the step's previous command left a tool waiting for input.
+    has_open_tool: bool,
     /// Everything that the step has printed, for checking a pass condition.
     output: String,
     transcript_bytes: usize,
@@ -92,6 +112,9 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             values,
             outcome: Outcome::default(),
             trace: Trace::default(),
+            tool: None,
+            is_cloudhsm: false,
+            has_open_tool: false,
             output: String::new(),
             transcript_bytes: 0,
         }
@@ -116,9 +139,15 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         if self.outcome.status == Status::Ran
             && let Some(expected) = self.missing_output(step)
         {
+            let needs: Vec<_> = step
+                .commands
+                .iter()
+                .flat_map(needs::of_check)
+                .chain([Need::User(expected.to_lowercase())])
+                .collect();
             self.report_failure(
                 format!("The step passes only if the output shows `{expected}`."),
-                false,
+                &needs,
             );
         }
         self.state.lab.clear_undo_history();
@@ -140,8 +169,16 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         if !self.is_continuing() {
             self.trace = Trace {
                 line: command.line,
+                text: command.text.clone(),
+                written: command.text.clone(),
                 ..Trace::default()
             };
+            self.tool = match self.target_of(command) {
+                Target::Tool(tool) => Some(tool),
+                Target::Foreground => self.state.open_tool(),
+                _ => None,
+            };
+            self.is_cloudhsm = self.tool.is_some() || command.is_cloudhsm();
         }
         if !command.runs_on(self.state.lab.world().instance.flavour) {
             if command.has_alternative {
@@ -156,7 +193,14 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             return Ok(());
         }
         if let Err(name) = self.take_offers(command) {
-            self.report(Status::Inconclusive, format!("The lab has no value for `{name}` yet. Create the resource first, or choose a preset that has it."));
+            let explanation = format!(
+                "The lab has no value for `{name}` yet. Create the resource first, or supply a value."
+            );
+            self.report_unless_caused(
+                Status::Inconclusive,
+                explanation,
+                &[Need::Cluster, Need::Key],
+            );
             return Ok(());
         }
         let slots = self.placeholders.in_command(command);
@@ -168,6 +212,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 self.value(key)
             }
         });
+        let text = self.with_own_login(text);
         if let Some(error) = text.lines().find_map(LineError::check) {
             self.report(Status::NotSimulated, error.to_string());
             return Ok(());
@@ -187,10 +232,15 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         if !self.is_continuing() && !self.route(command, step.place).await? {
             return Ok(());
         }
+        // Routing may have returned to a terminal where a tool is open.
+        self.tool = self.tool.or(self.state.open_tool());
+        self.is_cloudhsm |= self.tool.is_some();
+        self.do_chores(&text).await?;
         for ((line, shown), number) in text.lines().zip(shown.lines()).zip(command.line..) {
             if !self.is_continuing() {
                 self.trace = Trace {
                     line: number,
+                    written: command.text.clone(),
                     ..Trace::default()
                 };
             }
@@ -203,6 +253,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 self.wait_for_aws();
             }
         }
+        self.has_open_tool = self.state.open_tool().is_some();
         if command.connects()
             && !self.session().is_some_and(|session| session.is_connected())
             && self.trace.has_failed
@@ -236,6 +287,19 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         Ok(())
     }
 
+    /// Replaces Ubuntu's default user with Amazon Linux's when a command gives them a file.
+    fn with_own_login(&mut self, text: String) -> String {
+        let is_for_ubuntu = |call: &syntax::Invocation| {
+            call.program() == "chown" && (call.has("ubuntu") || call.has("ubuntu:ubuntu"))
+        };
+        if !self.state.is_inferred || !syntax::invocations(&text).iter().any(is_for_ubuntu) {
+            return text;
+        }
+        self.outcome
+            .note("The user `ubuntu` stands for the lab's `ec2-user`.");
+        text.replace("ubuntu", "ec2-user")
+    }
+
     fn value(&self, key: &str) -> &str {
         self.values
             .get(key)
@@ -250,58 +314,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             .is_some_and(|placeholder| placeholder.is_secret)
     }
 
-    /// Hides the user's passwords. A tool may quote just one word of a password in an error.
     fn mask(&self, text: &str) -> String {
-        let mut secrets: Vec<_> = self
-            .values
-            .iter()
-            .filter(|(key, _)| self.is_secret(key))
-            .flat_map(|(_, value)| value.rsplit(':').take(1).chain([value.as_str()]))
-            .flat_map(str::split_whitespace)
-            .filter(|word| !MASK.contains(word))
-            .collect();
-        secrets.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
-        secrets
-            .iter()
-            .fold(text.to_owned(), |text, secret| text.replace(secret, MASK))
-    }
-
-    fn wait_for_aws(&mut self) {
-        let lab = &mut self.state.lab;
-        // Finishing one change can start another, such as the backup of a deleted HSM.
-        for _ in 0..3 {
-            let Some(due) = lab.world().account().and_then(Account::last_due_time) else {
-                break;
-            };
-            lab.apply(
-                lab.world().clock,
-                self.state.terminal,
-                Input::WaitUntil(due),
-            );
-            self.outcome
-                .note("Waited for AWS to finish. Your reader has to wait here too.");
-        }
-    }
-
-    fn report(&mut self, status: Status, explanation: String) {
-        let line = self.trace.line;
-        if status == Status::NotSimulated {
-            self.state.unsimulated.get_or_insert(line);
-        }
-        if status != Status::Inconclusive || self.state.undone.is_none() {
-            self.state.undone = Some(line);
-        }
-        self.outcome.status = self.outcome.status.max(status);
-        let output = if status == Status::NotSimulated {
-            String::new()
-        } else {
-            judge::excerpt(&self.mask(&self.trace.output))
-        };
-        self.outcome.findings.push(Finding {
-            line,
-            status,
-            explanation,
-            output,
-        });
+        secrets::mask(text, self.values, self.placeholders)
     }
 }

@@ -3,16 +3,21 @@
 use std::rc::Rc;
 
 use dojo_classroom::results::ReplayRunner;
-use dojo_cluster::{hsm::Client, service::network::REGION};
+use dojo_cluster::{cloudhsm_cli, cmu, hsm::Client, kmu, service::network::REGION};
 use dojo_lab::lab::{Driver, FIRST_TERMINAL, Lab, Start, TerminalId};
 use dojo_world::host::{Flavour, MachineId, Preset, Tool, World};
 
-use super::{State, StepRun};
+use super::{Created, Ledger, Need, State, StepRun};
 use crate::{
-    Document, Place, Stop,
+    Document, Place, Status, Stop,
     document::{Command, Target},
     start::Setup,
+    start::spelling::is_near,
 };
+
+const CLI_WORDS: [&str; 10] = [
+    "user", "key", "cluster", "crypto", "quorum", "login", "logout", "help", "quit", "exit",
+];
 
 const SECOND_TERMINAL: TerminalId = 2;
 const LOCAL_TERMINAL: TerminalId = 3;
@@ -38,8 +43,10 @@ impl State {
         let mut state = Self {
             lab,
             offered: Rc::default(),
-            unsimulated: None,
-            undone: None,
+            ledger: Ledger::default(),
+            unawaited: None,
+            is_inferred: setup.is_inferred,
+            created: Rc::new(Created::by(document)),
             place: Place::First,
             terminal: FIRST_TERMINAL,
             source: Rc::clone(&document.source),
@@ -109,6 +116,16 @@ impl State {
         }
     }
 
+    /// Returns the HSM tool that's reading the current terminal.
+    pub(super) fn open_tool(&self) -> Option<Tool> {
+        match self.lab.session(self.terminal)?.program() {
+            cloudhsm_cli::PROGRAM => Some(Tool::Cli),
+            cmu::PROGRAM => Some(Tool::Cmu),
+            kmu::PROGRAM => Some(Tool::Kmu),
+            _ => None,
+        }
+    }
+
     fn runs_tool(&self, terminal: TerminalId) -> bool {
         self.lab
             .session(terminal)
@@ -124,13 +141,24 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             Place::Second => SECOND_TERMINAL,
             Place::Local => LOCAL_TERMINAL,
         };
+        let target = self.target_of(command);
         let state = &mut *self.state;
         let stays = state.place == place && state.runs_tool(state.terminal);
         state.switch_to(if stays { state.terminal } else { own });
         state.place = place;
-        match command.target {
+        match target {
             Target::Tool(tool) if !state.runs_tool(state.terminal) => {
                 return self.find_tool(tool).await;
+            }
+            // These would close the shell, or fail for the same reason that the tool isn't running.
+            Target::Foreground
+                if !state.runs_tool(state.terminal)
+                    && ["quit", "exit", "logout"].contains(&command.text.trim())
+                    && state.ledger.find_gap(&[Need::RunningTool]).is_some() =>
+            {
+                self.is_cloudhsm = true;
+                self.report_no_tool();
+                return Ok(false);
             }
             Target::Tool(_) | Target::Foreground => {}
             _ => {
@@ -139,14 +167,54 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                     if state.runs_tool(SPARE_TERMINAL) {
                         state.open_shell(MachineId::Instance);
                     }
-                    self.outcome.note(
-                        "An HSM tool was still open, so shell commands ran in another terminal.",
-                    );
+                    self.report_open_tool();
                 }
                 self.match_windows_prompt(command).await?;
             }
         }
         Ok(true)
+    }
+
+    /// A block that starts with an unfamiliar name is meant for the shell, even if an earlier block
+    /// left a tool open, unless the name looks like a mistyped tool command.
+    pub(super) fn target_of(&self, command: &Command) -> Target {
+        let mut words = command.text.split_whitespace();
+        let name = words.next().unwrap_or_default();
+        let resembles = |word: &str| {
+            let mut known = CLI_WORDS.iter().chain(cmu::NAMES.iter());
+            known.any(|known| known.eq_ignore_ascii_case(word) || is_near(known, word))
+        };
+        let is_for_tool = resembles(name)
+            || name.contains(char::is_uppercase)
+            || (["list", "create", "delete", "activate"].contains(&name)
+                && words.next().is_none_or(resembles));
+        match command.target {
+            Target::Foreground if !self.has_open_tool && !is_for_tool => Target::Shell,
+            target => target,
+        }
+    }
+
+    /// Between blocks, a reader can be expected to leave the tool. A block is often pasted whole.
+    fn report_open_tool(&mut self) {
+        if self.has_open_tool {
+            let explanation = "An HSM tool is still open, so this shell command would be typed at \
+                its prompt. Leave the tool first with `quit`, or `exit` for key_mgmt_util.";
+            self.report(Status::Failed, explanation.into());
+        } else {
+            let warning = "An HSM tool was still open, so this ran in another terminal.";
+            self.warn(self.trace.line, warning);
+        }
+    }
+
+    fn report_no_tool(&mut self) {
+        let mut needs = vec![Need::RunningTool];
+        if !self.state.has_started_tool {
+            needs.extend([Need::Client, Need::Network, Need::Cluster]);
+        }
+        self.report_failure(
+            "This command is for an HSM tool, but the tool isn't running.".into(),
+            &needs,
+        );
     }
 
     async fn find_tool(&mut self, tool: Tool) -> Result<bool, Stop> {
@@ -165,10 +233,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         }
         let is_running = self.state.runs_tool(self.state.terminal);
         if !is_running {
-            self.report_failure(
-                "This command is for an HSM tool, but the tool isn't running.".into(),
-                false,
-            );
+            self.report_no_tool();
         }
         Ok(is_running)
     }
@@ -200,7 +265,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 }
 
-const fn start_command(tool: Tool, flavour: Flavour) -> &'static str {
+pub(super) const fn start_command(tool: Tool, flavour: Flavour) -> &'static str {
     match (flavour, tool) {
         (Flavour::Linux, Tool::Cmu) => {
             "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg"

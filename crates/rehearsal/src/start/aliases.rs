@@ -179,9 +179,16 @@ impl Aliases {
                 ];
                 if decisions.either(&format!("id:{name}"), Some(!is_typo), texts) {
                     self.0.insert(name.to_owned(), None);
+                } else {
+                    self.bind(name, name);
                 }
             }
         }
+    }
+
+    /// Returns `true` if `name` is meant as written, so that it's an error if the lab doesn't have it.
+    pub fn is_literal(&self, name: &str) -> bool {
+        self.0.get(name).and_then(Option::as_deref) == Some(name)
     }
 
     /// Replaces the runbook's names in `text`. One whose resource doesn't exist yet is left as is.

@@ -92,6 +92,10 @@ impl Phase {
             Self::Initialized
         } else if script.calls.iter().any(needs_active_cluster) || expects("ACTIVE") {
             Self::Active
+        } else if script.any(|call| call.is_api("delete-cluster"))
+            && !script.any(|call| call.tool.is_some())
+        {
+            Self::NoHsm
         } else {
             Self::Initialized
         }

@@ -9,7 +9,7 @@ mod client;
 mod cluster;
 mod profiles;
 mod script;
-mod spelling;
+pub(crate) mod spelling;
 mod users;
 
 use std::collections::BTreeSet;
@@ -33,6 +33,7 @@ pub(crate) struct Setup {
     /// The assumed users' passwords, for prompts that the runbook leaves blank.
     pub passwords: BTreeSet<String>,
     pub has_path: bool,
+    pub is_inferred: bool,
     /// Whether every shell gets a default Region, even if the AWS CLI has a configuration file.
     pub has_region: bool,
 }
@@ -46,6 +47,7 @@ impl Setup {
             passwords: BTreeSet::new(),
             has_path: document.assumes_path(),
             has_region: false,
+            is_inferred: false,
         }
     }
 }
@@ -81,6 +83,7 @@ impl Inference {
         profiles::assume(&mut world, &script, &mut decisions);
         let setup = Setup {
             has_path: client::has_path(&script, document, &mut decisions),
+            is_inferred: true,
             has_region: !script.any(|call| {
                 profiles::configures(call)
                     || call

@@ -9,6 +9,7 @@ use regex_lite::Captures;
 use crate::{
     Document,
     document::{Command, Target},
+    offers::Offer,
     placeholders::{self, Placeholders, names_secret},
     syntax::{self, Invocation},
 };
@@ -91,6 +92,7 @@ impl<'a> Script<'a> {
             .iter()
             .map(|(key, placeholder)| {
                 let value = values.get(key).filter(|_| !placeholder.is_secret).cloned();
+                let value = value.or_else(|| Offer::of(placeholder)?.made_up_value());
                 (
                     key.as_str(),
                     value.unwrap_or_else(|| format!("{{{{{key}}}}}")),

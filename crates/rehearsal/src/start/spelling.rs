@@ -6,7 +6,7 @@ use crate::placeholders::key;
 const LENGTH_MAX: usize = 64;
 
 /// Returns `true` if two names are the same apart from case, punctuation, and a typo or two.
-pub(super) fn is_near(one: &str, other: &str) -> bool {
+pub(crate) fn is_near(one: &str, other: &str) -> bool {
     if one.len().max(other.len()) > LENGTH_MAX {
         return one == other;
     }

@@ -1,0 +1,109 @@
+//! Stands in for three setup tasks that guides often leave to the console or describe in prose.
+//! Without them, nothing after cluster creation could be tested.
+
+use dojo_classroom::results::ReplayRunner;
+use dojo_cluster::{
+    client::SDK_PORT,
+    cloud::ClusterState,
+    service::network::{INSTANCE, REGION},
+};
+use dojo_world::host::Flavour;
+
+use super::{
+    StepRun, Trace,
+    blame::has_file,
+    needs::{self, Need},
+};
+use crate::{Stop, syntax};
+
+const TRUST_ANCHOR: &str = "/opt/cloudhsm/etc/customerCA.crt";
+
+struct Chore {
+    /// The chore is done only if an untested step could have supplied one of these.
+    needs: Vec<Need>,
+    command: String,
+    description: &'static str,
+}
+
+impl<R: ReplayRunner> StepRun<'_, R> {
+    /// Does whichever chores the shell command `text` is about to depend on.
+    pub(super) async fn do_chores(&mut self, text: &str) -> Result<(), Stop> {
+        let is_linux = self.state.lab.world().instance.flavour == Flavour::Linux;
+        if !self.state.is_inferred || !is_linux || self.tool.is_some() || self.is_continuing() {
+            return Ok(());
+        }
+        for chore in self.chores(text) {
+            let ledger = &self.state.ledger;
+            let Some((_, line)) = ledger
+                .find_gap(&chore.needs)
+                .filter(|(_, line)| !ledger.has_failed(*line))
+            else {
+                continue;
+            };
+            self.enter(&chore.command, &chore.command).await?;
+            self.state
+                .ledger
+                .set_gaps(None, chore.needs.into_iter().take(1));
+            self.outcome.note(&format!(
+                "The rehearsal {}, assuming that line {line} does.",
+                chore.description
+            ));
+            self.trace = Trace::default();
+        }
+        Ok(())
+    }
+
+    fn chores(&self, text: &str) -> Vec<Chore> {
+        let lab = &self.state.lab;
+        let cluster = lab.world().cluster.current();
+        let exists = |path: &str| has_file(lab, self.state.terminal, path);
+        let fetch_csr = || {
+            format!(
+                "aws cloudhsmv2 describe-clusters --region {REGION} --filters clusterIds={} \
+                 --output text --query 'Clusters[0].Certificates.ClusterCsr'",
+                cluster.id()
+            )
+        };
+        let mut chores = Vec::new();
+        for call in syntax::invocations(text) {
+            if cluster.state() == ClusterState::Uninitialized
+                && call.has("-req")
+                && let Some(path) = call
+                    .option("-in")
+                    .filter(|path| !exists(path) && !path.contains(['$', '\'']))
+            {
+                chores.push(Chore {
+                    needs: vec![needs::file(path), Need::Csr],
+                    command: format!("{} > '{path}'", fetch_csr()),
+                    description: "downloaded the cluster's CSR",
+                });
+            }
+            if call.program() == "aws" || !(call.is_cloudhsm() || call.is_script()) {
+                continue;
+            }
+            if !exists(TRUST_ANCHOR) && exists("customerCA.crt") {
+                chores.push(Chore {
+                    needs: vec![needs::file(TRUST_ANCHOR)],
+                    command: format!("sudo cp customerCA.crt {TRUST_ANCHOR}"),
+                    description: "installed the issuing certificate",
+                });
+            }
+            if !cluster.allows_port(SDK_PORT)
+                && let Some((account, record)) =
+                    lab.world().account().zip(lab.world().record_of(cluster))
+            {
+                chores.push(Chore {
+                    needs: vec![Need::SecurityGroup],
+                    command: format!(
+                        "aws ec2 modify-instance-attribute --region {REGION} --instance-id {INSTANCE} \
+                         --groups {} {}",
+                        account.instance_groups.join(" "),
+                        record.security_group
+                    ),
+                    description: "attached the cluster's security group",
+                });
+            }
+        }
+        chores
+    }
+}

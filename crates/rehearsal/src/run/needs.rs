@@ -1,0 +1,368 @@
+//! Works out what a failed command needed, and what an untested step could have supplied. A failure
+//! is in doubt only if the two have something in common.
+
+use dojo_base::reason::Reason;
+
+use super::outside::OTHER_CLIENTS;
+use crate::{
+    Step,
+    document::Command,
+    syntax::{Invocation, file_name},
+};
+
+/// Something that one step supplies and a later one uses.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Need {
+    /// A file or directory, by the last part of its path.
+    File(String),
+    /// Files that a step describes without naming them, such as "the certificate."
+    DescribedFiles,
+    Csr,
+    SecurityGroup,
+    /// The contents of an archive, repository, or build, which only other programs use.
+    ProjectFiles,
+    WorkingDirectory,
+    Variable(String),
+    /// An HSM user with the right password, by lowercase name.
+    User(String),
+    Login,
+    RunningTool,
+    Key,
+    Quorum,
+    /// A cluster or a related AWS resource, in the right state.
+    Cluster,
+    Network,
+    /// Installed and configured client software.
+    Client,
+}
+
+impl Need {
+    pub fn describe(&self) -> String {
+        match self {
+            Self::File(name) => return format!("the file `{name}`"),
+            Self::Variable(name) => return format!("the variable `{name}`"),
+            Self::User(name) => return format!("the user `{name}`"),
+            Self::Csr | Self::DescribedFiles | Self::ProjectFiles => "a file",
+            Self::WorkingDirectory => "the working directory",
+            Self::Login => "a login",
+            Self::RunningTool => "a running HSM tool",
+            Self::Key => "a key",
+            Self::Quorum => "a quorum key or token",
+            Self::Cluster => "a change to the cluster",
+            Self::Network | Self::SecurityGroup => "a change to the network",
+            Self::Client => "a working client",
+        }
+        .to_owned()
+    }
+}
+
+/// Returns the variables that `text` reads.
+pub(super) fn variables(text: &str) -> impl Iterator<Item = Need> {
+    text.split(['$', '%']).skip(1).filter_map(|rest| {
+        let rest = rest.trim_start_matches('{').trim_start_matches("env:");
+        let name = rest
+            .split(|c: char| !c.is_alphanumeric() && c != '_')
+            .next()?;
+        (!name.is_empty()).then(|| Need::Variable(name.to_owned()))
+    })
+}
+
+/// Returns the words that could be paths. A subcommand or an option's value often isn't one, so
+/// with the programs that have them, a path needs a period or a slash.
+pub(super) fn paths(call: &Invocation) -> impl Iterator<Item = &str> {
+    let is_plain = !call.is_cloudhsm() && !["aws", "openssl"].contains(&call.program());
+    let arguments = call.words.iter().zip(call.arguments());
+    arguments
+        .filter(move |(previous, word)| {
+            is_plain
+                || word.contains(['.', '/'])
+                || ["-in", "-out", "-key"].contains(&previous.as_str())
+                || previous.ends_with("path")
+        })
+        .map(|(_, word)| word)
+        .chain(&call.inputs)
+        .filter_map(|word| word.rsplit('=').next())
+        .map(|word| {
+            word.trim_start_matches("file://")
+                .trim_start_matches("fileb://")
+        })
+        .filter(|word| !word.is_empty() && !word.starts_with('-'))
+}
+
+pub(super) fn file(path: &str) -> Need {
+    Need::File(file_name(path.trim_end_matches(['/', '\\'])).to_owned())
+}
+
+/// Returns the HSM user that a command logs in as or changes.
+pub(super) fn username(call: &Invocation) -> Option<&str> {
+    let commands = ["loginHSM", "createUser", "changePswd", "deleteUser"];
+    match call
+        .words
+        .iter()
+        .position(|word| commands.contains(&word.as_str()))
+    {
+        Some(index) => call
+            .option("-s")
+            .or(call.words.get(index + 2).map(String::as_str)),
+        None => call.option("--username"),
+    }
+}
+
+/// Returns `true` for a command that creates a user or gives one a new password.
+pub(super) fn sets_password(call: &Invocation) -> bool {
+    ["createUser", "changePswd"].contains(&call.program())
+        || call.has_pair("user", "create")
+        || call.has_pair("user", "change-password")
+        || call.has_pair("cluster", "activate")
+}
+
+/// Returns the state that a command depends on if it's rejected for `reason`, or `None` if the
+/// problem is with one of its files.
+pub(super) fn of_rejection(reason: Reason) -> Option<Vec<Need>> {
+    use Reason as R;
+    Some(match reason {
+        R::LoginFailure | R::UserMissing | R::UserExists | R::Environment => {
+            vec![Need::Variable("CLOUDHSM_PIN".into())]
+        }
+        R::NotLoggedIn | R::LoggedIn | R::UserBusy => vec![Need::Login],
+        R::NotPermitted | R::UserTypeDenied | R::LimitedMode => {
+            vec![Need::Login, Need::User("admin".into())]
+        }
+        R::NoKey
+        | R::NoObject
+        | R::BadObjectHandle
+        | R::KeyAccessDenied
+        | R::KeyUseDenied
+        | R::SeveralKeys => {
+            vec![Need::Key, Need::Login]
+        }
+        R::QuorumMissing
+        | R::BadMValue
+        | R::TokenMissing
+        | R::TokenNotNeeded
+        | R::ApprovalTooFew
+        | R::ApproverUnknown
+        | R::KeyQuorum => vec![Need::Quorum],
+        R::NoDaemon
+        | R::NoModule
+        | R::ConfigFile
+        | R::NoCertificateFile
+        | R::WrongCertificate
+        | R::Certificate
+        | R::NoSuchService
+        | R::CommandNotFound
+        | R::NoCertificate
+        | R::NotMutual => vec![Need::Client],
+        R::NoHsm | R::ServerUnreachable | R::NoSlot | R::ConnectionLost | R::NoClusterInfo => {
+            vec![Need::Client, Need::Network, Need::Cluster]
+        }
+        R::KeyUnavailable
+        | R::WrongState
+        | R::NotFound
+        | R::NotActivated
+        | R::HsmsLeft
+        | R::ClusterInUse
+        | R::OneZone
+        | R::NoLogGroup
+        | R::BadServerNumber => vec![Need::Cluster],
+        R::Ec2 | R::NoSubnet | R::Subnets => vec![Need::Network],
+        _ => return None,
+    })
+}
+
+/// Returns what could make `command` print the wrong thing, even though it succeeds.
+pub(super) fn of_check(command: &Command) -> Vec<Need> {
+    let mut needs: Vec<_> = variables(&command.text).collect();
+    for call in command.invocations() {
+        needs.extend(paths(&call).map(file));
+        if call.program() == "aws" {
+            needs.extend([Need::Cluster, Need::Network]);
+        } else if call.has("key") || call.has("findKey") {
+            needs.push(Need::Key);
+        }
+    }
+    needs
+}
+
+/// Returns what `call` replaces when it succeeds, so that no earlier step matters anymore.
+pub(super) fn replaced_by(call: &Invocation) -> Vec<Need> {
+    let assigned = call
+        .assignments
+        .iter()
+        .map(|(name, _)| Need::Variable(name.clone()));
+    let written = call
+        .outputs
+        .iter()
+        .map(String::as_str)
+        .chain(call.option("-out"));
+    let mut needs: Vec<_> = assigned.chain(written.map(file)).collect();
+    match call.program() {
+        "login" | "loginHSM" | "logout" | "logoutHSM" => needs.push(Need::Login),
+        "cloudhsm-cli" if !call.has("interactive") => {}
+        "cloudhsm-cli" | "cloudhsm_mgmt_util" | "key_mgmt_util" => {
+            needs.extend([Need::RunningTool, Need::Login]);
+        }
+        "cd" | "pushd" => needs.push(Need::WorkingDirectory),
+        "read" => needs.extend(call.words.last().cloned().map(Need::Variable)),
+        _ => {}
+    }
+    needs
+}
+
+/// Returns what a CloudHSM command would have supplied, apart from files and [`replaced_by`].
+pub(super) fn of_cloudhsm_command(call: &Invocation) -> Vec<Need> {
+    let starts = |prefixes: &[&str]| {
+        let mut words = call
+            .words
+            .iter()
+            .take_while(|word| call.program() == "aws" || !word.starts_with("--"));
+        words.any(|word| prefixes.iter().any(|prefix| word.starts_with(prefix)))
+    };
+    let mut needs = Vec::new();
+    if call.program() == "aws" {
+        needs.extend(
+            (!starts(&["describe-", "list-", "get-", "tag-", "untag-"])).then_some(Need::Cluster),
+        );
+    } else if call.program().starts_with("configure") || call.has("mtls") {
+        needs.extend((!OTHER_CLIENTS.contains(&call.program())).then_some(Need::Client));
+    } else if sets_password(call) || call.has("deleteUser") || call.has_pair("user", "delete") {
+        needs.push(Need::User(username(call).unwrap_or("admin").to_lowercase()));
+        needs.extend((call.has("activate") || call.has("PRECO")).then_some(Need::Cluster));
+    } else if starts(&[
+        "quorum",
+        "change-quorum",
+        "register",
+        "setMValue",
+        "getToken",
+        "approve",
+    ]) {
+        needs.push(Need::Quorum);
+    } else if starts(&[
+        "gen",
+        "im",
+        "unwrap",
+        "unWrap",
+        "share",
+        "set",
+        "replicate",
+        "delete",
+    ]) || call.has("--keypairgen")
+        || call.has("--keygen")
+    {
+        needs.push(Need::Key);
+    }
+    needs
+}
+
+/// Like [`of_cloudhsm_command`], for any other program.
+pub(super) fn of_other_program(call: &Invocation) -> Vec<Need> {
+    let has_any = |words: &[&str]| words.iter().any(|word| call.has(word));
+    let names_client = call
+        .arguments()
+        .iter()
+        .chain(&call.outputs)
+        .any(|word| word.to_lowercase().contains("cloudhsm"));
+    match call.program() {
+        "terraform" | "tofu" | "cdk" | "pulumi" | "sam" | "aws"
+            if has_any(&["apply", "deploy", "up", "create-stack", "update-stack"]) =>
+        {
+            vec![Need::Cluster, Need::Network, Need::ProjectFiles]
+        }
+        "aws" if call.has("ec2") && !call.words.iter().any(|it| it.starts_with("describe-")) => {
+            vec![Need::Network]
+        }
+        "git" | "tar" | "unzip" | "make" | "cmake" | "mvn" | "gradle" | "javac" | "npm" => {
+            vec![Need::ProjectFiles]
+        }
+        "keytool" | "certreq" => vec![Need::Key],
+        "yum" | "dnf" | "rpm" | "apt" | "apt-get" | "dpkg" | "msiexec" | "Start-Process"
+        | "systemctl" | "service" | "start" | "net" | "cp" | "mv" | "copy" | "ln" | "tee"
+        | "sed" | "vi" | "vim" | "nano" | "aws"
+            if names_client =>
+        {
+            vec![Need::Client]
+        }
+        "yum" | "dnf" | "apt" | "apt-get" => vec![Need::ProjectFiles],
+        // All that's known about someone's own script is its name and arguments.
+        _ if call.is_script() => {
+            let words = call.words.join(" ");
+            let mut needs = of_prose(&format!("{words} {}", words.replace(['_', '-'], " ")));
+            needs.push(Need::ProjectFiles);
+            needs
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Returns what a person could supply by following the instructions in `text`.
+pub(super) fn of_prose(text: &str) -> Vec<Need> {
+    let topics = [
+        (regex!(r"(?i)\bdownload\b[^.]*\bcsr\b"), Need::Csr),
+        (
+            regex!(
+                r"(?i)\b(creat|initiali[sz]|activat|add|delet|restor|provision|deploy|launch)\w* (\S+ ){0,3}(clusters?|hsms?|backup|stack|key store)\b"
+            ),
+            Need::Cluster,
+        ),
+        (
+            regex!(r"(?i)\b(security groups?|subnets?|vpc|inbound|peering)\b"),
+            Need::Network,
+        ),
+        (
+            regex!(
+                r"(?i)\b(install|configur|bootstrap|start|set ?up)\w* (\S+ ){0,4}(client|cli|sdk|daemon|cmu|library)\b|/opt/cloudhsm/etc"
+            ),
+            Need::Client,
+        ),
+        (
+            regex!(r"(?i)\b(generat|creat|import|shar)\w* (\S+ ){0,3}keys?\b"),
+            Need::Key,
+        ),
+        (
+            regex!(r"(?i)\b(quorum|tokens?|each (co|officer|admin))\b"),
+            Need::Quorum,
+        ),
+        (
+            regex!(r"(?i)\bactivate (\S+ ){0,3}cluster\b"),
+            Need::User("admin".into()),
+        ),
+        (
+            regex!(
+                r"(?i)\b(csr|certs?|certificates?|(private|public) key|trust anchor|(a|the) file)\b"
+            ),
+            Need::DescribedFiles,
+        ),
+    ];
+    let mut needs: Vec<_> = topics
+        .into_iter()
+        .filter_map(|(pattern, need)| pattern.is_match(text).then_some(need))
+        .collect();
+    let names = regex!(r"[\w.-]*\w\.[A-Za-z]\w*|`[^`\s]+`").find_iter(text);
+    needs.extend(names.map(|name| file(name.as_str().trim_matches('`'))));
+    if regex!(r"(?i)\b(users?|officers?|cu)\b").is_match(text) {
+        let words = regex!(r"\w+").find_iter(text);
+        needs.extend(words.map(|word| Need::User(word.as_str().to_lowercase())));
+    }
+    needs
+}
+
+/// Returns what a step's prose leaves to the reader, even though it doesn't ask for a change.
+pub(super) fn of_remarks(step: &Step) -> Vec<Need> {
+    let mut needs = Vec::new();
+    for text in step.text.lines().chain([step.title.as_str()]) {
+        if regex!(r"(?i)\b(replac\w+|place|put|save|paste)\b[^.]*\byour\b").is_match(text) {
+            let names = regex!(r"[\w.-]*\w\.[A-Za-z]\w*").find_iter(text);
+            needs.extend(names.map(|name| file(name.as_str())));
+        }
+        if !step.commands.is_empty() {
+            continue;
+        }
+        if regex!(r"(?i)\blog ?in (\S+ ){0,4}(hsms?|co|cu|officer|crypto)\b").is_match(text) {
+            needs.push(Need::Login);
+        }
+        if regex!(r"(?i)\bsecurity groups?\b").is_match(text) {
+            needs.extend([Need::SecurityGroup, Need::Network]);
+        }
+    }
+    needs
+}
