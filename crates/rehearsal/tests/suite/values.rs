@@ -66,7 +66,11 @@ fn changing_a_value_undoes_the_steps_that_used_it() {
 
 #[test]
 fn the_report_escapes_the_documents_markup() {
-    let rehearsal = rehearse("1. See <img src=x> and `![a](b)`", Preset::Single, &[]);
+    let rehearsal = rehearse(
+        &block("echo '<team>'"),
+        Preset::Single,
+        &[("team", "See <img src=x> and `![a](b)`")],
+    );
     let report = Report::of(&rehearsal).to_markdown("a", "b");
     assert!(
         report.contains(r"See \<img src=x\> and !\[a\](b)"),

@@ -1,12 +1,20 @@
 //! Summarizes a rehearsal.
 
+mod changes;
+mod sections;
+mod verdict;
+
 use std::collections::BTreeMap;
 
-use dojo_base::text::{MASK, escape_bidi, escape_control, pluralize};
-use dojo_world::review::{Review, status_label};
+use dojo_base::text::{MASK, escape_bidi, escape_control};
+use dojo_world::review::Review;
 use serde::Serialize;
 
-use crate::{Finding, Kind, Rehearsal, Status, document::fenced};
+pub use self::{
+    sections::{Item, Section},
+    verdict::Tally,
+};
+use crate::{Finding, Kind, Rehearsal, Status, document::fenced, run::Problem};
 
 /// The result of a whole rehearsal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -47,6 +55,7 @@ pub struct StepReport<'a> {
 #[derive(Debug)]
 pub struct Report<'a> {
     rehearsal: &'a Rehearsal,
+    is_cloudhsm_only: bool,
     /// Every step, in order.
     pub steps: Vec<StepReport<'a>>,
     /// The number of steps with each status that occurs.
@@ -58,6 +67,7 @@ impl<'a> Report<'a> {
     pub fn of(rehearsal: &'a Rehearsal) -> Self {
         let mut report = Self {
             rehearsal,
+            is_cloudhsm_only: false,
             steps: Vec::new(),
             totals: BTreeMap::new(),
         };
@@ -91,33 +101,17 @@ impl<'a> Report<'a> {
         report
     }
 
-    /// Returns the overall result, and a sentence that states it.
-    pub fn verdict(&self) -> (Verdict, String) {
-        let has = |status| self.totals.contains_key(&status);
-        if let Some(count) = self.totals.get(&Status::Failed) {
-            return (
-                Verdict::Failed,
-                format!("{} failed.", pluralize(*count, "step")),
-            );
+    /// Lets the rehearsal succeed even if programs that no CloudHSM command needs weren't tested.
+    #[must_use]
+    pub fn cloudhsm_only(self) -> Self {
+        Self {
+            is_cloudhsm_only: true,
+            ..self
         }
-        let reason = if has(Status::ToDo) {
-            "the rehearsal isn't finished"
-        } else if has(Status::NotSimulated) || has(Status::Inconclusive) {
-            "some commands couldn't be tested"
-        } else if has(Status::Ran) {
-            let caveat = if self.totals.len() > 1 {
-                " Manual and skipped steps weren't tested."
-            } else {
-                ""
-            };
-            return (
-                Verdict::Succeeded,
-                format!("Every selected command succeeded.{caveat}"),
-            );
-        } else {
-            "no commands ran"
-        };
-        (Verdict::Inconclusive, format!("Inconclusive: {reason}."))
+    }
+
+    fn problems(&self) -> impl Iterator<Item = &Problem> {
+        self.rehearsal.records().flat_map(|record| &record.problems)
     }
 
     /// Returns a label such as "2 ran" for each status that occurs, worst first.
@@ -139,7 +133,7 @@ impl<'a> Report<'a> {
             .filter_map(|placeholder| {
                 let value = match rehearsal.value(placeholder) {
                     Some(_) if placeholder.is_secret => MASK.to_owned(),
-                    Some(value) => value.to_owned(),
+                    Some(value) => rehearsal.mask(value),
                     None => rehearsal.offer(placeholder)?,
                 };
                 Some((placeholder.name.as_str(), value))
@@ -158,43 +152,23 @@ impl<'a> Report<'a> {
             format!("# Rehearsal of {}", escape(name)),
             format!("**{}**", self.verdict().1),
             format!(
-                "Starting preset: {preset}. HSM Dojo is a simulator and isn't affiliated with \
+                "Starting point: {preset}. HSM Dojo is a simulator and isn't affiliated with \
                  AWS or any other vendor. A real cluster can behave differently."
             ),
         ];
-        blocks.extend(
-            self.values()
-                .iter()
-                .map(|(name, value)| format!("- {}: {}", escape(name), escape(value))),
-        );
-        for step in &self.steps {
-            blocks.push(format!("## {}. {}", step.number, escape(step.title)));
-            blocks.push(format!("**{}** (line {})", step.status.label(), step.line));
-            blocks.extend(
-                step.irreversible
-                    .map(|reason| format!("> **Can't be undone.** {reason}")),
-            );
-            for finding in step.findings {
+        for section in self.sections() {
+            blocks.push(format!("## {}", section.title));
+            for item in section.items {
                 blocks.push(format!(
-                    "Line {}: {}",
-                    finding.line,
-                    escape(&finding.explanation)
+                    "**{}** {}",
+                    escape(&item.label),
+                    escape(&item.text)
                 ));
-                if !finding.output.is_empty() {
-                    blocks.push(fenced(&escape_bidi(&finding.output), "text"));
-                }
+                let code = [item.command, item.output]
+                    .into_iter()
+                    .filter(|it| !it.is_empty());
+                blocks.extend(code.map(|code| fenced(&escape_bidi(&code), "text")));
             }
-            blocks.extend(step.notes.iter().map(|note| escape(note)));
-        }
-        let review = self.review();
-        blocks.push(format!("## Readiness review\n\n{}.", review.headline()));
-        for (_, finding) in &review.findings {
-            let text = format!("{}. {} {}", finding.title, finding.risk, finding.fix);
-            blocks.push(format!(
-                "- **{}:** {}",
-                status_label(finding.status),
-                escape(text.trim_end())
-            ));
         }
         blocks.join("\n\n") + "\n"
     }

@@ -1,0 +1,253 @@
+//! Arranges a report for people. The terminal, the web page, and the Markdown file all show this.
+
+use std::collections::BTreeMap;
+
+use dojo_world::{
+    damage::Comparison,
+    review::{Review, status_label},
+};
+use serde::Serialize;
+
+use super::{Report, changes};
+use crate::{
+    Status,
+    run::{Problem, Subject},
+};
+
+/// How many line numbers a sentence lists before it counts the rest.
+const LINES_MAX: usize = 8;
+
+/// A titled list in a report. The field names are JSON keys.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Section {
+    /// A stable name, such as `failed` or `changes`.
+    pub id: &'static str,
+    /// The heading.
+    pub title: &'static str,
+    /// The list, which is never empty.
+    pub items: Vec<Item>,
+}
+
+/// An entry in a [`Section`]. The field names are JSON keys, and any but `text` can be empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Item {
+    /// A short lead-in, such as `Line 12` or `+`.
+    pub label: String,
+    /// The command as it's written in the runbook, without its passwords.
+    pub command: String,
+    /// The part of the output that shows the error.
+    pub output: String,
+    /// The explanation, with code in backticks.
+    pub text: String,
+}
+
+fn item(label: impl Into<String>, text: impl Into<String>) -> Item {
+    Item {
+        label: label.into(),
+        text: text.into(),
+        ..Item::default()
+    }
+}
+
+fn line_list(lines: &[usize]) -> String {
+    let shown: Vec<_> = lines.iter().take(LINES_MAX).map(usize::to_string).collect();
+    match lines.len() {
+        1 => format!("line {}", shown[0]),
+        ..=LINES_MAX => format!("lines {}", shown.join(", ")),
+        count => format!("lines {}, and {} more", shown.join(", "), count - LINES_MAX),
+    }
+}
+
+/// A problem, with the later lines that repeat it or depend on it.
+struct RootCause<'a> {
+    problem: &'a Problem,
+    repeats: Vec<usize>,
+    dependents: Vec<usize>,
+    affects_cloudhsm: bool,
+}
+
+impl RootCause<'_> {
+    fn section(&self) -> &'static str {
+        match (self.problem.finding.status, self.problem.subject) {
+            (Status::Failed, _) => "failed",
+            (_, Subject::UnreadLine) => "unread",
+            _ if self.affects_cloudhsm => "untested",
+            _ => "unrelated",
+        }
+    }
+
+    fn item(&self) -> Item {
+        let finding = &self.problem.finding;
+        let mut item = item(format!("Line {}", finding.line), &finding.explanation);
+        if !self.repeats.is_empty() {
+            item.text += &format!(" The same goes for {}.", line_list(&self.repeats));
+        }
+        if !self.dependents.is_empty() {
+            item.text += &format!(
+                " As a result, {} couldn't be tested.",
+                line_list(&self.dependents)
+            );
+        }
+        if self.section() != "unrelated" {
+            item.command.clone_from(&self.problem.command);
+            item.output.clone_from(&finding.output);
+        }
+        item
+    }
+}
+
+impl Report<'_> {
+    /// Returns everything that follows the verdict, most important first. This starts the clients in
+    /// a copy of the lab, so it's slower than the other methods.
+    pub fn sections(&self) -> Vec<Section> {
+        let causes = self.root_causes();
+        let problems = |id, title| {
+            let causes = causes.iter().filter(|cause| cause.section() == id);
+            (id, title, causes.map(RootCause::item).collect())
+        };
+        let before = self.rehearsal.starting_world();
+        let after = &self.rehearsal.final_world();
+        let masked = |label, text: &str| item(label, self.rehearsal.mask(text));
+        let changes = changes::between(before, after);
+        let damage = Comparison::new(before, after).full();
+        [
+            problems("failed", "Failed"),
+            problems("unread", "Not read"),
+            problems("untested", "Not tested"),
+            problems("unrelated", "Other programs that weren't tested"),
+            ("warnings", "Warnings", self.warnings()),
+            (
+                "changes",
+                "Changes",
+                changes
+                    .iter()
+                    .map(|(sign, text)| masked(*sign, text))
+                    .collect(),
+            ),
+            (
+                "damage",
+                "Lost or exposed",
+                damage
+                    .iter()
+                    .map(|it| masked("!", it.description()))
+                    .collect(),
+            ),
+            ("irreversible", "Can't be undone", self.irreversible_steps()),
+            ("review", "New review findings", self.new_findings()),
+            ("assumptions", "Assumptions", self.assumptions()),
+        ]
+        .into_iter()
+        .filter(|(_, _, items)| !items.is_empty())
+        .map(|(id, title, items)| Section { id, title, items })
+        .collect()
+    }
+
+    fn root_causes(&self) -> Vec<RootCause<'_>> {
+        let mut causes: Vec<RootCause> = Vec::new();
+        let mut by_line = BTreeMap::new();
+        let mut by_error = BTreeMap::new();
+        for problem in self.problems() {
+            let finding = &problem.finding;
+            // Two commands can be wrong in different ways and get the same error.
+            let is_specific =
+                finding.status == Status::Failed || problem.subject == Subject::UnreadLine;
+            let error = (
+                &finding.explanation,
+                is_specific.then_some(&problem.command),
+            );
+            let root: Option<usize> = problem.cause.and_then(|line| by_line.get(&line).copied());
+            let index = root.unwrap_or_else(|| *by_error.entry(error).or_insert(causes.len()));
+            match causes.get_mut(index) {
+                Some(cause) if root.is_some() => cause.dependents.push(finding.line),
+                Some(cause) => cause.repeats.push(finding.line),
+                None => causes.push(RootCause {
+                    problem,
+                    repeats: Vec::new(),
+                    dependents: Vec::new(),
+                    affects_cloudhsm: false,
+                }),
+            }
+            causes[index].affects_cloudhsm |= problem.subject == Subject::CloudHsm;
+            by_line.insert(finding.line, index);
+        }
+        causes
+    }
+
+    pub(super) fn warnings(&self) -> Vec<Item> {
+        let warnings = self.rehearsal.records().flat_map(|record| &record.warnings);
+        merge(warnings.map(|(line, text)| (*line, text.as_str())))
+    }
+
+    fn irreversible_steps(&self) -> Vec<Item> {
+        let attempted = self.steps.iter().filter(|step| step.status >= Status::Ran);
+        merge(attempted.filter_map(|step| Some((step.line, step.irreversible?))))
+    }
+
+    fn new_findings(&self) -> Vec<Item> {
+        let before = Review::of(self.rehearsal.starting_world()).findings;
+        let mut after = self.review().findings;
+        after.retain(|(check, finding)| {
+            finding.is_problem()
+                && !before
+                    .iter()
+                    .any(|(other, old)| other == check && old.title == finding.title)
+        });
+        after
+            .iter()
+            .map(|(_, it)| item(status_label(it.status), format!("{}. {}", it.title, it.fix)))
+            .collect()
+    }
+
+    fn assumptions(&self) -> Vec<Item> {
+        let assumptions = self.rehearsal.assumptions().iter();
+        let mut items: Vec<_> = assumptions
+            .map(|it| {
+                item(
+                    "Start",
+                    self.rehearsal
+                        .mask(&format!("{} (`{}={}`)", it.text, it.name, it.value)),
+                )
+            })
+            .collect();
+        items.extend(
+            self.values()
+                .iter()
+                .map(|(name, value)| item("Value", format!("{name}: {value}"))),
+        );
+        let attempted = self
+            .steps
+            .iter()
+            .zip(self.rehearsal.records())
+            .filter(|(step, _)| step.status >= Status::Ran);
+        items.extend(merge(attempted.flat_map(|(step, record)| {
+            let notes = step
+                .notes
+                .iter()
+                .filter(|note| !record.warnings.values().any(|it| it == *note));
+            notes.map(|note| (step.line, *note))
+        })));
+        items
+    }
+}
+
+/// Lists each distinct remark once, at the first line that it applies to.
+fn merge<'a>(remarks: impl Iterator<Item = (usize, &'a str)>) -> Vec<Item> {
+    let mut lines = BTreeMap::<_, Vec<_>>::new();
+    for (line, text) in remarks {
+        lines.entry(text).or_default().push(line);
+    }
+    let mut remarks: Vec<_> = lines.into_iter().collect();
+    remarks.sort_by_key(|(_, lines)| lines[0]);
+    remarks
+        .into_iter()
+        .map(|(text, lines)| {
+            let mut item = item(format!("Line {}", lines[0]), text);
+            if lines.len() > 1 {
+                item.text += &format!(" Also {}.", line_list(&lines[1..]));
+            }
+            item
+        })
+        .collect()
+}

@@ -1,0 +1,114 @@
+//! Counts a rehearsal's CloudHSM commands and states its result.
+
+use dojo_base::text::pluralize;
+use serde::Serialize;
+
+use super::{Report, Verdict};
+use crate::{Status, run::Subject};
+
+/// How many of the CloudHSM commands that the rehearsal reached had each result. The field names
+/// are JSON keys.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Tally {
+    /// The commands that succeeded.
+    pub ran: usize,
+    /// The commands that are wrong.
+    pub failed: usize,
+    /// The commands that weren't simulated or were inconclusive.
+    pub untested: usize,
+}
+
+impl Tally {
+    fn sentence(self) -> Option<String> {
+        let Self {
+            ran,
+            failed,
+            untested,
+        } = self;
+        let total = ran + failed + untested;
+        let start = format!("{ran} of {} ran", pluralize(total, "CloudHSM command"));
+        (total > 0).then(|| match (failed, untested) {
+            (0, 0) => format!("{start}."),
+            (_, 0) => format!("{start}, and {failed} failed."),
+            (0, _) => format!("{start}, and {untested} couldn't be tested."),
+            _ => format!("{start}, {failed} failed, and {untested} couldn't be tested."),
+        })
+    }
+}
+
+impl Report<'_> {
+    /// Returns the line and status of each CloudHSM command so far. A loop or pipeline is one command.
+    pub fn cloudhsm_commands(&self) -> impl Iterator<Item = (usize, Status)> {
+        let commands = self.rehearsal.records().flat_map(|record| &record.cloudhsm);
+        commands.map(|(line, status)| (*line, *status))
+    }
+
+    /// Counts the [CloudHSM commands](Self::cloudhsm_commands).
+    pub fn tally(&self) -> Tally {
+        let mut tally = Tally::default();
+        for (_, status) in self.cloudhsm_commands() {
+            match status {
+                Status::Ran => tally.ran += 1,
+                Status::Failed => tally.failed += 1,
+                _ => tally.untested += 1,
+            }
+        }
+        tally
+    }
+
+    /// Returns the overall result, and a few sentences that state it.
+    pub fn verdict(&self) -> (Verdict, String) {
+        let has = |status| self.totals.contains_key(&status);
+        let tally = self.tally();
+        let count = |subject, has_failed| {
+            let problems = self.problems().filter(|it| it.subject == subject);
+            problems
+                .filter(|it| (it.finding.status == Status::Failed) == has_failed)
+                .count()
+        };
+        let unread = count(Subject::UnreadLine, false);
+        let untested = count(Subject::OtherProgram, false);
+        let has_run = tally.ran > 0 || (has(Status::Ran) && !self.is_cloudhsm_only);
+        let has_doubt =
+            tally.untested > 0 || unread > 0 || (untested > 0 && !self.is_cloudhsm_only);
+
+        let mut sentences: Vec<_> = tally.sentence().into_iter().collect();
+        let others = if sentences.is_empty() {
+            "command"
+        } else {
+            "other command"
+        };
+        let warnings = self.warnings().len();
+        for (count, noun, ending) in [
+            (count(Subject::OtherProgram, true), others, " failed"),
+            (untested, others, " couldn't be tested"),
+            (unread, "line", " couldn't be read"),
+            (warnings, "warning", ""),
+        ] {
+            sentences.extend((count > 0).then(|| format!("{}{ending}.", pluralize(count, noun))));
+        }
+        let (verdict, conclusion) = if has(Status::Failed) {
+            (Verdict::Failed, None)
+        } else if has(Status::ToDo) {
+            (Verdict::Inconclusive, Some("The rehearsal isn't finished."))
+        } else if has_doubt {
+            (Verdict::Inconclusive, Some("The result is inconclusive."))
+        } else if !has_run {
+            (
+                Verdict::Inconclusive,
+                Some("Inconclusive: no CloudHSM commands were found to run."),
+            )
+        } else {
+            (
+                Verdict::Succeeded,
+                (untested == 0).then_some("Every selected command succeeded."),
+            )
+        };
+        sentences.extend(conclusion.map(str::to_owned));
+        if verdict == Verdict::Succeeded && (has(Status::Manual) || has(Status::Skipped)) {
+            sentences.push("Manual and skipped steps weren't tested.".to_owned());
+        }
+        (verdict, sentences.join(" "))
+    }
+}
