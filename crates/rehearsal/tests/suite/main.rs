@@ -3,8 +3,10 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod built_in;
+mod dependencies;
 mod planted;
 mod reading;
+mod reports;
 mod starting;
 mod values;
 mod verdicts;
