@@ -33,6 +33,13 @@ pub struct WorldHandle {
     is_saved: bool,
     /// Whether updates copy files to and from `directory`.
     syncs_directory: bool,
+    saving: Saving,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Saving {
+    On,
+    Off,
 }
 
 impl WorldHandle {
@@ -97,6 +104,7 @@ impl WorldHandle {
             has_updated: false,
             is_saved: false,
             syncs_directory: true,
+            saving: Saving::On,
         };
         Ok((handle, lab))
     }
@@ -157,6 +165,15 @@ impl WorldHandle {
         change: impl FnOnce(&mut Lab) -> T,
     ) -> Result<T, StoreError> {
         self.try_update(lab, |lab| Ok(change(lab)))
+    }
+
+    /// Makes each update discard its change instead of saving it.
+    #[must_use]
+    pub fn without_saving(self) -> Self {
+        Self {
+            saving: Saving::Off,
+            ..self
+        }
     }
 
     /// Like [`Self::update`], for a change that can fail. Nothing is saved if it does.
@@ -233,6 +250,9 @@ impl WorldHandle {
         let result = change(lab);
         file.ensure_intact()?;
         let output = result?;
+        if self.saving == Saving::Off {
+            return Ok(output);
+        }
 
         if let Some((directory, files_before)) = directory.zip(files_before) {
             directory.export(&files_before, lab.world())?;

@@ -1,6 +1,6 @@
 //! `hsm-dojo rehearse`.
 
-use crate::support::native::NativeEnv;
+use crate::support::{native::NativeEnv, root};
 
 #[test]
 fn exit_status_tells_the_results_apart() {
@@ -37,7 +37,7 @@ fn the_state_file_keeps_the_result_but_not_the_password() {
     assert_eq!(
         output.stdout.lines().collect::<Vec<_>>(),
         [
-            r#"{"kind":"summary","result":"succeeded","cluster_state":"ACTIVE","values":{"New":"********"}}"#,
+            r#"{"kind":"summary","result":"succeeded","cluster_state":"ACTIVE","values":{"New":"********"},"cloudhsm_commands":{"ran":2,"failed":0,"untested":0}}"#,
             "0",
         ]
     );
@@ -51,4 +51,40 @@ fn windows_encodings_work() {
         done",
     );
     assert_eq!(output.stdout, "00");
+}
+
+#[test]
+fn a_dry_run_reports_its_changes_without_saving_them() {
+    let output = NativeEnv::new().bash(
+        r"printf '    %s\n' 'loginHSM PRECO admin password' 'changePswd PRECO admin Own-Passw0rd' > r.md
+        hsm-dojo init lab > /dev/null; cp lab before
+        hsm-dojo rehearse r.md --state lab --dry-run | grep -c 'INITIALIZED -> ACTIVE'
+        cmp lab before && echo same",
+    );
+    assert_eq!(output.stdout, "1\nsame\n");
+}
+
+#[test]
+fn options_decide_what_is_assumed_and_what_counts() {
+    let output = NativeEnv::new().bash(
+        r"printf '    %s\n' 'kubectl get pods' 'loginHSM CU app Own-Passw0rd' > r.md
+        for options in '' --cloudhsm-only '--assume user:app=absent' '--assume colour=red' \
+            '--preset single --cloudhsm-only' '--preset single --state lab'; do
+            hsm-dojo rehearse r.md $options > /dev/null; echo -n $?
+        done",
+    );
+    assert_eq!(output.stdout, "301201");
+}
+
+#[test]
+fn the_manuals_example_prints_its_report() {
+    let manual = std::fs::read_to_string(root().join("docs/rehearsing.md")).unwrap();
+    let fenced = |language| {
+        let (_, rest) = manual.split_once(&format!("```{language}\n")).unwrap();
+        rest.split("```").next().unwrap()
+    };
+    let (command, report) = fenced("console").split_once('\n').unwrap();
+    let runbook = fenced("markdown");
+    let script = format!("cat > add-user.md <<'END'\n{runbook}END\n{}", &command[2..]);
+    assert_eq!(NativeEnv::new().bash(&script).stdout, report);
 }

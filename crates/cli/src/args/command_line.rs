@@ -228,6 +228,11 @@ fn parse_subcommand(
                 .map(|it| it.to_string_lossy().into_owned())
                 .collect(),
             cleanup: is_set(matches, "cleanup"),
+            assumptions: raw_values(matches, "assume")
+                .map(|it| it.to_string_lossy().into_owned())
+                .collect(),
+            cloudhsm_only: is_set(matches, "cloudhsm-only"),
+            dry_run: is_set(matches, "dry-run"),
         },
     };
     Ok(Action::Command(command, command_args))

@@ -215,7 +215,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 32] = [
+pub(crate) const FLAGS: [Flag; 35] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -373,6 +373,24 @@ pub(crate) const FLAGS: [Flag; 32] = [
         "Fill in one of the runbook's placeholders. You can repeat the option",
     ),
     flag(
+        "assume",
+        Value::Text("NAME=VALUE"),
+        REHEARSE,
+        "Change one of the assumptions in the report. You can repeat the option",
+    ),
+    flag(
+        "cloudhsm-only",
+        Value::None,
+        REHEARSE,
+        "Succeed even if unrelated programs can't be simulated",
+    ),
+    flag(
+        "dry-run",
+        Value::None,
+        REHEARSE,
+        "Don't change the state file",
+    ),
+    flag(
         "cleanup",
         Value::None,
         REHEARSE,
@@ -457,7 +475,11 @@ pub(crate) struct CommandArgs {
 pub(crate) struct RehearseOptions {
     /// The `NAME=VALUE` arguments of `--set`.
     pub values: Vec<String>,
+    /// The `NAME=VALUE` arguments of `--assume`.
+    pub assumptions: Vec<String>,
     pub cleanup: bool,
+    pub cloudhsm_only: bool,
+    pub dry_run: bool,
 }
 
 /// The options that are specific to `hsm-dojo serve`.
@@ -604,7 +626,7 @@ impl Subcommand {
             Self::Serve => "Serve the CloudHSM API to AWS SDKs and Terraform",
             Self::Status => "Summarize the clusters and other resources in a state file",
             Self::Check => "Check that a state file meets the specified conditions",
-            Self::Rehearse => "Run a Markdown runbook and report on each step",
+            Self::Rehearse => "Test a runbook and report what it does",
             Self::Review => "Check whether the cluster is ready for production",
             Self::Certificate => "Print the CA certificate that the cluster trusts",
             Self::Explain => "Look up a CloudHSM error, command, or term",

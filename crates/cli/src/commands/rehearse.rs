@@ -1,4 +1,4 @@
-//! `hsm-dojo rehearse`: runs a Markdown runbook on the emulated machines and reports on each step.
+//! `hsm-dojo rehearse`: runs a runbook on the emulated machines and reports what happened.
 
 use std::{collections::BTreeMap, path::Path};
 
@@ -7,7 +7,10 @@ use dojo_base::{
     text::{escape_bidi, escape_control},
 };
 use dojo_classroom::results::run_blocking;
-use dojo_rehearsal::{Action, Plan, Rehearsal, Report, StepReport, Verdict};
+use dojo_lab::lab::Lab;
+use dojo_rehearsal::{
+    Action, Assumption, Choices, Plan, Rehearsal, Report, Section, StepReport, Tally, Verdict,
+};
 use dojo_store::{handle::WorldHandle, settings::Settings};
 use dojo_world::host::Flavour;
 use serde::Serialize;
@@ -22,7 +25,6 @@ use crate::{
     },
 };
 
-const STATUS_WIDTH: usize = 15;
 const WIDTH_MAX: usize = 100;
 
 /// One line of JSON output.
@@ -35,10 +37,13 @@ enum Row<'a> {
     },
     Step(&'a StepReport<'a>),
     Review(review::Row<'a>),
+    Assumption(&'a Assumption),
+    Section(Section),
     Summary {
         result: Verdict,
         cluster_state: &'a str,
         values: BTreeMap<&'a str, String>,
+        cloudhsm_commands: Tally,
     },
 }
 
@@ -51,40 +56,46 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         ..
     } = command_args;
     let [path] = &operands[..] else {
-        return Err(Subcommand::Rehearse.usage_error("specify one Markdown file"));
+        return Err(Subcommand::Rehearse.usage_error("specify one runbook"));
     };
     let unreadable = |reason| Failure::Usage(format!("{}: {reason}.", path.display()));
-    let source = input_file::read(Path::new(path)).map_err(unreadable)?;
-    let (handle, mut lab) =
-        WorldHandle::open(Settings::new(world_options, None)?, Flavour::default())?;
-    let rehearsal = handle
-        .with_old_records()
-        .with_backup_contents()
-        .try_update(&mut lab, |lab| {
-            let plan = Plan {
-                source,
-                ..Plan::default()
-            };
-            let mut rehearsal = Rehearsal::new(plan, lab.world().clone()).map_err(unreadable)?;
-            set_values(&mut rehearsal, &options.values)?;
-            require_values(&rehearsal, &options, json)?;
-            run_blocking(dojo_jobs::run, async |runner| {
-                while let Some(action) = rehearsal.default_action() {
-                    let action = if options.cleanup { Action::Run } else { action };
-                    if rehearsal.advance(action, runner).await.is_err() {
-                        break;
-                    }
-                }
-            });
+    let bytes = input_file::read_bytes(Path::new(path)).map_err(unreadable)?;
+    let plan = Plan {
+        source: dojo_rehearsal::decode(&bytes).map_err(unreadable)?,
+        ..Plan::default()
+    };
+    let flavour = world_options.flavour;
+    let settings = Settings::new(world_options, None)?;
+    let play = |rehearsal: Result<_, _>| play(rehearsal.map_err(unreadable)?, &options, json);
+    let rehearsal = if settings.state.is_none() {
+        let mut choices = Choices::default();
+        choices.set_preset(settings.preset);
+        choices.set_flavour(flavour);
+        assume(&mut choices, &options.assumptions)?;
+        play(Rehearsal::infer(plan, choices, settings.seed_or_random()))?
+    } else if options.assumptions.is_empty() {
+        let (handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
+        let mut handle = handle.with_old_records().with_backup_contents();
+        let change = |lab: &mut Lab| {
+            let rehearsal = play(Rehearsal::new(plan, lab.world().clone()))?;
             lab.set_world(rehearsal.final_world());
             Ok::<_, Failure>(rehearsal)
-        })?;
+        };
+        if options.dry_run {
+            handle = handle.without_saving();
+        }
+        handle.try_update(&mut lab, change)?
+    } else {
+        return Err(Subcommand::Rehearse.usage_error("--assume can't be used with a state file"));
+    };
 
-    let report = Report::of(&rehearsal);
-    let cluster_state = lab.world().cluster.current().state().word();
+    let mut report = Report::of(&rehearsal);
+    if options.cloudhsm_only {
+        report = report.cloudhsm_only();
+    }
     let mut screen = Screen::new();
     let lines = if json {
-        json_lines(&report, cluster_state)
+        json_lines(&report, &rehearsal)
     } else {
         text_lines(&report, screen.columns().min(WIDTH_MAX))
     };
@@ -94,6 +105,34 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         Verdict::Failed => 1,
         Verdict::Inconclusive => 3,
     })
+}
+
+fn assume(choices: &mut Choices, assignments: &[String]) -> Result<(), Failure> {
+    for assignment in assignments {
+        let (name, value) = assignment
+            .split_once('=')
+            .ok_or_else(|| Subcommand::Rehearse.usage_error("--assume takes NAME=VALUE"))?;
+        choices.set(name, value);
+    }
+    Ok(())
+}
+
+fn play(
+    mut rehearsal: Rehearsal,
+    options: &RehearseOptions,
+    json: bool,
+) -> Result<Rehearsal, Failure> {
+    set_values(&mut rehearsal, &options.values)?;
+    require_values(&rehearsal, options, json)?;
+    run_blocking(dojo_jobs::run, async |runner| {
+        while let Some(action) = rehearsal.default_action() {
+            let action = if options.cleanup { Action::Run } else { action };
+            if rehearsal.advance(action, runner).await.is_err() {
+                break;
+            }
+        }
+    });
+    Ok(rehearsal)
 }
 
 fn set_values(rehearsal: &mut Rehearsal, assignments: &[String]) -> Result<(), Failure> {
@@ -157,64 +196,47 @@ fn require_values(
     Err(Failure::Usage(lines.join("\n")))
 }
 
-fn json_lines(report: &Report, cluster_state: &str) -> Vec<String> {
+fn json_lines(report: &Report, rehearsal: &Rehearsal) -> Vec<String> {
     let review = report.review();
     let summary = Row::Summary {
         result: report.verdict().0,
-        cluster_state,
+        cluster_state: rehearsal.lab().world().cluster.current().state().word(),
         values: report.values(),
+        cloudhsm_commands: report.tally(),
     };
     report
         .steps
         .iter()
         .map(Row::Step)
         .chain(review.findings.iter().map(review::row).map(Row::Review))
+        .chain(rehearsal.assumptions().iter().map(Row::Assumption))
+        .chain(report.sections().into_iter().map(Row::Section))
         .chain([summary])
         .map(|row| saved::write(&row))
         .collect()
 }
 
 fn text_lines(report: &Report, width: usize) -> Vec<String> {
-    let wrap = |label: &str, text: &str| {
-        prose::wrap(
-            &escape_control(text),
-            &format!("{label:STATUS_WIDTH$}"),
-            width,
-        )
-    };
-    let mut lines = Vec::new();
-    for step in &report.steps {
-        lines.extend(wrap(
-            step.status.label(),
-            &format!("{}. {} (line {})", step.number, step.title, step.line),
-        ));
-        if let Some(reason) = step.irreversible {
-            lines.extend(wrap("", &format!("Can't be undone: {reason}")));
-        }
-        for finding in step.findings {
-            lines.extend(wrap(
-                "",
-                &format!("Line {}: {}", finding.line, finding.explanation),
-            ));
+    let mut lines = prose::wrap(&report.verdict().1, "", width);
+    for section in report.sections() {
+        lines.extend([String::new(), section.title.to_owned()]);
+        let labels = section.items.iter().map(|item| item.label.len());
+        let label_width = labels.max().unwrap_or_default();
+        for item in &section.items {
+            let mut label = item.label.as_str();
+            let mut margin = || format!("  {:label_width$}  ", std::mem::take(&mut label));
             lines.extend(
-                finding
-                    .output
+                item.command
                     .lines()
-                    .map(|line| format!("{:STATUS_WIDTH$}| {line}", "")),
+                    .map(|line| margin() + &escape_control(line)),
             );
+            lines.extend(
+                item.output
+                    .lines()
+                    .map(|line| margin() + "| " + &escape_control(line)),
+            );
+            lines.extend(prose::wrap(&escape_control(&item.text), &margin(), width));
         }
-        lines.extend(step.notes.iter().flat_map(|note| wrap("", note)));
     }
-    for (name, value) in report.values() {
-        lines.extend(wrap("Value", &format!("{name}: {value}")));
-    }
-    lines.push(String::new());
-    lines.extend(review::text_lines(&report.review(), width));
-    let totals: Vec<_> = report.total_labels().map(|(_, label)| label).collect();
-    lines.push(String::new());
-    if !totals.is_empty() {
-        lines.push(format!("Steps: {}.", totals.join(", ")));
-    }
-    lines.push(report.verdict().1);
     lines
 }

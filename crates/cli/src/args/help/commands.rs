@@ -192,10 +192,10 @@ pub(super) fn description(command: Subcommand) -> Page {
 fn rehearse_description() -> Page {
     vec![
         Block::text(
-            "Run the commands in the Markdown runbook FILE on the emulated machines. The lab fills \
-             in its own cluster ID, IP addresses, and subnets. Use --set for other placeholders, \
-             and make up any passwords. With --state, the rehearsal starts from that state file \
-             and saves its changes there.",
+            "Run the commands in FILE on the emulated machines. It can be Markdown, plain text, or \
+             a shell script. The lab starts where the commands seem to, and the report lists those \
+             assumptions. Use --set to make up any passwords. With --state, the rehearsal assumes \
+             nothing, starts from that state file, and saves its changes there.",
         ),
         Block::text(
             "The exit status is 0 if every selected command succeeded, 1 if one failed, 2 if values \
