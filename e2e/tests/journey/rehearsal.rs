@@ -50,6 +50,7 @@ fn sample_can_be_corrected_by_keyboard_across_a_reload() {
     choose(&page, "Try a sample with mistakes");
     choose(&page, "Run the rest");
     page.await_text("Line 14: Failed");
+    page.await_text("Sample output from the runbook");
     correct(&page, "loginHSM PRECO admin password");
     page.await_text("2 ran");
     choose(&page, "Run the rest");
@@ -62,7 +63,7 @@ fn sample_can_be_corrected_by_keyboard_across_a_reload() {
     fill(&page, "adminpassword", "Own-Passw0rd");
     choose(&page, "Resume");
     fill(&page, "applicationpassword", "App-Passw0rd");
-    choose(&page, "Run step");
+    page.press(Key::Enter);
     page.await_text("A username can have only letters");
     correct(&page, "createUser CU payments_app <application password>");
     page.await_text("5 ran");
@@ -100,4 +101,27 @@ fn a_stored_rehearsal_from_another_tab_is_not_overwritten() {
     choose(&page, "Resume");
     page.await_text("hello payments");
     assert_eq!(page.records()[KEY], stored);
+}
+
+#[test]
+fn an_assumption_can_be_changed_and_survives_a_reload() {
+    let page = Page::open("#/rehearse");
+    paste(
+        &page,
+        "    login --username payments --role crypto-user --password Made-up-1",
+    );
+    page.click("Run the rest");
+    page.await_text("1 of 1 CloudHSM command ran.");
+
+    page.execute(
+        "const field = document.querySelector('select[aria-label*=payments]');
+        field.selectedIndex = field.length - 1;
+        field.dispatchEvent(new Event('change', { bubbles: true }))",
+        Vec::new(),
+    );
+    page.await_text("1 to do");
+    page.reload();
+    page.click("Run the rest");
+    page.await_text("0 of 1 CloudHSM command ran, and 1 failed.");
+    page.assert_no_errors();
 }

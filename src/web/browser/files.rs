@@ -46,6 +46,11 @@ fn to_vec(files: Option<FileList>) -> Vec<web_sys::File> {
 ///
 /// Returns a message for the learner if the file is unreadable, too large, or not text.
 pub async fn read_exchange_file(file: &web_sys::File) -> Result<String, String> {
+    exchange_file::decode_text(&read_bytes(file).await?)
+}
+
+/// Reads a file, stopping just past [`exchange_file::BYTES_MAX`].
+pub(crate) async fn read_bytes(file: &web_sys::File) -> Result<Vec<u8>, String> {
     let read_error = |_| "your browser couldn't read the file".to_owned();
     // Reading one byte past the limit is enough to detect an oversized file.
     let blob = file
@@ -54,7 +59,7 @@ pub async fn read_exchange_file(file: &web_sys::File) -> Result<String, String> 
     let bytes = JsFuture::from(blob.array_buffer())
         .await
         .map_err(read_error)?;
-    exchange_file::decode_text(&Uint8Array::new(&bytes).to_vec())
+    Ok(Uint8Array::new(&bytes).to_vec())
 }
 
 /// Reads `file` as text and calls `on_done` with the contents, or with `None` if the read fails.

@@ -27,6 +27,7 @@ pub use document::{
     selected_text, set_input_value, set_root_data, set_root_style, set_title, terminal_input_id,
 };
 pub(crate) use document::{focus_first, select_all};
+pub(crate) use files::read_bytes;
 pub use files::{
     FileUrl, download, dropped_files, file_url, read_exchange_file, read_text, take_selected_files,
 };

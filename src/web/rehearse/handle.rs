@@ -9,9 +9,9 @@ use yew::{platform::spawn_local, prelude::*};
 
 use super::{NEXT_ACTION, values};
 use crate::{
-    host::{Flavour, Preset, World},
+    host::{Flavour, Preset},
     lab::{Lab, Start},
-    rehearsal::{Action, Rehearsal, Status, Stop},
+    rehearsal::{Action, Choices, Rehearsal, Status, Stop},
     web::{
         browser,
         effects::after_render,
@@ -38,11 +38,7 @@ pub(super) struct Session {
 }
 
 /// The seed is fixed so that the lab's IDs are the same after a reload.
-fn new_world(preset: Preset, flavour: Flavour) -> World {
-    Lab::new(Start::sandbox(preset, flavour, 1), None)
-        .world()
-        .clone()
-}
+const SEED: u64 = 1;
 
 impl Session {
     fn open(record: RehearsalRecord) -> Result<Self, String> {
@@ -51,8 +47,14 @@ impl Session {
             preset,
             flavour,
             plan,
+            choices,
         } = record;
-        let rehearsal = Rehearsal::new(plan, new_world(preset, flavour))?;
+        let rehearsal = if let Some(choices) = choices {
+            Rehearsal::infer(plan, choices, SEED)?
+        } else {
+            let lab = Lab::new(Start::sandbox(preset, flavour, SEED), None);
+            Rehearsal::new(plan, lab.world().clone())?
+        };
         Ok(Self {
             name,
             preset,
@@ -61,9 +63,13 @@ impl Session {
         })
     }
 
-    pub fn restart(&mut self, preset: Preset, flavour: Flavour) {
-        (self.preset, self.flavour) = (preset, flavour);
-        self.rehearsal.restart_in(new_world(preset, flavour));
+    pub fn choices(&self) -> Choices {
+        self.rehearsal.choices().cloned().unwrap_or_else(|| {
+            let mut choices = Choices::default();
+            choices.set_preset(Some(self.preset));
+            choices.set_flavour(Some(self.flavour));
+            choices
+        })
     }
 
     /// Returns the last finished step if it failed, or else the next one.
@@ -169,7 +175,7 @@ impl Handle {
         let name = record.name.clone();
         match Session::open(record) {
             Ok(session) if session.rehearsal.steps().is_empty() => {
-                self.show_error(format!("{name} has no code blocks or numbered steps."));
+                self.show_error(format!("{name} has no commands or numbered steps."));
             }
             Ok(session) => {
                 self.update(|model| model.feedback = None);
@@ -216,6 +222,7 @@ impl Handle {
             preset: session.preset,
             flavour: session.flavour,
             plan: session.rehearsal.plan_to_save(),
+            choices: session.rehearsal.choices().cloned(),
         };
         if self.model().stored.as_ref() != Some(&record) {
             record.write();

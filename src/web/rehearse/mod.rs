@@ -1,5 +1,6 @@
 //! The page where someone rehearses their own runbook. It loads on demand with `Chunk::Teaching`.
 
+mod assumptions;
 mod editor;
 mod handle;
 mod lab_view;
@@ -16,15 +17,11 @@ use yew::prelude::*;
 use self::handle::{Handle, Model, Run, Session};
 use super::{
     browser,
-    elements::{select, status, text_node},
-    lesson::system_name,
+    elements::{status, text_node},
     storage, teaching,
     ui::{ConfirmButton, Variant},
 };
-use crate::{
-    host::{Flavour, Preset},
-    rehearsal::Report,
-};
+use crate::rehearsal::Report;
 
 /// The ID of the button that the user most likely wants next.
 const NEXT_ACTION: &str = "rehearse-next";
@@ -53,8 +50,9 @@ fn RehearsePage() -> Html {
             <header class="rehearse-header">
                 <div class="row">
                     <h1>{ text_node(&session.name) }</h1>
+                    { assumptions::dialog(&handle, session) }
                     { values::dialog(&handle, session) }
-                    { report::dialog(session, &report) }
+                    { report::dialog(session, &report, model.is_busy) }
                     <ConfirmButton
                         label="Close runbook"
                         variant={Variant::Quiet}
@@ -67,7 +65,6 @@ fn RehearsePage() -> Html {
                 { report::totals(&report, model.is_busy) }
                 { status(model.feedback.clone()) }
             </header>
-            { preset_picker(&handle, session) }
             { steps::render(&handle, session, &report) }
             { report::conclusion(&report, model.selected) }
         </div>
@@ -89,40 +86,5 @@ fn switch_side(event: &KeyboardEvent) {
         } else {
             browser::focus_first(".rehearse-lab .terminal");
         }
-    }
-}
-
-fn preset_picker(handle: &Handle, session: &Session) -> Html {
-    let presets = Preset::ALL.map(|it| {
-        (
-            it.id().to_owned(),
-            it.title().to_owned(),
-            it == session.preset,
-        )
-    });
-    let systems = Flavour::ALL.map(|it| {
-        (
-            it.id().to_owned(),
-            system_name(it).to_owned(),
-            it == session.flavour,
-        )
-    });
-    let handle = handle.clone();
-    let onchange = Callback::from(move |event: Event| {
-        let id = browser::event_value(&event);
-        handle.change(Run::Nothing, |session| {
-            session.restart(
-                Preset::find(&id).unwrap_or(session.preset),
-                Flavour::find(&id).unwrap_or(session.flavour),
-            );
-            Ok(())
-        });
-    });
-    html! {
-        <p class="row rehearse-preset">
-            <span class="help">{ "Start from" }</span>
-            { select("Starting preset", presets.into(), onchange.clone()) }
-            { select("Operating system", systems.into(), onchange) }
-        </p>
     }
 }

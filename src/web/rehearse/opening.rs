@@ -5,7 +5,7 @@ use yew::{platform::spawn_local, prelude::*};
 use super::Handle;
 use crate::{
     host::{Flavour, Preset},
-    rehearsal::{Plan, SAMPLE},
+    rehearsal::{Choices, Plan, SAMPLE, decode},
     web::{
         addresses, browser,
         elements::{back_link, page, page_header, status},
@@ -14,7 +14,7 @@ use crate::{
     },
 };
 
-const LEAD: &str = "Run your own Markdown runbook on the emulated machines, one step at a time. \
+const LEAD: &str = "Run your own runbook on the emulated machines, one step at a time. \
     It's saved in this browser and never uploaded. Remove any real passwords first.";
 const PASTE_ID: &str = "rehearse-paste";
 
@@ -25,7 +25,10 @@ pub(super) fn render(handle: &Handle) -> Html {
             let handle = handle.clone();
             spawn_local(async move {
                 let name = files[0].name();
-                match browser::read_exchange_file(&files[0]).await {
+                match browser::read_bytes(&files[0])
+                    .await
+                    .and_then(|bytes| decode(&bytes))
+                {
                     Ok(source) => handle.open(new_record(&name, source)),
                     Err(reason) => handle.show_error(format!("Couldn't open {name}: {reason}.")),
                 }
@@ -43,9 +46,9 @@ pub(super) fn render(handle: &Handle) -> Html {
     });
     let form = html! {
         <div class="form">
-            <DropZone label="Open a Markdown file" accept=".md,.mdx,.markdown,.txt" {on_files} />
+            <DropZone label="Open a Markdown, text, or script file" accept="" {on_files} />
             <label class="field">
-                <span>{ "Or paste Markdown" }</span>
+                <span>{ "Or paste its text" }</span>
                 <textarea id={PASTE_ID} class="rehearse-code" rows="7" spellcheck="false" />
             </label>
             <p class="row">
@@ -65,25 +68,12 @@ pub(super) fn render(handle: &Handle) -> Html {
     )
 }
 
-/// Starts from the preset that suits the earliest stage that the runbook mentions.
 fn new_record(name: &str, source: String) -> RehearsalRecord {
-    let preset = [
-        ("create-cluster", Preset::EmptyAccount),
-        ("cluster activate", Preset::Activation),
-        ("PRECO", Preset::Activation),
-        ("loginHSM", Preset::ThreeHsms),
-    ]
-    .into_iter()
-    .find_map(|(command, preset)| source.contains(command).then_some(preset));
-    let is_for_windows = source.contains(r"C:\") && !source.contains("/opt/");
     RehearsalRecord {
         name: name.to_owned(),
-        preset: preset.unwrap_or(Preset::ActiveCluster),
-        flavour: if is_for_windows {
-            Flavour::Windows
-        } else {
-            Flavour::Linux
-        },
+        preset: Preset::default(),
+        flavour: Flavour::default(),
+        choices: Some(Choices::default()),
         plan: Plan {
             source,
             ..Plan::default()

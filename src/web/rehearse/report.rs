@@ -7,12 +7,12 @@ use yew::prelude::*;
 use super::{NEXT_ACTION, Session};
 use crate::{
     exchange_file::file_stem,
-    rehearsal::{Finding, Report, Status, Verdict},
+    host::Preset,
+    rehearsal::{Finding, Report, Section, Status, Verdict},
     web::{
         browser,
         elements::{marked_up, text_element},
         lesson::system_name,
-        panel::review_report,
         ui::{Badge, Button, Callout, Dialog, Tone, Variant, open_dialog},
     },
 };
@@ -76,14 +76,13 @@ pub(super) fn conclusion(report: &Report, selected: usize) -> Html {
         if !report.totals.contains_key(&Status::ToDo) {
             <div class="form rehearse-conclusion">
                 { verdict_callout(report) }
-                <p>{ "Readiness review: " }{ report.review().headline() }{ "." }</p>
                 <p><Button {id} {variant} label="Open the report" onclick={|_| open_dialog(DIALOG_ID)} /></p>
             </div>
         }
     }
 }
 
-pub(super) fn dialog(session: &Rc<Session>, report: &Report) -> Html {
+pub(super) fn dialog(session: &Rc<Session>, report: &Report, is_busy: bool) -> Html {
     let download = |suffix: &'static str, write: fn(&Session) -> String| {
         let session = Rc::clone(session);
         Callback::from(move |_| {
@@ -92,12 +91,12 @@ pub(super) fn dialog(session: &Rc<Session>, report: &Report) -> Html {
         })
     };
     let on_report = download("report", |session| {
-        let scenario = format!(
-            "{} ({})",
-            session.preset.title(),
-            system_name(session.flavour)
-        );
-        Report::of(&session.rehearsal).to_markdown(&session.name, &scenario)
+        let preset = session
+            .choices()
+            .preset()
+            .map_or("Inferred from the commands", Preset::title);
+        let system = system_name(session.rehearsal.starting_world().instance.flavour);
+        Report::of(&session.rehearsal).to_markdown(&session.name, &format!("{preset} ({system})"))
     });
     let on_runbook = download("corrected", |session| {
         session.rehearsal.corrected_markdown()
@@ -109,15 +108,35 @@ pub(super) fn dialog(session: &Rc<Session>, report: &Report) -> Html {
             <Dialog id={DIALOG_ID} title="Rehearsal report" {actions}>
                 <div class="form">
                     { verdict_callout(report) }
-                    { totals(report, false) }
                     <p class="row">
                         <Button label="Download report" variant={Variant::Primary} onclick={on_report} />
                         <Button label="Download corrected runbook" onclick={on_runbook} />
                     </p>
-                    <>{ for report.steps.iter().flat_map(|step| step.findings).map(finding_callout) }</>
-                    { review_report(&report.review()) }
+                    if !is_busy {
+                        { for report.sections().iter().map(section) }
+                    }
                 </div>
             </Dialog>
         </>
     }
+}
+
+fn section(section: &Section) -> Html {
+    let items = section.items.iter().map(|item| {
+        html! {
+            <>
+                { text_element("dt", "muted", &item.label) }
+                <dd>
+                    if !item.command.is_empty() {
+                        { text_element("pre", "command", &item.command) }
+                    }
+                    if !item.output.is_empty() {
+                        { text_element("pre", "rehearse-output muted", &item.output) }
+                    }
+                    <p>{ marked_up(&item.text) }</p>
+                </dd>
+            </>
+        }
+    });
+    html! { <><h3>{ section.title }</h3><dl class="report-items">{ for items }</dl></> }
 }

@@ -61,7 +61,10 @@ fn row(handle: &Handle, step: &Step, result: &StepReport) -> Html {
     html! {
         <button type="button" class="rehearse-row" {disabled} onclick={move |_| handle.select(index, false)}>
             <span class="muted">{ result.number }</span>
-            <span class="rehearse-title">{ marked_up(&step.title) }</span>
+            <span class="rehearse-title">
+                { marked_up(&step.title) }
+                { step.first_command().map(|text| text_element("code", "rehearse-command", text)) }
+            </span>
             { badges(step, result.status) }
         </button>
     }
@@ -90,7 +93,7 @@ fn card(handle: &Handle, session: &Session, step: &Step, result: &StepReport) ->
             </div>
             <>{ for paragraphs.map(|text| html! { <p>{ marked_up(text) }</p> }) }</>
             if !step.code.is_empty() && !handle.model().is_editing {
-                { text_element("pre", "command", &step.code) }
+                { code(step) }
             }
             if let Some(reason) = step.irreversible {
                 <Callout tone={Tone::Warning} title="On a real cluster, you can't undo this step.">
@@ -107,6 +110,24 @@ fn card(handle: &Handle, session: &Session, step: &Step, result: &StepReport) ->
             }
         </section>
     }
+}
+
+/// Renders a step's code, with its sample output set apart so that it isn't taken for the result.
+fn code(step: &Step) -> Html {
+    let lines = step.code_lines();
+    let runs = lines.chunk_by(|one, next| one.1 == next.1).map(|run| {
+        let text: Vec<_> = run.iter().map(|(line, _)| *line).collect();
+        let is_sample = run[0].1;
+        html! {
+            <div class={classes!(is_sample.then_some("sample-output"))}>
+                if is_sample {
+                    <p class="code-note">{ "Sample output from the runbook" }</p>
+                }
+                { text_element("pre", "", &text.join("\n")) }
+            </div>
+        }
+    });
+    html! { <div class="code-block">{ for runs }</div> }
 }
 
 fn editor(handle: &Handle, step: &Step, index: usize, can_run: bool) -> Html {

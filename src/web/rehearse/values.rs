@@ -15,8 +15,7 @@ use crate::{
 };
 
 const DIALOG_ID: &str = "rehearse-values";
-const PASSWORD_HELP: &str = "Make up passwords. They aren't saved or put in the report. In \
-    presets with an active cluster, `admin` starts with `co12345`.";
+const PASSWORD_HELP: &str = "Make up passwords. They aren't saved or put in the report.";
 
 pub(super) fn field_id(scope: &str, placeholder: &Placeholder) -> String {
     format!("{scope}-value-{}", placeholder.key())
@@ -46,12 +45,12 @@ pub(super) fn fields(
     placeholders: &[&Placeholder],
 ) -> Html {
     let fields = placeholders.iter().map(|&placeholder| {
-        let offer = placeholder
-            .is_offered()
-            .then(|| match session.rehearsal.offer(placeholder) {
+        let offer = session.rehearsal.is_offered(placeholder).then(|| {
+            match session.rehearsal.offer(placeholder) {
                 Some(value) => format!("Leave blank to use `{value}`."),
                 None => "Leave blank to use the lab's value once it exists.".to_owned(),
-            });
+            }
+        });
         let onchange = {
             let (handle, placeholder) = (handle.clone(), placeholder.clone());
             move |event: Event| {

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{dates::Dates, fallback_store, keys::REHEARSAL_KEY};
 use crate::{
     host::{Flavour, Preset},
-    rehearsal::Plan,
+    rehearsal::{Choices, Plan},
 };
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -15,6 +15,10 @@ pub(crate) struct RehearsalRecord {
     pub preset: Preset,
     pub flavour: Flavour,
     pub plan: Plan,
+    /// The user's changes to the inferred starting point. If this is `None`, the rehearsal starts
+    /// from `preset` and `flavour`, and assumes nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub choices: Option<Choices>,
 }
 
 impl RehearsalRecord {
