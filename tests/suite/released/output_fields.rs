@@ -37,6 +37,7 @@ const BUSY_CLUSTER: &str = "
     hsm-dojo fault w.json 10.0.2.10 replace
     hsm-dojo fault w.json api fails 2
     printf '%s\\n' '# Steps' '```sh' 'echo <team>' 'rm -f customerCA.key' '```' 'Then:' \
+        '```output' 'Done' '```' \
         '```sh' 'cloudhsm-cli user delete --username bob --role crypto-user' '```' > runbook.md";
 
 /// Lists the path and type of every value in `value`, as in `hsms[].id (string)`.

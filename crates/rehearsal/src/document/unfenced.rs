@@ -165,7 +165,13 @@ impl<'a> Finder<'a> {
     /// Starts a step if all of `text` is a command. `may_be_name` is for places, such as bulleted
     /// lists, where writers also name commands that aren't meant to be run.
     fn read_candidate(&mut self, text: &str, start: usize, may_be_name: bool) -> bool {
-        let (text, code, form) = match regex!(r"^(`+([^`]+)`+)\.?$").captures(text) {
+        // A change plan may put a time before each command, or a remark after it.
+        let time = regex!(r"^\d\d?:\d\d( [A-Z]{2,4})?[ -]+")
+            .find(text)
+            .map_or(0, |found| found.end());
+        let text = &text[time..];
+        let start = start + time;
+        let (text, code, form) = match regex!(r"^(`+([^`]+)`+)( \([^`]*\))?\.?$").captures(text) {
             Some(found) => (
                 &text[..found[1].len()],
                 found[2].trim().to_owned(),

@@ -106,7 +106,7 @@ fn inventory(world: &World) -> Inventory {
         .filter(|it| it.source_id().is_some() && it.is_ready())
     {
         add(
-            format!("{}, a copy in {}", backup.id, backup.region),
+            format!("{}, a copy in another Region", backup.id),
             Vec::new(),
         );
     }

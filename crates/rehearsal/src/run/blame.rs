@@ -9,7 +9,9 @@ use dojo_lab::lab::{Lab, TerminalId};
 use dojo_machine::files::FileError;
 
 use super::{
-    StepRun, coach, judge,
+    StepRun, coach,
+    indirect::function_name,
+    judge,
     ledger::{Problem, Subject},
     needs::{self, Need},
     proofreading,
@@ -64,6 +66,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .iter()
             .filter_map(needs::username)
             .chain(in_clues)
+            .chain(
+                calls
+                    .iter()
+                    .filter(|call| call.program() == "grep")
+                    .flat_map(needs::paths),
+            )
             .chain(rejection.and_then(|it| it.user.as_deref()));
         found.extend(users.map(|name| Need::User(name.to_lowercase())));
 
@@ -120,7 +128,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let gap = self.state.ledger.find_gap(needs);
         if self.is_cloudhsm
             && (gap.is_some() || status != Status::Failed)
-            && let Some(mistake) = proofreading::mistake_in(&self.trace.text, self.tool)
+            && let Some(mistake) = proofreading::mistake_in(&self.trace.text, self.tool, self.state)
         {
             self.trace.output.clear();
             return self.report(Status::Failed, mistake);
@@ -142,6 +150,20 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let line = self.trace.line;
         let calls = syntax::invocations(&self.trace.text);
         let state = &mut *self.state;
+        if self.is_cloudhsm
+            && let Some((_, input)) = self.trace.text.split_once("<<")
+        {
+            let typed = syntax::invocations(input);
+            state.ledger.set_gaps(
+                Some(line),
+                typed.iter().flat_map(needs::of_cloudhsm_command),
+            );
+        }
+        let indirect = state.indirect.cloudhsm_calls(&self.trace.text);
+        state.ledger.set_gaps(
+            Some(line),
+            indirect.iter().flat_map(needs::of_cloudhsm_command),
+        );
         state
             .ledger
             .leave_undone(line, &calls, self.tool.is_some(), |path| {
@@ -175,6 +197,13 @@ impl<R: ReplayRunner> StepRun<'_, R> {
 
     /// Records a success. What the command wrote is only as reliable as what it read.
     pub(super) fn report_success(&mut self, calls: &[Invocation]) {
+        // A function's commands haven't run yet, and may never.
+        if function_name(&self.trace.text).is_some() {
+            if let Some(mistake) = proofreading::mistake_in(&self.trace.text, None, self.state) {
+                return self.report(Status::Failed, mistake);
+            }
+            self.is_cloudhsm = false;
+        }
         self.set_status(Status::Ran);
         let replaced: Vec<_> = calls.iter().flat_map(needs::replaced_by).collect();
         let mut inputs: Vec<_> = needs::variables(&self.trace.text).collect();

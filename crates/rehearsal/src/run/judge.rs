@@ -102,7 +102,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if misspelled.is_none()
             && let Some(notice) = self.why_not_simulated(&calls)
         {
-            return self.report(Status::NotSimulated, self.mask(&notice));
+            return self.report_unless_caused(Status::NotSimulated, self.mask(&notice), &[]);
         }
         let rejection = misspelled
             .or_else(|| rejections().find(|it| trace.has_failed || !is_handled(it, &calls)));
@@ -186,7 +186,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         // A notice can add details that the catalog doesn't have, such as a file's encoding.
         let mut notices = self.trace.notices.iter();
         let details = notices
-            .rfind(|notice| !notice.starts_with(TIME_SKIPPED))
+            .rfind(|notice| !notice.starts_with(TIME_SKIPPED) && !notice.contains("set +e"))
             .filter(|_| diagnosis.is_none() || !rejection.is_some_and(coach::is_always_wrong))
             .map(|notice| self.mask(notice));
         match (diagnosis, details, calls) {

@@ -4,6 +4,7 @@ mod answers;
 mod blame;
 mod chores;
 mod coach;
+mod indirect;
 mod judge;
 mod ledger;
 mod needs;
@@ -24,7 +25,7 @@ use dojo_lab::lab::{Input, Lab, LineError, TerminalId};
 use dojo_world::host::Tool;
 
 pub(crate) use self::ledger::{Problem, StepRecord, Subject};
-use self::{ledger::Ledger, needs::Need, outside::Created};
+use self::{indirect::Indirect, ledger::Ledger, needs::Need, outside::Created};
 use crate::{
     Outcome, Place, Status, Step, Stop,
     document::{Answer, Command, Target},
@@ -46,6 +47,7 @@ pub(crate) struct State {
     /// Whether the starting point was inferred, and so lacks the reader's own keys and directories.
     is_inferred: bool,
     created: Rc<Created>,
+    indirect: Rc<Indirect>,
     /// The line and name of a slow AWS operation that the runbook hasn't waited for yet.
     unawaited: Option<(usize, &'static str)>,
     place: Place,
@@ -178,7 +180,8 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 Target::Foreground => self.state.open_tool(),
                 _ => None,
             };
-            self.is_cloudhsm = self.tool.is_some() || command.is_cloudhsm();
+            self.is_cloudhsm =
+                self.tool.is_some() || self.state.indirect.uses_cloudhsm(&command.text);
         }
         if !command.runs_on(self.state.lab.world().instance.flavour) {
             if command.has_alternative {
@@ -190,6 +193,12 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                     "This command is written for the other operating system.".into(),
                 );
             }
+            return Ok(());
+        }
+        if !self.is_cloudhsm
+            && let Some(notice) = outside::required_program(command, self.state.lab.world())
+        {
+            self.report(Status::NotSimulated, notice);
             return Ok(());
         }
         if let Err(name) = self.take_offers(command) {

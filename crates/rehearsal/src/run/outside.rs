@@ -92,6 +92,21 @@ fn foreign_resource(name: &str) -> String {
     )
 }
 
+/// Explains a check such as `command -v kubectl || exit 1`, which would end the lab's shell.
+pub(super) fn required_program(command: &Command, world: &World) -> Option<String> {
+    let calls = command.invocations();
+    let check = calls
+        .first()
+        .filter(|call| call.has_pair("command", "-v") || call.program() == "which")?;
+    let name = check
+        .words
+        .last()
+        .filter(|name| !name.contains(['$', '/']) && !name.contains("cloudhsm"))?;
+    let is_absent = !world.instance.files.has_program(name);
+    let is_required = !check.is_tested || calls.iter().any(|call| call.program() == "exit");
+    (is_absent && is_required).then(|| format!("The lab has no program named `{name}`."))
+}
+
 /// Returns the package file that `call` installs, if the lab already has that software.
 pub(super) fn reinstalled_package<'c>(call: &'c Invocation, world: &World) -> Option<&'c str> {
     if call.program() != "yum" || !call.has("install") {

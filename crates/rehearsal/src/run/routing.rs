@@ -7,7 +7,7 @@ use dojo_cluster::{cloudhsm_cli, cmu, hsm::Client, kmu, service::network::REGION
 use dojo_lab::lab::{Driver, FIRST_TERMINAL, Lab, Start, TerminalId};
 use dojo_world::host::{Flavour, MachineId, Preset, Tool, World};
 
-use super::{Created, Ledger, Need, State, StepRun};
+use super::{Created, Indirect, Ledger, Need, State, StepRun};
 use crate::{
     Document, Place, Status, Stop,
     document::{Command, Target},
@@ -47,6 +47,7 @@ impl State {
             unawaited: None,
             is_inferred: setup.is_inferred,
             created: Rc::new(Created::by(document)),
+            indirect: Rc::new(Indirect::of(document)),
             place: Place::First,
             terminal: FIRST_TERMINAL,
             source: Rc::clone(&document.source),

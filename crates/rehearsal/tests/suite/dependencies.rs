@@ -255,3 +255,31 @@ fn a_user_who_is_only_a_placeholder_is_assumed() {
     let rehearsal = infer(block("loginHSM -u CU -s <user name> -p Made-up-1"));
     assert_eq!(statuses(&rehearsal), [Ran]);
 }
+
+#[test]
+fn a_command_is_judged_wherever_a_runbook_puts_it() {
+    let forms = [
+        block("main() {\n  kubectl get pods && COMMAND\n}\nmain"),
+        block("H='aws cloudhsmv2'\nkubectl get pods && $H OPERATION"),
+        block("ssh app01 'COMMAND'"),
+        block("command -v kubectl || exit 1\nCOMMAND"),
+        "| Step | Command |\n| --- | --- |\n| 1 | `COMMAND` (save it) |\n".into(),
+        "22:15 COMMAND\n".into(),
+    ];
+    for (index, form) in forms.iter().enumerate() {
+        let verdict = |operation| {
+            let source = form
+                .replace("COMMAND", "aws cloudhsmv2 OPERATION")
+                .replace("OPERATION", operation);
+            Report::of(&infer(source)).cloudhsm_only().verdict().0
+        };
+        let can_run = index >= 3;
+        let expected = if can_run {
+            Verdict::Succeeded
+        } else {
+            Verdict::Inconclusive
+        };
+        assert_eq!(verdict("describe-backups"), expected, "{form}");
+        assert_eq!(verdict("describe-backup"), Verdict::Failed, "{form}");
+    }
+}
