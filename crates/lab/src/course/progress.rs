@@ -124,11 +124,22 @@ impl Progress {
     }
 
     /// Returns the goal that `step` has in this lab's revision.
-    fn goal_of<'a>(&self, step: &'a Step) -> &'a Goal {
+    pub(crate) fn goal_of<'a>(&self, step: &'a Step) -> &'a Goal {
         match &step.earlier_goal {
             Some((revision, goal)) if self.predates(Some(*revision)) => goal,
             _ => &step.goal,
         }
+    }
+
+    /// Returns `true` if the event pattern at `index` has matched in the open step or checkpoint.
+    pub(crate) fn has_matched(&self, id: &str, index: usize) -> bool {
+        self.matched_events
+            .get(id)
+            .is_some_and(|matched| matched.contains(&index))
+    }
+
+    pub(crate) fn has_passed(&self, checkpoint: &Checkpoint) -> bool {
+        self.checkpoints.contains(&checkpoint.id)
     }
 
     /// Returns `true` if the lab was started before the revision `since`. Its world may lack

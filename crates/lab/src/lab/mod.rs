@@ -28,6 +28,7 @@ pub mod staging;
 mod state;
 mod task_goals;
 mod terminals;
+mod ticket_goals;
 mod typing_mistakes;
 mod undo;
 

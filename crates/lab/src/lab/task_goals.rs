@@ -12,6 +12,8 @@ pub const UNMET_PREFIX: &str = "Goal not met: ";
 /// The same text in tasks from the 2026-12-26 release.
 const FIRST_RELEASE_PREFIX: &str = "The goal asks: ";
 
+pub(super) const NO_DAMAGE: &str = "Don't damage anything else.";
+
 /// Whether a learner met one of an exercise's goals.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GoalResult {
@@ -74,7 +76,7 @@ impl Lab {
                 !judge.sees_damage(&self.state.damage, self.world())
             };
             goals.push(GoalResult {
-                text: "Don't damage anything else.".to_owned(),
+                text: NO_DAMAGE.to_owned(),
                 met,
                 safeguard: true,
             });
@@ -82,9 +84,12 @@ impl Lab {
         goals
     }
 
-    /// Names the users, keys, and clusters that the task or drill requires the learner to keep, but
+    /// Names the users, keys, and clusters that the exercise requires the learner to keep, but
     /// that have been deleted. See [`dojo_lesson::Resource::name`] for the format.
     pub fn deleted_resources(&self) -> Vec<String> {
+        if self.is_unaided() {
+            return self.deleted_in_ticket();
+        }
         let scene = self.state.scene(FIRST_TERMINAL);
         let mut names = self.deleted_users();
         for fact in self.task_goal().map(required_facts).unwrap_or_default() {
