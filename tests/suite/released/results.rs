@@ -56,11 +56,26 @@ fn assert_same_credit(first: usize) {
             continue;
         }
         let (expected, actual) = (&sample["credit"], credit(checked));
-        if actual != *expected {
+        let is_kept = if exercise.ends_with("-unaided") {
+            keeps_percentage(expected, &actual)
+        } else {
+            actual == *expected
+        };
+        if !is_kept {
             problems.push(format!("{name}: earned {expected}, but now {actual}"));
         }
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+/// Compares credit for a ticket, which some releases graded as a single point.
+fn keeps_percentage(old: &Value, new: &Value) -> bool {
+    let points = |credit: &Value| credit["points"].as_u64().unwrap();
+    let total = |credit: &Value| credit["goals"][1].as_u64().unwrap();
+    old["result"] == new["result"]
+        && old["achievement"] == new["achievement"]
+        && total(new) > 0
+        && points(new) * total(old) >= points(old) * total(new)
 }
 
 /// Says why `result` isn't verified. The verdict has the details only for the current version.

@@ -45,7 +45,8 @@ pub struct Claim {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ids: Option<ClaimIds>,
     /// A task's goal conditions, a repair drill's problems, or the required steps of a lesson that
-    /// has more than one. Results from the first release don't have them.
+    /// has more than one. Results from the first release don't have them. Verification adds an
+    /// unaided lesson's requirements.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goals: Vec<GoalResult>,
     /// The status of each readiness review check at completion, by check ID. Only an exercise that

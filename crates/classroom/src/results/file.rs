@@ -7,12 +7,12 @@ use dojo_base::{
     text::escape_control,
 };
 use dojo_lab::{
-    course::Lesson,
+    course::{Achievement, Lesson},
     lab::{Attempt, CustomLesson, RecordedInput, RecordingEntry, Start},
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Claim, checksum};
+use super::{Claim, checksum, related::RelatedAttempt};
 use crate::exchange_file;
 
 /// Identifies this build by its release number and a digest of the simulator's source code. An
@@ -61,6 +61,14 @@ pub struct ResultFile {
     /// A copy of the exercise if it isn't in the catalog, so that the attempts can be replayed.
     #[serde(rename = "own", default, skip_serializing_if = "Option::is_none")]
     pub custom_lesson: Option<Rc<CustomLesson>>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) related: Vec<RelatedAttempt>,
+    /// The achievements that verification confirmed, and the lab that each was earned in.
+    #[serde(skip)]
+    pub(super) confirmed: Vec<(Start, Achievement)>,
+    /// What an unaided lesson is worth. Verification sets this, whatever its verdict.
+    #[serde(skip)]
+    pub(super) ticket_points: Option<usize>,
 }
 
 /// One attempt in a result file: its claimed outcome, and everything needed to replay it.
@@ -165,6 +173,9 @@ impl ResultFile {
                 .map(|dated| AttemptEntry::new(dated, lesson))
                 .collect(),
             custom_lesson: custom,
+            related: Vec::new(),
+            confirmed: Vec::new(),
+            ticket_points: None,
         }
     }
 
@@ -217,6 +228,13 @@ impl ResultFile {
             })?;
         result.name = clean_name(&result.name);
         Ok(ParsedResult { result, first_edit })
+    }
+
+    /// Returns the most points that the exercise is worth. An unaided lesson counts as one point
+    /// until the result has been [checked](super::check).
+    pub fn total_points(&self) -> Option<usize> {
+        self.ticket_points
+            .or_else(|| Some(self.graded()?.claim.score().1))
     }
 
     /// Returns the attempt that's graded. See [`ResultFile::graded_index`].
@@ -281,6 +299,13 @@ impl AttemptEntry {
     /// Returns `true` if this is an exam that ended because time ran out.
     pub fn timed_out(&self) -> bool {
         self.exam_end.is_some_and(|end| end.timed_out)
+    }
+
+    /// Returns `true` if this is an exam that was running when another attempt began or ended.
+    pub(super) fn is_exam_during(&self, began: &str, ended: &str) -> bool {
+        // ISO 8601 timestamps in UTC sort chronologically as strings.
+        let period = self.began.as_str()..=self.ended.as_str();
+        self.start.exam.is_some() && (period.contains(&began) || period.contains(&ended))
     }
 
     /// Returns `true` if both entries began as the same attempt, even if their inputs later

@@ -7,7 +7,7 @@ use dojo_lab::{course::Achievement, lab::GoalResult};
 
 use super::{
     AttemptEntry, CheckedResult, ClassReport, ExamEnd, GradeOverride, Warning, WarningKind,
-    remarks::warnings_in,
+    lesson_record, remarks::warnings_in,
 };
 
 /// One learner's grade for one exercise. Only a verified result that isn't a copy has a score, a
@@ -18,7 +18,7 @@ pub struct Grade {
     pub index: usize,
     /// The overall result.
     pub outcome: GradeOutcome,
-    /// How much help the learner had, if the graded attempt is complete and recorded this.
+    /// The learner's best verified achievement in any attempt at any version of the lesson.
     pub achievement: Option<Achievement>,
     /// The number of goals met and the total. See [`Claim::score`](super::Claim::score).
     pub score: Option<(usize, usize)>,
@@ -117,7 +117,7 @@ impl Grade {
 /// gets no grade.
 pub fn grades(results: &[CheckedResult]) -> Vec<Grade> {
     let included: Vec<_> = ClassReport::new(results).included_results().collect();
-    included
+    let mut grades: Vec<_> = included
         .iter()
         .map(|&index| {
             let classmates: Vec<_> = included
@@ -128,7 +128,9 @@ pub fn grades(results: &[CheckedResult]) -> Vec<Grade> {
                 .collect();
             grade(index, &results[index], &classmates)
         })
-        .collect()
+        .collect();
+    lesson_record::combine(results, &mut grades);
+    grades
 }
 
 fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -> Grade {

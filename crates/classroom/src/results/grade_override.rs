@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::ResultFile;
+
 const REASON_CHARS_MAX: usize = 500;
 
 /// The points that an instructor gave a result, and why.
@@ -32,6 +34,42 @@ impl GradeOverride {
             _ => Err(format!(
                 "The reason can't be longer than {REASON_CHARS_MAX} characters."
             )),
+        }
+    }
+}
+
+/// The saved form of a [`GradeOverride`], which keeps its percentage if a ticket's total changes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoredOverride {
+    points: usize,
+    reason: String,
+    /// What the ticket was worth. Records without this date from when it was worth one point.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    out_of: Option<usize>,
+}
+
+impl StoredOverride {
+    /// Prepares to save `grade` for a [checked](super::check) result.
+    pub fn new(grade: &GradeOverride, result: &ResultFile) -> Self {
+        Self {
+            points: grade.points,
+            reason: grade.reason.clone(),
+            out_of: result.ticket_points,
+        }
+    }
+
+    /// Converts the override to a [checked](super::check) result's total, rounding up.
+    pub fn for_result(self, result: &ResultFile) -> GradeOverride {
+        let out_of = self.out_of.unwrap_or(1).max(1);
+        let scale = |total| {
+            self.points
+                .saturating_mul(total)
+                .div_ceil(out_of)
+                .min(total)
+        };
+        GradeOverride {
+            points: result.ticket_points.map_or(self.points, scale),
+            reason: self.reason,
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Notes for the instructor about anything unusual in a result, such as a retaken exam.
 
+use dojo_lab::{course::Exercise, lab::Start};
 use time::Date;
 
 use super::{AttemptEntry, ResultFile, VERSION, Warning, WarningKind};
@@ -57,7 +58,26 @@ pub(super) fn warnings_in(result: &ResultFile) -> Vec<Warning> {
             ));
         }
     }
+    let mut related = result.related.iter();
+    warnings.extend(
+        related.find_map(|it| other_version_during(result, &it.start, &it.began, &it.ended)),
+    );
     warnings
+}
+
+/// Warns if an attempt at another version of the lesson was made during `result`'s graded exam.
+pub(super) fn other_version_during(
+    result: &ResultFile,
+    start: &Start,
+    began: &str,
+    ended: &str,
+) -> Option<Warning> {
+    result
+        .graded()
+        .filter(|exam| exam.is_exam_during(began, ended))?;
+    let title = Exercise::find(start.lesson.as_deref()?)?.title();
+    let message = format!("The learner worked on \"{title}\" during the exam.");
+    Some(Warning::new(WarningKind::PracticedDuring, &message))
 }
 
 /// Explains why an ungraded attempt wasn't verified, if it wasn't. The text is written to follow a
@@ -77,8 +97,6 @@ fn reason_unverified(result: &ResultFile, attempt: &AttemptEntry) -> Option<(War
 /// Describes how an ungraded attempt could have affected the graded one, if that's an exam.
 fn relation_to_exam(attempt: &AttemptEntry, exam: &AttemptEntry) -> Option<(WarningKind, String)> {
     exam.start.exam?;
-    // ISO 8601 timestamps in UTC sort chronologically as strings.
-    let exam_period = &exam.began..=&exam.ended;
 
     let (kind, text) = if attempt.is_same_attempt(exam) {
         (
@@ -91,7 +109,7 @@ fn relation_to_exam(attempt: &AttemptEntry, exam: &AttemptEntry) -> Option<(Warn
             WarningKind::Retake,
             "is a retake of the exam and doesn't count",
         )
-    } else if exam_period.contains(&&attempt.began) || exam_period.contains(&&attempt.ended) {
+    } else if exam.is_exam_during(&attempt.began, &attempt.ended) {
         (
             WarningKind::PracticedDuring,
             "is a practice attempt made during the exam",

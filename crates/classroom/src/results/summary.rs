@@ -95,13 +95,16 @@ impl ExerciseSummary {
             .iter()
             .enumerate()
             .filter(|(_, goal)| !goal.safeguard);
-        let misses = scored.map(|(index, goal)| {
-            let count = self.count(|grade| grade.goals.get(index).is_some_and(|goal| !goal.met));
-            (goal.text.as_str(), count)
+        let misses = scored.filter_map(|(index, _)| {
+            // A goal's text can depend on whether it was met.
+            let results = self
+                .grades
+                .iter()
+                .filter_map(|grade| grade.goals.get(index));
+            let mut missed = results.filter(|goal| !goal.met);
+            Some((missed.next()?.text.as_str(), missed.count() + 1))
         });
-        misses
-            .filter(|(_, count)| *count > 0)
-            .min_by_key(|(_, count)| Reverse(*count))
+        misses.min_by_key(|(_, count)| Reverse(*count))
     }
 
     fn count(&self, predicate: impl Fn(&Grade) -> bool) -> usize {

@@ -9,12 +9,15 @@ use dojo_base::{
 };
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
-    course::{Exercise, Lesson},
+    course::{Achievement, Exercise, LESSON_FILES, Lesson},
     lab::{Attempt, Effect, FIRST_TERMINAL, Lab, RecordedInput, RecordingEntry, Start},
 };
 use dojo_view::view;
 
-use super::{AttemptEntry, CheckedResult, Claim, ParsedResult, ResultFile, VERSION};
+use super::{
+    AttemptEntry, CheckedResult, Claim, ParsedResult, ResultFile, VERSION, other_versions,
+    related::RelatedAttempt,
+};
 use crate::authoring::side_effects;
 
 /// Explains what verification does and doesn't prove, for display alongside results.
@@ -44,6 +47,15 @@ pub trait ReplayRunner {
 
     /// Runs a cryptographic job. Returns `None` if the cryptography module isn't available.
     async fn run(&mut self, job: &Job) -> Option<JobOutput>;
+
+    /// Loads another version of a result's lesson. If this returns `None`, attempts at that version
+    /// earn nothing. The default finds only the lessons that are embedded in this build.
+    async fn lesson(&mut self, exercise: Exercise) -> Option<Lesson> {
+        let (_, text) = LESSON_FILES
+            .iter()
+            .find(|(file, _)| *file == exercise.entry.file)?;
+        exercise.read_embedded(text).ok()
+    }
 
     /// Yields to the front end after each input. Returning `false` cancels the replay.
     async fn pause(&mut self) -> bool {
@@ -151,10 +163,26 @@ pub async fn check(
 ) -> CheckedResult {
     let mut result = parsed.result;
     let mut graded_lab = None;
+    let custom = result.custom_lesson.as_ref();
+    let lesson = custom.map(|it| Rc::clone(it.lesson())).or(lesson);
+    let ticket = lesson.clone().filter(|lesson| lesson.unaided);
     let verdict = match parsed.first_edit {
         Some(location) => Verdict::Edited(location),
         None => replay_attempts(&mut result, &mut graded_lab, lesson, runner).await,
     };
+    if matches!(verdict, Verdict::Verified(_)) {
+        replay_related(&mut result, runner).await;
+    } else {
+        result.confirmed.clear();
+    }
+    result.ticket_points = ticket.and_then(|ticket| {
+        let graded = result.graded()?;
+        if graded_lab.is_some() {
+            return Some(graded.claim.score().1);
+        }
+        let goals = start_lab(&result, graded, &ticket)?.ticket_goals(true);
+        Some(goals.iter().filter(|goal| !goal.safeguard).count())
+    });
     let is_complete = result
         .graded()
         .is_some_and(|attempt| attempt.claim.complete);
@@ -178,13 +206,9 @@ pub async fn check(
 async fn replay_attempts(
     result: &mut ResultFile,
     graded_lab: &mut Option<Lab>,
-    built_in: Option<Rc<Lesson>>,
+    lesson: Option<Rc<Lesson>>,
     runner: &mut impl ReplayRunner,
 ) -> Verdict {
-    let lesson = match &result.custom_lesson {
-        Some(custom) => Some(Rc::clone(custom.lesson())),
-        None => built_in,
-    };
     let Some(lesson) = lesson.filter(|lesson| lesson.id == result.exercise) else {
         if result.version != VERSION {
             return Verdict::OtherVersion(result.version.clone());
@@ -222,6 +246,9 @@ async fn replay_attempts(
                 if is_graded {
                     *graded_lab = Some(lab);
                 }
+                if let Some(earned) = claim.achievement {
+                    result.confirmed.push((entry.start.clone(), earned));
+                }
                 result.attempts[index].claim = claim;
             }
             Err(ReplayError::NotReplayed(reason)) => {
@@ -243,6 +270,47 @@ async fn replay_attempts(
         }
     }
     verdict
+}
+
+/// Replays the attempts at the lesson's other versions that could raise the best achievement. One
+/// that can't be replayed earns nothing, and doesn't affect the verdict.
+async fn replay_related(result: &mut ResultFile, runner: &mut impl ReplayRunner) {
+    let mut cost = replay_cost(result);
+    for attempt in result.related.iter().filter(|it| !it.inputs.is_empty()) {
+        let RelatedAttempt {
+            start,
+            inputs,
+            revision,
+            ..
+        } = attempt;
+        let Some(exercise) = start.lesson.as_deref().and_then(Exercise::find) else {
+            continue;
+        };
+        let entry = exercise.entry;
+        let at_most = if entry.id == entry.guided_id() {
+            Achievement::Completed
+        } else {
+            Achievement::Unaided
+        };
+        if result.best_achievement() >= Some(at_most) {
+            continue;
+        }
+        cost = cost
+            .saturating_add(Attempt::count_inputs(inputs))
+            .saturating_add(ATTEMPT_START_COST);
+        if cost > MAX_REPLAY_COST {
+            return;
+        }
+        if other_versions(&result.exercise).contains(&entry)
+            && inputs.iter().all(|it| it.input != RecordedInput::Gap)
+            && let Some(lesson) = runner.lesson(exercise).await.map(Rc::new)
+            && let Some(mut lab) = start_built_in(start, *revision, &lesson)
+            && replay_inputs(&mut lab, inputs, runner).await.is_ok()
+            && let Some(earned) = Claim::new(&lesson, &lab.outcome()).achievement
+        {
+            result.confirmed.push((start.clone(), earned));
+        }
+    }
 }
 
 fn replay_cost(result: &ResultFile) -> usize {
@@ -274,8 +342,30 @@ async fn replay(
         ));
     };
 
+    replay_inputs(&mut lab, &entry.inputs, runner).await?;
+
+    let mut replayed = Claim::new(lesson, &lab.outcome());
+    if lesson.unaided {
+        replayed.goals = lab.ticket_goals(replayed.complete);
+    }
+    let contradiction = if entry.version == VERSION {
+        entry.claim.contradiction(&replayed)
+    } else {
+        entry.claim.contradiction_across_builds(&replayed, lesson)
+    };
+    match contradiction {
+        Some(mismatch) => Err(ReplayError::Mismatch(mismatch)),
+        None => Ok((lab, replayed)),
+    }
+}
+
+async fn replay_inputs(
+    lab: &mut Lab,
+    inputs: &[Rc<RecordingEntry>],
+    runner: &mut impl ReplayRunner,
+) -> Result<(), ReplayError> {
     let mut catch_up = CatchUp::default();
-    for (number, recorded) in (1..).zip(&entry.inputs) {
+    for (number, recorded) in (1..).zip(inputs) {
         if matches!(
             recorded.input,
             RecordedInput::Fault(..) | RecordedInput::AddHsm
@@ -287,26 +377,16 @@ async fn replay(
         }
 
         catch_up
-            .run(&mut lab, recorded, runner)
+            .run(lab, recorded, runner)
             .await
             .map_err(ReplayError::NotReplayed)?;
         for _ in 0..=recorded.repeats {
-            replay_input(&mut lab, recorded, runner)
+            replay_input(lab, recorded, runner)
                 .await
                 .map_err(ReplayError::NotReplayed)?;
         }
     }
-
-    let replayed = Claim::new(lesson, &lab.outcome());
-    let contradiction = if entry.version == VERSION {
-        entry.claim.contradiction(&replayed)
-    } else {
-        entry.claim.contradiction_across_builds(&replayed, lesson)
-    };
-    match contradiction {
-        Some(mismatch) => Err(ReplayError::Mismatch(mismatch)),
-        None => Ok((lab, replayed)),
-    }
+    Ok(())
 }
 
 /// Finishes commands that take more ticks now than in the release that recorded the attempt.
@@ -391,12 +471,15 @@ pub(super) fn start_lab(
             .matches_start(start)
             .then(|| Lab::from_custom_lesson(start.clone(), Rc::clone(custom)));
     }
+    start_built_in(start, entry.revision, lesson)
+}
 
+fn start_built_in(start: &Start, revision: Option<u32>, lesson: &Rc<Lesson>) -> Option<Lab> {
     let expected = Start::lesson(Exercise::find(&lesson.id)?, start.seed)?;
     let is_valid = expected.lesson == start.lesson
         && expected.preset == start.preset
         && expected.flavour == start.flavour;
-    is_valid.then(|| Lab::at_revision(start.clone(), Rc::clone(lesson), entry.revision))
+    is_valid.then(|| Lab::at_revision(start.clone(), Rc::clone(lesson), revision))
 }
 
 fn unmet_goals(lab: &Lab, claim: &Claim) -> Vec<String> {
