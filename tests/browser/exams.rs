@@ -273,3 +273,21 @@ async fn submitted_tab_counts_even_if_the_other_could_not_tell_that_it_was_stale
         assert_eq!(result.graded().unwrap().claim.points(), 1);
     }
 }
+
+#[wasm_bindgen_test]
+async fn a_ticket_result_names_its_misses_except_during_an_exam() {
+    const RESULT: &str = "#/result/activate-linux-unaided";
+    let mut page = TestPage::fresh("#/lesson/activate-linux-unaided").await;
+    page.provide_certificates(crate::teaching::certificates())
+        .await;
+    page.submit("pwd").await;
+    browser::navigate(RESULT);
+    wait_for_text(&page, "You haven't logged in to the activated cluster").await;
+
+    browser::navigate(EXAM);
+    wait_for_text(&page, "Start exam").await;
+    page.click("Start exam").await;
+    wait_for_lab(&page).await;
+    browser::navigate(RESULT);
+    wait_until("the redirect to the exam", || browser::hash() == EXAM).await;
+}

@@ -17,7 +17,7 @@ use crate::support::{
 
 const CONNECT: &str = "Connect to the client instance";
 
-fn certificates() -> Certificates {
+pub fn certificates() -> Certificates {
     Certificates::new(include_str!("../../static/assets.pem").to_owned()).unwrap()
 }
 

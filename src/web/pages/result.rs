@@ -2,12 +2,18 @@
 
 use std::rc::Rc;
 
-use yew::prelude::*;
+use yew::{platform::spawn_local, prelude::*};
 
-use super::{exam::pending_exam, result_details, verdict_badge};
+use super::{
+    exam::{pending_exam, redirect_during_exam},
+    result_details, verdict_badge,
+};
 use crate::{
     course::Lesson,
-    results::{DatedAttempt, NAME_MAX, ResultFile, VERIFICATION_DISCLAIMER},
+    results::{
+        self, AttemptEntry, CheckedResult, DatedAttempt, NAME_MAX, ParsedResult, ResultFile,
+        VERIFICATION_DISCLAIMER,
+    },
     view,
     web::{
         addresses::{self, LabAddress},
@@ -16,19 +22,27 @@ use crate::{
             button, group, link_button, page, primary_button, safe_text, status, text_element,
             text_field,
         },
+        lesson::achievement_badge,
         storage::{self, ExamSession},
+        teaching::BrowserRunner,
         ui::{Callout, Card, EmptyState, Feedback, Icon, Tone, Variant},
     },
 };
 
 const PRIVACY_NOTICE: &str = "The result file includes all your attempts at this exercise in this \
-    browser, and everything you typed. Passwords that you entered in a CloudHSM tool are stored as \
-    hashes, but anyone with the file can read everything else.";
+    browser, attempts at its other versions, and everything you typed. Passwords that you entered \
+    in a CloudHSM tool are stored as hashes, but anyone with the file can read everything else.";
 
 const TIME_IS_UP: &str = "Time's up. Your exam was submitted automatically.";
 
 const HOW_TO_SEND: &str = "Your instructor doesn't have your result yet. Enter your name, download \
     the file, and send it the way they asked, such as by email. Don't edit the file.";
+
+const NOT_CONFIRMED: &str = "Your work meets every requirement and earns full points. To complete \
+    the lesson, go back to it and choose \"I'm done.\"";
+
+const NOT_GRADED: &str = "HSM Dojo couldn't replay this attempt, so it can't grade each \
+    requirement. You can still download the result.";
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct ResultPageProps {
@@ -38,9 +52,51 @@ pub struct ResultPageProps {
 
 #[function_component]
 pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
+    // The versions of a lesson share their answers, so an exam in one closes every result.
+    let page = html! { <Report lesson={Rc::clone(lesson)} /> };
+    results::other_versions(&lesson.id)
+        .into_iter()
+        .filter_map(|version| LabAddress::lesson(version.id))
+        .fold(page, |page, address| redirect_during_exam(address, page))
+}
+
+/// Verifies the result as the instructor will, which grades a ticket's requirements and finds the
+/// best achievement. Returns `None` until that's done, or if it would add nothing.
+#[hook]
+fn use_checked(lesson: Rc<Lesson>, attempts: Vec<AttemptEntry>) -> Option<Rc<CheckedResult>> {
+    let checked = use_state(|| None);
+    let set_checked = checked.setter();
+    use_effect_with(attempts, move |attempts| {
+        set_checked.set(None);
+        let has_others = results::other_versions(&lesson.id)
+            .iter()
+            .any(|version| !load_attempts(version.id).0.is_empty());
+        if lesson.unaided || attempts.len() > 1 || has_others {
+            spawn_local(async move {
+                let parsed = ParsedResult {
+                    result: standalone_result(&lesson, ""),
+                    first_edit: None,
+                };
+                let mut runner = BrowserRunner::new().await;
+                let checked =
+                    results::check(String::new(), parsed, Some(lesson), &mut runner).await;
+                set_checked.set(Some(Rc::new(checked)));
+            });
+        }
+    });
+    (*checked).clone()
+}
+
+#[function_component]
+fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     let name = use_state_eq(storage::learner_name);
     let message = use_state_eq(|| None);
-    let (result, unreadable_count) = load_result(lesson, &name);
+    let (mut result, unreadable_count) = load_result(lesson, &name);
+    let checked = use_checked(Rc::clone(lesson), result.attempts.clone());
+    let verified = checked.as_deref().filter(|checked| checked.is_verified());
+    if let Some(verified) = verified {
+        result.attempts.clone_from(&verified.result.attempts);
+    }
     let Some(index) = result.graded_index() else {
         return no_result_page(lesson);
     };
@@ -62,12 +118,27 @@ pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
         summary += &format!(", but {} broken", view::pluralize(broken, "safeguard"));
         summary += &format!(" ({})", view::pluralize(graded.claim.points(), "point"));
     }
+    if lesson.unaided && verified.is_none() {
+        summary = checked
+            .as_ref()
+            .map_or("Checking your work…", |_| NOT_GRADED)
+            .to_owned();
+    }
+    let is_unconfirmed =
+        lesson.unaided && !is_exam && !graded.claim.complete && graded.claim.points() == total;
+    let best = verified.and_then(|verified| verified.result.best_achievement());
     let header = html! {
         <header class="page-header">
             <p class="eyebrow">{ eyebrow }</p>
             <h1>{ safe_text(&lesson.title) }</h1>
             <p class="verdict">{ verdict_badge(graded) }</p>
-            <p class="muted">{ summary }</p>
+            <p class="muted" aria-live="polite">{ summary }</p>
+            if let Some(best) = best {
+                <p>{ "Your best in this lesson: " }{ achievement_badge(best) }</p>
+            }
+            if is_unconfirmed {
+                <Callout tone={Tone::Info}><p>{ NOT_CONFIRMED }</p></Callout>
+            }
             if graded.timed_out() {
                 <div role="alert">
                     <Callout tone={Tone::Warning} icon={Icon::Clock}><p>{ TIME_IS_UP }</p></Callout>
@@ -83,6 +154,10 @@ pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
             view::pluralize(unreadable_count, "attempt")
         );
         children.push(html! { <Callout tone={Tone::Warning}><p>{ warning }</p></Callout> });
+    }
+    if let Some(damaged) = verified.filter(|it| lesson.unaided && !it.side_effects.is_empty()) {
+        let damage = safe_text(&damaged.side_effects.join(" "));
+        children.push(html! { <Callout tone={Tone::Warning}><p>{ damage }</p></Callout> });
     }
     children.push(result_details(&result));
     children.push(text_element("p", "small-print", VERIFICATION_DISCLAIMER));
@@ -127,8 +202,7 @@ fn export_form(
                 0 => Some(Feedback::error("Enter your name first.")),
                 1..=NAME_MAX => {
                     storage::save_learner_name(name.trim());
-                    let (result, _) = load_result(&lesson, &name);
-                    export(&result)
+                    export(&standalone_result(&lesson, &name))
                 }
                 _ => Some(Feedback::error(format!(
                     "Your name can't be longer than {NAME_MAX} characters."
@@ -166,11 +240,29 @@ fn export_form(
     }
 }
 
+/// Like [`storage::attempts`], but leaves out a running exam, whose outcome is still secret.
+fn load_attempts(id: &str) -> (Vec<DatedAttempt>, usize) {
+    let (mut attempts, unreadable_count) = storage::attempts(id);
+    if let Some(address) = LabAddress::lesson(id) {
+        let running = ExamSession::in_progress();
+        attempts.retain(|dated| !running.contains(&address.with_exam(dated.attempt.start.exam)));
+    }
+    (attempts, unreadable_count)
+}
+
+/// Builds a result that's submitted on its own, so it also covers the lesson's other versions.
+fn standalone_result(lesson: &Lesson, name: &str) -> ResultFile {
+    let (mut result, _) = load_result(lesson, name);
+    let versions = results::other_versions(&lesson.id).into_iter();
+    result.set_related(versions.flat_map(|it| load_attempts(it.id).0).collect());
+    result
+}
+
 /// Builds the result from the saved attempts. Also returns how many attempts couldn't be read.
-fn load_result(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
+pub(super) fn load_result(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
     let address = LabAddress::lesson(&lesson.id);
     let custom_lesson = address.and_then(storage::custom_lesson);
-    let (attempts, unreadable_count) = storage::attempts(&lesson.id);
+    let (attempts, unreadable_count) = load_attempts(&lesson.id);
     let was_submitted = |dated: &&DatedAttempt| {
         address
             .and_then(|address| ExamSession::of(address.with_exam(dated.attempt.start.exam)))

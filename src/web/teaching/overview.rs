@@ -18,7 +18,10 @@ const LEAD: &str = "Give exams, grade results, and write your own exercises. Not
     browser.";
 
 const LESSON_GRADING: &str = "A lesson is graded on following its steps, which learners can read. \
-    To grade only the outcome, choose a drill or create a task.";
+    To grade only the outcome, choose an unaided version or a drill, or create a task.";
+
+const UNAIDED_GRADING: &str = "An unaided lesson is graded on its final state, with a point for \
+    each requirement that takes work. Damage gets a warning and rules out a full score.";
 
 const LOCAL_LINK_HINT: &str = "This link points to a file on your computer. Ask learners to open \
     their own copy of HSM Dojo, then add the last part of this link (starting with the #) to the \
@@ -161,6 +164,8 @@ fn ExamLink() -> Html {
         ((*selected).clone(), Html::default())
     };
 
+    let is_unaided =
+        course::Exercise::find(&id).is_some_and(|it| it.entry.id != it.entry.guided_id());
     let answers = page_hash(&format!("answers?{id}"));
     let url = exam_url(&id, &minutes);
     let message = match &url {
@@ -178,6 +183,8 @@ fn ExamLink() -> Html {
             { drill_number_field }
             if is_drill {
                 <p class="help">{ link(&answers, "See this drill's answers") }</p>
+            } else if is_unaided {
+                <p class="help">{ UNAIDED_GRADING }</p>
             } else {
                 <p class="help">{ LESSON_GRADING }</p>
             }
