@@ -1,9 +1,10 @@
 //! Sample attempts and results for the tests in this module.
 
 use hsm_dojo::{
+    authoring::script,
     course::Exercise,
     lab::Input,
-    results::ResultFile,
+    results::{self, CheckedResult, ResultFile},
     saved::{self, Value},
 };
 use proptest::test_runner::TestRunner;
@@ -101,4 +102,18 @@ pub fn two_attempts() -> Learner {
 /// Returns the learner's result file as JSON, so that a test can edit it.
 pub fn result_json(learner: &Learner) -> Value {
     saved::parse(&learner.result("Ann").write()).unwrap()
+}
+
+/// Saves a result, and then opens and verifies it as an instructor would.
+pub fn submit(result: &ResultFile) -> CheckedResult {
+    let parsed = ResultFile::read(&result.write()).unwrap();
+    results::check_blocking(result.file_name(), parsed, support::run_job)
+}
+
+/// Enters every step's solution, without choosing **I'm done**.
+pub fn solve(learner: &mut Learner) -> &mut Learner {
+    for step in learner.lab.lesson().unwrap().steps.clone() {
+        script::run(learner, &step.solution).unwrap();
+    }
+    learner
 }

@@ -4,6 +4,8 @@ mod class;
 mod common;
 mod exams;
 mod grading;
+mod lesson_record;
 mod replay;
 mod rewording;
 mod tampering;
+mod tickets;
