@@ -8,6 +8,9 @@ pub use dojo_base::saved::PROGRAM;
 /// The size limit for a result, task, or lesson file, in bytes.
 pub const BYTES_MAX: usize = 12_000_000;
 
+/// The `kind` field of a [`CourseResult`](crate::results::CourseResult) file.
+pub const COURSE_RESULT_KIND: &str = "course-result";
+
 const FILE_STEM_MAX: usize = 40;
 
 /// Decodes a text file and converts Windows line endings to `\n`. Editors and shells save files in
@@ -67,7 +70,12 @@ pub fn parse_json(text: &str, kind: &str, format: u32) -> Result<Value, String> 
         Error::NotJson(why) => format!("the file isn't an HSM Dojo {kind} (invalid JSON: {why})"),
         other => other.to_string(),
     })?;
+    check_header(&tree, kind, format)?;
+    Ok(tree)
+}
 
+/// Checks the program, kind, and format of a file that has already been parsed.
+pub(crate) fn check_header(tree: &Value, kind: &str, format: u32) -> Result<(), String> {
     if tree["program"].as_str() != Some(PROGRAM) {
         return Err(format!("the file isn't an HSM Dojo {kind}"));
     }
@@ -76,6 +84,7 @@ pub fn parse_json(text: &str, kind: &str, format: u32) -> Result<Value, String> 
     if actual_kind != Some(kind) {
         return Err(match actual_kind {
             Some(other @ ("result" | "task")) => format!("the file is a {other}, not a {kind}"),
+            Some(COURSE_RESULT_KIND) => format!("the file is a course result, not a {kind}"),
             _ => format!("the file contains saved work, not a {kind}"),
         });
     }
@@ -88,7 +97,7 @@ pub fn parse_json(text: &str, kind: &str, format: u32) -> Result<Value, String> 
              reads format {format})"
         ));
     }
-    Ok(tree)
+    Ok(())
 }
 
 /// Converts arbitrary text into a string that's safe to use in a file name. Keeps only letters and

@@ -263,7 +263,7 @@ impl ResultFile {
 
 /// Trims a name and removes the invisible direction marks that often come with pasted Arabic or
 /// Hebrew text. Direction overrides stay, so that they're displayed as escape codes.
-fn clean_name(name: &str) -> String {
+pub(super) fn clean_name(name: &str) -> String {
     let without_marks = name.replace(['\u{61c}', '\u{200e}', '\u{200f}'], "");
     without_marks.trim().to_owned()
 }
