@@ -32,7 +32,10 @@ pub use blocking::{BlockingRunner, run_blocking};
 pub use checksum::with_checksum;
 pub use claim::{Claim, ClaimIds, Mistake};
 pub use class::{CheckedResult, ClassReport, CommonMistake, LearnerRow};
-pub use course::{CourseResult, Submissions};
+pub use course::{
+    CourseReport, CourseResult, CourseRow, LessonGrade, MissedQuestion, Submissions,
+    course_gradebook_csv,
+};
 pub use file::{AttemptEntry, DatedAttempt, ExamEnd, NAME_MAX, ParsedResult, ResultFile, VERSION};
 pub use grade::{Grade, GradeOutcome, grades};
 pub use grade_override::{GradeOverride, StoredOverride};

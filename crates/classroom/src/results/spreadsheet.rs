@@ -117,7 +117,7 @@ pub fn gradebook_csv(results: &[CheckedResult], exercise: &ExerciseSummary) -> S
     write(&GRADEBOOK_HEADERS, rows)
 }
 
-fn write(headers: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
+pub(super) fn write(headers: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
     // In some locales, spreadsheets treat an unquoted semicolon as a separator. Quote every field.
     let mut writer = WriterBuilder::new()
         .quote_style(QuoteStyle::Always)
@@ -223,7 +223,7 @@ fn override_reason(grade: &Grade) -> String {
         .unwrap_or_default()
 }
 
-fn number(value: Option<usize>) -> String {
+pub(super) fn number(value: Option<usize>) -> String {
     value.map(|value| value.to_string()).unwrap_or_default()
 }
 

@@ -5,7 +5,13 @@
 //! learner and lesson.
 
 mod file;
+mod gradebook;
+mod lesson_grade;
+mod report;
 mod submissions;
 
 pub use file::CourseResult;
+pub use gradebook::course_gradebook_csv;
+pub use lesson_grade::LessonGrade;
+pub use report::{CourseReport, CourseRow, MissedQuestion};
 pub use submissions::Submissions;

@@ -1,0 +1,127 @@
+//! Combines one learner's grades for all of a lesson's versions.
+
+use std::cmp::Reverse;
+
+use dojo_lab::course::Achievement;
+
+use crate::results::{CheckedResult, Grade, GradeOutcome, WarningKind};
+
+/// How a learner did in a lesson, across its hosts and its guided, unaided, and exam attempts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LessonGrade {
+    /// The best achievement that replay confirmed.
+    pub achievement: Option<Achievement>,
+    /// A better achievement that the learner's browser reports without a recording to confirm it.
+    pub unverified: Option<Achievement>,
+    /// The index of the result that decides the points: the first exam, or else the best practice.
+    pub result: Option<usize>,
+    /// The outcome of the result that decides the points.
+    pub outcome: Option<GradeOutcome>,
+    /// The points as a percentage, rounded down, or `None` if nothing could be graded.
+    pub percent: Option<usize>,
+    /// Whether an exam decides the points.
+    pub is_exam: bool,
+    /// The warnings on any of the lesson's results, most serious first.
+    pub warnings: Vec<WarningKind>,
+}
+
+impl LessonGrade {
+    pub(super) fn new(
+        results: &[CheckedResult],
+        grades: &[&Grade],
+        reported: Option<Achievement>,
+    ) -> Self {
+        let exams = grades.iter().filter_map(|grade| {
+            let attempt = results[grade.index].result.graded()?;
+            attempt.start.exam.map(|_| (&attempt.began, grade))
+        });
+        // ISO 8601 timestamps in UTC sort chronologically as strings.
+        let first_exam = exams.min_by_key(|(began, grade)| (*began, grade.outcome));
+        let deciding = first_exam.map(|(_, grade)| grade).or_else(|| {
+            grades.iter().max_by_key(|grade| {
+                let is_overridden = grade.grade_override.is_some();
+                (
+                    is_overridden,
+                    percent(results, grade),
+                    grade.achievement,
+                    Reverse(grade.outcome),
+                )
+            })
+        });
+
+        let achievement = grades.iter().filter_map(|grade| grade.achievement).max();
+        let mut warnings: Vec<_> = grades
+            .iter()
+            .flat_map(|grade| grade.warning_kinds())
+            .collect();
+        warnings.sort();
+        warnings.dedup();
+        let mut lesson = Self {
+            achievement,
+            unverified: None,
+            result: deciding.map(|grade| grade.index),
+            outcome: deciding.map(|grade| grade.outcome),
+            percent: deciding.and_then(|grade| percent(results, grade)),
+            is_exam: first_exam.is_some(),
+            warnings,
+        };
+        if reported > achievement && !lesson.is_disputed() {
+            lesson.unverified = reported;
+        }
+        lesson
+    }
+
+    /// Returns `true` if replay confirmed that the learner completed the lesson. Watching doesn't
+    /// count.
+    pub fn is_completed(&self) -> bool {
+        self.achievement >= Some(Achievement::Completed)
+    }
+
+    /// Returns `true` if the deciding result is a copy or failed verification.
+    pub(super) fn is_disputed(&self) -> bool {
+        matches!(
+            self.outcome,
+            Some(GradeOutcome::Copy | GradeOutcome::NotAccepted)
+        )
+    }
+
+    /// Describes the lesson's status, as in `Unaided` or `Completed (unverified)`.
+    pub fn label(&self) -> String {
+        let recorded = match (self.outcome, self.achievement) {
+            (Some(outcome), Some(best)) if outcome < GradeOutcome::NotVerified => {
+                Some(best.label())
+            }
+            (outcome, _) => outcome.map(GradeOutcome::label),
+        };
+        match (recorded, self.unverified.map(Achievement::label)) {
+            (Some(recorded), Some(reported)) => {
+                format!("{recorded}, reported as {reported} (unverified)")
+            }
+            (None, Some(reported)) => format!("{reported} (unverified)"),
+            (recorded, None) => recorded.unwrap_or("Not started").to_owned(),
+        }
+    }
+
+    /// Describes the points, as in `100%` or `Exam: 75%`.
+    pub fn score_label(&self) -> Option<String> {
+        let prefix = if self.is_exam { "Exam: " } else { "" };
+        Some(format!("{prefix}{}%", self.percent?))
+    }
+}
+
+/// Converts a grade to a percentage. Until the lesson is completed, a step that **Show me** worked
+/// on earns nothing.
+fn percent(results: &[CheckedResult], grade: &Grade) -> Option<usize> {
+    let claim = &results[grade.index].result.graded()?.claim;
+    let (_, total) = grade.score.unwrap_or_else(|| claim.score());
+    let mut points = grade.final_points()?;
+    if grade.grade_override.is_none() && grade.achievement < Some(Achievement::Completed) {
+        let unwatched = grade
+            .goals
+            .iter()
+            .filter(|goal| goal.met && !claim.shown.contains(&goal.text));
+        points = points.min(unwatched.count());
+    }
+    points.min(total).saturating_mul(100).checked_div(total)
+}

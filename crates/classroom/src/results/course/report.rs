@@ -1,0 +1,291 @@
+//! Arranges a class's grades for a course by learner and lesson, and finds the missed questions.
+
+use std::{cmp::Reverse, collections::BTreeMap};
+
+use dojo_lab::course::{COURSES, Course, CourseLesson};
+
+use super::{
+    LessonGrade, Submissions,
+    submissions::{CourseFile, Source, all_versions, lab_keys},
+};
+use crate::results::{CheckedResult, Grade};
+
+/// A class's grades for one course.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct CourseReport {
+    /// The course that was graded.
+    pub course: &'static Course,
+    /// The lessons' titles, in course order.
+    pub lessons: Vec<&'static str>,
+    /// The learners, sorted by name.
+    pub rows: Vec<CourseRow>,
+    /// The questions that anyone got wrong on the first try, most missed first.
+    pub missed_questions: Vec<MissedQuestion>,
+}
+
+/// One learner's grades for a course.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CourseRow {
+    /// The name that the learner entered. It isn't verified.
+    pub name: String,
+    /// Whether another row has the same name, but work from another browser.
+    pub has_namesake: bool,
+    /// The names of the files that the row combines.
+    pub files: Vec<String>,
+    /// One grade for each of [`CourseReport::lessons`].
+    pub lessons: Vec<LessonGrade>,
+    /// The number of questions that the learner answered.
+    pub answered: usize,
+    /// The number of questions that the learner got right on the first try.
+    pub correct: usize,
+}
+
+/// A question that learners got wrong on their first try. Answers can't be verified.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct MissedQuestion {
+    /// The title of the lesson that asks the question.
+    pub lesson: &'static str,
+    /// The question, as plain text.
+    pub text: String,
+    /// The number of learners who got it wrong.
+    pub missed: usize,
+    /// The number of learners who answered it.
+    pub answered: usize,
+}
+
+impl CourseRow {
+    /// Returns the number of lessons that replay confirmed as completed.
+    pub fn completed(&self) -> usize {
+        self.lessons
+            .iter()
+            .filter(|lesson| lesson.is_completed())
+            .count()
+    }
+
+    /// Returns the average of the lessons' percentages, rounded down. An ungraded lesson is 0.
+    pub fn percent(&self) -> usize {
+        let sum: usize = self
+            .lessons
+            .iter()
+            .filter_map(|lesson| lesson.percent)
+            .sum();
+        sum / self.lessons.len().max(1)
+    }
+}
+
+/// What one file, or all of one learner's files, contain for a course.
+#[derive(Default)]
+struct Work<'a> {
+    sources: Vec<Source<'a>>,
+    course_files: Vec<&'a CourseFile>,
+    /// Each result's index, and its lesson's position in the course.
+    results: Vec<(usize, usize)>,
+}
+
+/// Answer counts, keyed by the lesson's position and the question's ID.
+type Questions<'a> = BTreeMap<(usize, &'a str), MissedQuestion>;
+
+impl CourseReport {
+    /// Reports on each course that anyone submitted a course result for. `grades` must be the
+    /// [`grades`](crate::results::grades) of [`Submissions::results`], in any order.
+    pub fn all<'a>(
+        submissions: &Submissions,
+        grades: impl IntoIterator<Item = &'a Grade>,
+    ) -> Vec<Self> {
+        let grades = grades
+            .into_iter()
+            .map(|grade| (grade.index, grade))
+            .collect();
+        COURSES
+            .iter()
+            .filter(|course| {
+                submissions
+                    .courses
+                    .iter()
+                    .any(|file| file.course == *course)
+            })
+            .map(|course| Self::new(course, submissions, &grades))
+            .collect()
+    }
+
+    fn new(
+        course: &'static Course,
+        submissions: &Submissions,
+        grades: &BTreeMap<usize, &Grade>,
+    ) -> Self {
+        let results = &submissions.results;
+        let lessons: Vec<_> = course.lessons().into_iter().map(shared_title).collect();
+        let mut rows = Vec::new();
+        let mut questions = Questions::new();
+        for namesakes in group_by_learner(work_by_file(course, submissions), results).values() {
+            for work in namesakes {
+                let mut row = CourseRow {
+                    name: work.sources[0].learner.to_owned(),
+                    has_namesake: namesakes.len() > 1,
+                    files: work
+                        .sources
+                        .iter()
+                        .map(|source| source.file.to_owned())
+                        .collect(),
+                    lessons: (0..lessons.len())
+                        .map(|lesson| work.grade(lesson, results, grades))
+                        .collect(),
+                    answered: 0,
+                    correct: 0,
+                };
+                work.count_answers(&lessons, &mut row, &mut questions);
+                rows.push(row);
+            }
+        }
+
+        let mut missed_questions: Vec<_> =
+            questions.into_values().filter(|it| it.missed > 0).collect();
+        missed_questions.sort_by_key(|question| (Reverse(question.missed), question.answered));
+        Self {
+            course,
+            lessons,
+            rows,
+            missed_questions,
+        }
+    }
+}
+
+impl<'a> Work<'a> {
+    fn grade(
+        &self,
+        lesson: usize,
+        results: &[CheckedResult],
+        grades: &BTreeMap<usize, &Grade>,
+    ) -> LessonGrade {
+        let grades: Vec<_> = self
+            .results
+            .iter()
+            .filter(|(_, position)| *position == lesson)
+            .filter_map(|(index, _)| grades.get(index).copied())
+            .collect();
+        let reported = self
+            .course_files
+            .iter()
+            .filter_map(|file| file.progress[lesson].achievement);
+        LessonGrade::new(results, &grades, reported.max())
+    }
+
+    /// Counts each question once. It's missed if the first answer in any version was wrong.
+    fn count_answers(
+        &self,
+        titles: &[&'static str],
+        row: &mut CourseRow,
+        questions: &mut Questions<'a>,
+    ) {
+        let mut answers = BTreeMap::new();
+        let lessons = self
+            .course_files
+            .iter()
+            .flat_map(|file| file.progress.iter().enumerate());
+        for (lesson, progress) in lessons.filter(|(lesson, _)| !row.lessons[*lesson].is_disputed())
+        {
+            for answer in &progress.answers {
+                let key = (lesson, answer.question_id.as_str());
+                let (_, correct) = answers.entry(key).or_insert((&answer.question, true));
+                *correct &= answer.correct;
+            }
+        }
+        for (key @ (lesson, _), (text, correct)) in answers {
+            let question = questions.entry(key).or_insert_with(|| MissedQuestion {
+                lesson: titles[lesson],
+                text: text.clone(),
+                ..MissedQuestion::default()
+            });
+            question.answered += 1;
+            question.missed += usize::from(!correct);
+            row.answered += 1;
+            row.correct += usize::from(correct);
+        }
+    }
+}
+
+/// Returns a lesson's title without its host, because its column covers both hosts.
+fn shared_title(lesson: CourseLesson) -> &'static str {
+    lesson
+        .linux
+        .title
+        .trim_end_matches(" from Linux")
+        .trim_end_matches(" on Linux")
+}
+
+/// Lists the course results for `course`, and any valid results for its individual lessons.
+fn work_by_file<'a>(
+    course: &Course,
+    submissions: &'a Submissions,
+) -> BTreeMap<Source<'a>, Work<'a>> {
+    let mut positions = BTreeMap::new();
+    for (position, lesson) in course.lessons().into_iter().enumerate() {
+        positions.extend(all_versions(lesson).map(|entry| (entry.id, position)));
+    }
+
+    let mut files: BTreeMap<_, Work<'_>> = BTreeMap::new();
+    for file in submissions
+        .courses
+        .iter()
+        .filter(|file| file.course == course)
+    {
+        files
+            .entry(file.source())
+            .or_default()
+            .course_files
+            .push(file);
+    }
+    for (index, checked) in submissions.results.iter().enumerate() {
+        let source = Source::of(checked);
+        if let Some(&position) = positions.get(checked.result.exercise.as_str())
+            && checked.result.custom_lesson.is_none()
+            && (files.contains_key(&source) || !checked.verdict.is_invalid())
+        {
+            files
+                .entry(source)
+                .or_default()
+                .results
+                .push((index, position));
+        }
+    }
+    files
+}
+
+/// Combines files by lowercase name. Course results that were recorded in different browsers stay
+/// apart, because two learners can have the same name.
+fn group_by_learner<'a>(
+    files: BTreeMap<Source<'a>, Work<'a>>,
+    results: &[CheckedResult],
+) -> BTreeMap<String, Vec<Work<'a>>> {
+    let is_partial = |file: &Work<'_>| file.course_files.is_empty() || file.results.is_empty();
+    let mut files: Vec<_> = files.into_iter().collect();
+    files.sort_by_key(|(source, file)| (is_partial(file), Reverse(source.date)));
+
+    let mut learners: BTreeMap<_, Vec<Work<'_>>> = BTreeMap::new();
+    let mut owners = BTreeMap::new();
+    for (source, file) in files {
+        let namesakes = learners.entry(source.learner.to_lowercase()).or_default();
+        let labs = || {
+            file.results
+                .iter()
+                .flat_map(|(index, _)| lab_keys(&results[*index]))
+        };
+        let position = labs()
+            .find_map(|lab| owners.get(&lab).copied())
+            .or((is_partial(&file) && namesakes.len() == 1).then_some(0))
+            .unwrap_or_else(|| {
+                namesakes.push(Work::default());
+                namesakes.len() - 1
+            });
+        owners.extend(labs().map(|lab| (lab, position)));
+
+        let work = &mut namesakes[position];
+        work.sources.push(source);
+        work.course_files.extend(file.course_files);
+        work.results.extend(file.results);
+    }
+    learners
+}
