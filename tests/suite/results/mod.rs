@@ -2,6 +2,7 @@
 
 mod class;
 mod common;
+mod course;
 mod exams;
 mod grading;
 mod lesson_record;

@@ -219,6 +219,7 @@ fn parse_subcommand(
         json: is_set(matches, "json"),
         cluster_id: init.cluster_id.clone(),
         csv: is_set(matches, "csv"),
+        gradebook: is_set(matches, "gradebook"),
         fail_on: parse_value(matches, "fail-on", lookup::failing_status)?,
         aws: is_set(matches, "aws"),
         init,

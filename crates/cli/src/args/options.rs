@@ -215,7 +215,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 35] = [
+pub(crate) const FLAGS: [Flag; 36] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -422,6 +422,12 @@ pub(crate) const FLAGS: [Flag; 35] = [
         "Print the results as CSV, with one row for each attempt at a lesson or drill",
     ),
     flag(
+        "gradebook",
+        Value::None,
+        Scope::Only(&[Some(Subcommand::Verify)]),
+        "Print the course gradebook as CSV, with one row for each learner",
+    ),
+    flag(
         "generate",
         Value::Choice("FORMAT", generate_format_names),
         TOP_LEVEL,
@@ -460,6 +466,7 @@ pub(crate) struct CommandArgs {
     pub operands: Vec<OsString>,
     pub json: bool,
     pub csv: bool,
+    pub gradebook: bool,
     /// The least serious finding that makes `review` fail.
     pub fail_on: Option<ReviewStatus>,
     pub cluster_id: Option<String>,
@@ -607,7 +614,7 @@ impl Subcommand {
             Self::Review => "hsm-dojo review FILE [--json] [--fail-on STATUS]",
             Self::Certificate => "hsm-dojo certificate FILE",
             Self::Explain => "hsm-dojo explain [TEXT] [--json]",
-            Self::Verify => "hsm-dojo verify FILE... [--json | --csv]",
+            Self::Verify => "hsm-dojo verify FILE... [--json | --csv | --gradebook]",
             Self::Lesson => {
                 "hsm-dojo lesson check FILE... | template [TOOL] | schema | answers DRILL..."
             }

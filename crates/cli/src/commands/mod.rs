@@ -9,6 +9,7 @@ pub(crate) mod audit;
 pub(crate) mod certificate;
 pub(crate) mod check;
 pub(crate) mod client_files;
+mod course_report;
 pub(crate) mod explain;
 pub(crate) mod fault;
 pub(crate) mod init;

@@ -1,17 +1,19 @@
 //! `hsm-dojo verify`: reruns the input recorded in each result file to confirm the outcome that the
 //! file reports.
 
-use std::path::Path;
+use std::{collections::BTreeMap, path::Path};
 
 use dojo_base::{
     saved,
     text::{escape_bidi, escape_control},
 };
-use dojo_classroom::results::{self, CheckedResult, ClassReport, ExamEnd, Grade, ResultFile};
+use dojo_classroom::results::{
+    self, CheckedResult, ClassReport, CourseReport, ExamEnd, Grade, Submissions,
+};
 use dojo_view::view;
 use serde_json::{Value, json};
 
-use super::input_file;
+use super::{course_report, input_file};
 use crate::{
     args::options::{CommandArgs, Subcommand},
     failure::Failure,
@@ -30,6 +32,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         operands,
         json,
         csv,
+        gradebook,
         ..
     } = command_args;
     if operands.is_empty() {
@@ -38,45 +41,93 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     if json && csv {
         return Err(Subcommand::Verify.usage_error("--json and --csv can't be used together"));
     }
+    if gradebook && (json || csv) {
+        return Err(
+            Subcommand::Verify.usage_error("--gradebook can't be used with --json or --csv")
+        );
+    }
 
-    let mut reports = Vec::new();
+    let mut submissions = Submissions::default();
+    let mut has_unreadable_file = false;
     for path in operands.iter().map(Path::new) {
         let file = path.display().to_string();
-        match input_file::read(path).and_then(|text| ResultFile::read(&text)) {
-            Ok(result) => reports.push(results::check_blocking(file, result, dojo_jobs::run)),
+        let check = |text: String| Submissions::check_blocking(&file, &text, dojo_jobs::run);
+        match input_file::read(path).and_then(check) {
+            Ok(contents) => {
+                if contents.results.is_empty() {
+                    screen::print_notice(&escape(&format!(
+                        "{file} has no recorded attempts to verify."
+                    )));
+                }
+                submissions.append(contents);
+            }
             Err(reason) => {
+                has_unreadable_file = true;
                 screen::print_notice(&escape(&format!("Couldn't verify {file}: {reason}.")));
             }
         }
     }
 
+    let reports = &submissions.results;
+    let grades = results::grades(reports);
+    let courses = CourseReport::all(&submissions, &grades);
     // A file that duplicates another one has no grade.
-    let grades = results::grades(&reports);
+    let grades: BTreeMap<_, _> = grades.iter().map(|grade| (grade.index, grade)).collect();
     let graded_reports = reports
         .iter()
         .enumerate()
-        .map(|(index, report)| (report, grades.iter().find(|grade| grade.index == index)));
+        .map(|(index, report)| (report, grades.get(&index).copied()));
     let output = if json {
         graded_reports
             .map(|(report, grade)| to_json(report, grade) + "\n")
             .collect()
     } else if csv {
-        results::csv(&reports)
+        results::csv(reports)
+    } else if gradebook {
+        if courses.is_empty() {
+            screen::print_notice(
+                "--gradebook needs a course result. For other results, use --csv.",
+            );
+            return Ok(EXIT_FAILED);
+        }
+        print_file_problems(&submissions);
+        results::course_gradebook_csv(&courses)
     } else {
         graded_reports
             .flat_map(|(report, grade)| report_lines(report, grade))
-            .chain(class_lines(&reports))
+            .chain(courses.iter().flat_map(course_report::lines))
+            .chain(class_lines(&submissions))
             .map(|line| escape(&line) + "\n")
             .collect()
     };
     Screen::new().print(&output)?;
 
-    let has_unreadable_file = reports.len() < operands.len();
     if has_unreadable_file || reports.iter().any(|report| report.verdict.is_invalid()) {
         return Ok(EXIT_FAILED);
     }
-    let all_verified = reports.iter().all(CheckedResult::is_verified);
-    Ok(if all_verified { 0 } else { EXIT_UNVERIFIED })
+    let (verified, total) = submissions.count_verified();
+    Ok(if verified == total {
+        0
+    } else {
+        EXIT_UNVERIFIED
+    })
+}
+
+/// Names the files that are duplicates or weren't verified, on standard error.
+fn print_file_problems(submissions: &Submissions) {
+    let reports = &submissions.results;
+    let unverified = reports.iter().filter(|report| !report.is_verified());
+    let messages = unverified
+        .map(|report| {
+            format!(
+                "{} ({}): {}",
+                report.file, report.result.exercise, report.verdict
+            )
+        })
+        .chain(submissions.skipped(&ClassReport::new(reports)));
+    for message in messages {
+        screen::print_notice(&escape(&message));
+    }
 }
 
 /// Escapes control and bidirectional formatting characters, since result files are untrusted.
@@ -149,10 +200,10 @@ fn grade_lines(grade: &Grade) -> Vec<String> {
 }
 
 /// Formats the class summary: the most common mistakes, then the duplicate files that were skipped.
-fn class_lines(reports: &[CheckedResult]) -> Vec<String> {
-    let ClassReport {
-        mistakes, skipped, ..
-    } = ClassReport::new(reports);
+fn class_lines(submissions: &Submissions) -> Vec<String> {
+    let report = ClassReport::new(&submissions.results);
+    let skipped = submissions.skipped(&report);
+    let mistakes = report.mistakes;
     let mut lines = Vec::new();
     if !mistakes.is_empty() {
         lines.extend([String::new(), "Mistakes, most common first:".to_owned()]);
@@ -199,11 +250,12 @@ fn to_json(report: &CheckedResult, grade: Option<&Grade>) -> String {
         "title": result.title,
         "version": result.version,
         "attempts": attempts.collect::<Vec<_>>(),
-        "grade": grade.map(grade_json),
+        "grade": grade.map(|grade| grade_json(report, grade)),
     }))
 }
 
-fn grade_json(grade: &Grade) -> Value {
+fn grade_json(report: &CheckedResult, grade: &Grade) -> Value {
+    let graded = grade.score.and(report.result.graded());
     let warnings = grade
         .warnings
         .iter()
@@ -213,7 +265,8 @@ fn grade_json(grade: &Grade) -> Value {
         "goals_met": grade.score.map(|(met, _)| met),
         "goals_total": grade.score.map(|(_, total)| total),
         "points": grade.points,
-    "achievement": grade.achievement,
+        "achievement": graded.and_then(|attempt| attempt.claim.achievement),
+        "best_achievement": grade.achievement,
         "goals": grade.goals,
         "elapsed_seconds": grade.seconds,
         "exam_end": grade.exam_end.map(ExamEnd::name),

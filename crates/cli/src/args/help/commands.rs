@@ -176,7 +176,8 @@ pub(super) fn description(command: Subcommand) -> Page {
              attempt at a lesson or drill, the command replays the learner's recorded input and \
              confirms that it produces the result stated in the file. If a file was edited, the \
              output shows which part was changed. Verification can't tell you who typed the \
-             commands or whether they had help.",
+             commands or whether they had help. For course results, the output also has each \
+             learner's grade in each lesson and the most missed questions.",
         )],
         Subcommand::Lesson => vec![
             Block::text(
