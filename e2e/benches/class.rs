@@ -14,12 +14,14 @@ use dojo_e2e::page::Page;
 use hsm_dojo::{
     assets::Certificates,
     authoring::script::{self, ScriptDriver},
-    course::{self, Exercise},
-    lab::{Driver, Input, Lab, Start, TerminalId},
-    results::{DatedAttempt, ResultFile, VERSION},
+    course::{self, Achievement, Course, Exercise},
+    lab::{Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId},
+    results::{CourseResult, DatedAttempt, ResultFile, VERSION},
 };
 
 const DRILL: &str = "drill-hard-4711";
+const COURSE: &str = "operate-with-cmu";
+const COURSE_LESSONS: [&str; 2] = ["activate-linux", "activate-linux-unaided"];
 const DATE: &str = "2026-12-26T10:00:00.000Z";
 const CLASS_SIZES: [u64; 2] = [30, 300];
 const TYPING_MICROS: u64 = 5_000_000;
@@ -63,7 +65,12 @@ impl ScriptDriver for Learner {
 }
 
 fn main() {
-    let [small, large] = CLASS_SIZES.map(measure);
+    compare("results", |number| result(DRILL, Some(30), number).write());
+    compare("course results", course_file);
+}
+
+fn compare(kind: &str, generate: fn(u64) -> String) {
+    let [small, large] = CLASS_SIZES.map(|size| measure(size, kind, generate));
     println!(
         "Time per file, large class vs. small: {:.2}x",
         large / small
@@ -71,12 +78,12 @@ fn main() {
 }
 
 /// Opens `size` result files and prints the measurements. Returns the milliseconds per file.
-fn measure(size: u64) -> f64 {
+fn measure(size: u64, kind: &str, generate: fn(u64) -> String) -> f64 {
     let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let paths: Vec<_> = (0..size)
         .map(|number| {
             let path = directory.path().join(format!("{number}.json"));
-            fs::write(&path, result_file(number)).expect("failed to write a result file");
+            fs::write(&path, generate(number)).expect("failed to write a result file");
             path.display().to_string()
         })
         .collect();
@@ -96,19 +103,35 @@ fn measure(size: u64) -> f64 {
     let updates: usize = page.eval("watch.progress.size");
     let sort: f64 = page.eval("sortTime");
     println!(
-        "{size} results: verified in {total:.0} ms with {updates} progress updates, longest frame \
+        "{size} {kind}: verified in {total:.0} ms with {updates} progress updates, longest frame \
          {longest:.0} ms, sorted in {sort:.0} ms"
     );
     total / size as f64
 }
 
-/// Returns the exam result of learner `number`. Every third learner stops partway through.
-fn result_file(number: u64) -> String {
-    let lesson = Rc::new(course::built_in(DRILL).expect("the drill should exist"));
-    let exercise = Exercise::find(DRILL).expect("the drill should exist");
+/// Returns the course result of learner `number`, who took both versions of one lesson.
+fn course_file(number: u64) -> String {
+    let course = Course::find(COURSE).expect("the course should exist");
+    let mut file = CourseResult::new(&format!("Learner {number}"), DATE, course);
+    for id in COURSE_LESSONS {
+        file.add_result(result(id, None, number));
+        let lesson = course::built_in(id).expect("the lesson should exist");
+        let answers = lesson
+            .questions
+            .into_iter()
+            .map(|question| (question.id, number.is_multiple_of(2)));
+        file.add_progress(id, Some(Achievement::Completed), answers.collect());
+    }
+    file.to_json().expect("the file should fit the size limit")
+}
+
+/// Returns the result of learner `number`. Every third learner stops partway through.
+fn result(id: &str, exam: Option<u32>, number: u64) -> ResultFile {
+    let lesson = Rc::new(course::built_in(id).expect("the exercise should exist"));
+    let exercise = Exercise::find(id).expect("the exercise should exist");
     let start = Start {
-        exam: Some(30),
-        ..Start::lesson(exercise, number).expect("the drill should start")
+        exam,
+        ..Start::lesson(exercise, number).expect("the exercise should start")
     };
     let mut lab = Lab::new(start, Some(Rc::clone(&lesson)));
     lab.set_certificates(Rc::new(Certificates::built_in()));
@@ -120,6 +143,9 @@ fn result_file(number: u64) -> String {
     }
     let mut learner = Learner(lab);
     script::run(&mut learner, &lines).expect("the solution should run");
+    if learner.0.is_unaided() {
+        learner.enter(FIRST_TERMINAL, Input::Check);
+    }
 
     let attempts = learner.0.attempts().iter().map(|attempt| DatedAttempt {
         began: DATE.to_owned(),
@@ -128,5 +154,5 @@ fn result_file(number: u64) -> String {
         attempt: Rc::clone(attempt),
     });
     let name = format!("Learner {number}");
-    ResultFile::new(&name, DATE, &lesson, None, attempts.collect()).write()
+    ResultFile::new(&name, DATE, &lesson, None, attempts.collect())
 }

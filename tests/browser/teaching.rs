@@ -3,6 +3,8 @@
 use hsm_dojo::{
     assets::Certificates,
     authoring::{CLI_TEMPLATE, TEMPLATE},
+    course::{Achievement, Course},
+    results::CourseResult,
     web::browser,
 };
 use js_sys::{Object, Reflect};
@@ -30,6 +32,43 @@ async fn result_file_for(name: &str, lines: &[&str]) -> String {
     let (_, text) = download_result(&page, "users", name).await;
     page.close().await;
     text
+}
+
+#[wasm_bindgen_test]
+async fn course_results_fill_one_table_and_gradebook() {
+    let ann = include_str!("../samples/course_result_1.json");
+    let course = Course::find("operate-with-cmu").unwrap();
+    let mut unrecorded = CourseResult::new("<img src=x>", "2026-12-26T10:00:00.000Z", course);
+    unrecorded.add_progress("users", Some(Achievement::Unaided), [].into());
+
+    let mut page = TestPage::fresh("#/instructors/results").await;
+    choose_files(
+        &page,
+        &[
+            ("a.json", ann),
+            ("b.json", &unrecorded.to_json().unwrap()),
+            ("c.json", &ann.replace("Ann", "Cem")),
+        ],
+    );
+    wait_for_text(&page, "Verifying 3 files").await;
+    page.provide_certificates(certificates()).await;
+    wait_for_text(&page, "1 of 3 files verified.").await;
+    assert_contains(
+        &page.text(".callout.warning"),
+        "c.json: the file was edited",
+    );
+    for text in ["<img src=x>0 of 11", "Unaided (unverified)", "Ann1 of 11"] {
+        assert_contains(&page.text(".course-grades"), text);
+    }
+    assert!(page.find("main img").is_none());
+    wait_for_text(&page, "Missed by 1 of 1").await;
+    let gradebook = download(&page, "Export gradebook").await;
+    assert_contains(&gradebook, r#""Completed","100","Completed (unverified)""#);
+
+    page.click("Clear all").await;
+    page.click("Clear results").await;
+    wait_for_text(&page, "Explore a sample class").await;
+    page.close().await;
 }
 
 #[wasm_bindgen_test]

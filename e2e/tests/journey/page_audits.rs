@@ -244,6 +244,18 @@ const SCENES: &[Scene] = &[
         setup: open_sample_class,
     },
     Scene {
+        name: "a course's grades",
+        route: "#/instructors/results",
+        setup: |page| {
+            let sample = concat!(
+                env!("CARGO_MANIFEST_DIR"),
+                "/../tests/samples/course_result_1.json"
+            );
+            page.choose_file(&std::fs::canonicalize(sample).unwrap());
+            page.await_text("Most missed questions");
+        },
+    },
+    Scene {
         name: "a learner's transcript",
         route: "#/instructors/results",
         setup: |page| {

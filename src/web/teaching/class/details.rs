@@ -35,7 +35,7 @@ pub struct LearnerDetailsProps {
 #[function_component]
 pub fn LearnerDetails(props: &LearnerDetailsProps) -> Html {
     let index = props.grade.index;
-    let checked = &props.class.results[index];
+    let checked = &props.class.files.results[index];
     let name = escape_control(&checked.result.name);
     let file = escape_control(&checked.file);
     let warnings = &props.grade.warnings;
@@ -118,7 +118,7 @@ fn Transcript(TranscriptProps { class, index }: &TranscriptProps) -> Html {
     let transcript = use_state(|| None);
     let set_transcript = transcript.setter();
     use_effect_with((Rc::clone(class), *index), move |(class, index)| {
-        let result = class.results[*index].result.clone();
+        let result = class.files.results[*index].result.clone();
         spawn_local(async move { set_transcript.set(Some(replay(&result).await)) });
     });
 

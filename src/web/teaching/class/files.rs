@@ -3,7 +3,7 @@
 //! The results stay in memory when the instructor goes to another page of the app. They're never
 //! written to storage, so the browser asks for confirmation before it closes the tab.
 
-use std::{cell::RefCell, cmp::Ordering, rc::Rc};
+use std::{cell::RefCell, cmp::Ordering, collections::BTreeMap, rc::Rc};
 
 use gloo::events::{EventListener, EventListenerOptions};
 use js_sys::{Array, JsString, Object};
@@ -13,14 +13,17 @@ use yew::{platform::spawn_local, prelude::*};
 
 use crate::{
     course::{Exercise, Lesson},
-    results::{self, CheckedResult, ClassReport, ExerciseSummary, GradeOverride, ResultFile},
+    results::{
+        self, ClassReport, CourseReport, ExerciseSummary, GradeOverride, ResultFile, Submissions,
+    },
     web::{browser, network, storage, teaching::runner::BrowserRunner},
 };
 
 /// The verified results and the grades that were computed from them.
 #[derive(Default)]
 pub struct Class {
-    pub results: Vec<CheckedResult>,
+    pub files: Submissions,
+    pub courses: Vec<CourseReport>,
     pub exercises: Vec<ExerciseSummary>,
     /// One message for each file that couldn't be opened.
     pub errors: Vec<String>,
@@ -40,8 +43,9 @@ impl Class {
     /// Returns what the exercise of the result at `index` is worth. A verified classmate's total is
     /// preferred, because an unverified file can claim any number.
     pub fn total_points(&self, index: usize) -> usize {
-        let result = &self.results[index].result;
+        let result = &self.files.results[index].result;
         let verified = self
+            .files
             .results
             .iter()
             .filter(|other| other.is_verified() && other.result.exercise == result.exercise);
@@ -52,17 +56,24 @@ impl Class {
             .map_or(0, |attempt| attempt.claim.score().1)
     }
 
-    fn new(results: Vec<CheckedResult>, errors: Vec<String>, is_sample: bool) -> Self {
-        let mut exercises = ExerciseSummary::all(&results);
+    fn new(files: Submissions, errors: Vec<String>, is_sample: bool) -> Self {
+        let results = &files.results;
+        let mut exercises = ExerciseSummary::all(results);
         for exercise in &mut exercises {
             exercise.grades.sort_by(|a, b| {
                 compare_names(&results[a.index].result.name, &results[b.index].result.name)
             });
         }
+        let grades = exercises.iter().flat_map(|exercise| &exercise.grades);
+        let mut courses = CourseReport::all(&files, grades);
+        for course in &mut courses {
+            course.rows.sort_by(|a, b| compare_names(&a.name, &b.name));
+        }
         Self {
+            courses,
             exercises,
-            skipped: ClassReport::new(&results).skipped,
-            results,
+            skipped: files.skipped(&ClassReport::new(results)),
+            files,
             errors,
             is_sample,
         }
@@ -89,6 +100,8 @@ struct Store {
     /// The number of batches of files that are being verified.
     batches: usize,
     progress: Progress,
+    /// The lessons that have been downloaded, by exercise ID.
+    lessons: BTreeMap<String, Rc<Lesson>>,
     page: Option<UseForceUpdateHandle>,
     unload_guard: Option<EventListener>,
     storage_listener: Option<EventListener>,
@@ -146,27 +159,27 @@ pub fn open_sample() {
     });
 }
 
-/// Removes the result at `index` in [`Class::results`].
+/// Removes the file that contains the result at `index` in [`Submissions::results`].
 pub fn remove(index: usize) {
     update(|store| {
         let class = &store.class;
-        let mut results = class.results.clone();
-        results.remove(index);
-        let is_sample = class.is_sample && !results.is_empty();
-        store.class = Rc::new(Class::new(results, class.errors.clone(), is_sample));
+        let mut files = class.files.clone();
+        files.remove_file_of(index);
+        let is_sample = class.is_sample && !files.is_empty();
+        store.class = Rc::new(Class::new(files, class.errors.clone(), is_sample));
     });
 }
 
-/// Sets or removes the instructor's own grade for the result at `index` in [`Class::results`].
+/// Sets or removes the instructor's own grade for the result at `index`.
 pub fn set_override(index: usize, grade: Option<GradeOverride>) {
     let class = STORE.with_borrow(|store| Rc::clone(&store.class));
-    let mut results = class.results.clone();
+    let mut files = class.files.clone();
     if !class.is_sample {
-        storage::save_grade_override(&results[index].result, grade.as_ref());
+        storage::save_grade_override(&files.results[index].result, grade.as_ref());
     }
-    results[index].grade_override = grade;
+    files.results[index].grade_override = grade;
     update(|store| {
-        store.class = Rc::new(Class::new(results, class.errors.clone(), class.is_sample));
+        store.class = Rc::new(Class::new(files, class.errors.clone(), class.is_sample));
     });
 }
 
@@ -175,11 +188,11 @@ fn reload_overrides(event: &Event) {
     let key = event.dyn_ref::<StorageEvent>().and_then(StorageEvent::key);
     if key.is_some_and(|key| key.starts_with(storage::OVERRIDE_PREFIX)) {
         update(|store| {
-            let mut results = store.class.results.clone();
-            for checked in &mut results {
+            let mut files = store.class.files.clone();
+            for checked in &mut files.results {
                 checked.grade_override = storage::grade_override(&checked.result);
             }
-            store.class = Rc::new(Class::new(results, store.class.errors.clone(), false));
+            store.class = Rc::new(Class::new(files, store.class.errors.clone(), false));
         });
     }
 }
@@ -200,24 +213,35 @@ pub async fn built_in_lesson(result: &ResultFile) -> Result<Option<Rc<Lesson>>, 
     let Some(exercise) = Exercise::find(&result.exercise) else {
         return Ok(None);
     };
+    load_lesson(exercise).await.map(Some)
+}
+
+async fn load_lesson(exercise: Exercise) -> Result<Rc<Lesson>, &'static str> {
+    let id = exercise.id().into_owned();
+    if let Some(lesson) = STORE.with_borrow(|store| store.lessons.get(&id).cloned()) {
+        return Ok(lesson);
+    }
     let lesson = network::fetch_lesson_text(exercise)
         .await
         .and_then(|text| exercise.read(&text).ok())
+        .map(Rc::new)
         .ok_or("its lesson couldn't be downloaded")?;
-    Ok(Some(Rc::new(lesson)))
+    STORE.with_borrow_mut(|store| store.lessons.insert(id, Rc::clone(&lesson)));
+    Ok(lesson)
 }
 
 async fn verify(
     name: String,
     text: Result<String, String>,
     runner: &mut BrowserRunner,
-) -> Result<CheckedResult, String> {
+) -> Result<Submissions, String> {
     let outcome = async {
-        let parsed = ResultFile::read(&text?)?;
-        let lesson = built_in_lesson(&parsed.result).await?;
-        let mut checked = results::check(name.clone(), parsed, lesson, runner).await;
-        checked.grade_override = storage::grade_override(&checked.result);
-        Ok(checked)
+        let load = async |exercise: Exercise| load_lesson(exercise).await.map_err(str::to_owned);
+        let mut contents = Submissions::check(&name, &text?, load, runner).await?;
+        for checked in &mut contents.results {
+            checked.grade_override = storage::grade_override(&checked.result);
+        }
+        Ok(contents)
     };
     let outcome = outcome
         .await
@@ -237,34 +261,35 @@ fn begin_batch(file_count: usize) {
 }
 
 /// Adds a whole batch at once, so that the table is built once instead of after every file.
-fn finish_batch(outcomes: Vec<Result<CheckedResult, String>>, is_sample: bool) {
+fn finish_batch(outcomes: Vec<Result<Submissions, String>>, is_sample: bool) {
     update(|store| {
         store.batches -= 1;
-        let (mut results, mut errors) = if store.class.is_sample {
-            (Vec::new(), Vec::new())
+        let (mut files, mut errors) = if store.class.is_sample {
+            (Submissions::default(), Vec::new())
         } else {
-            (store.class.results.clone(), store.class.errors.clone())
+            (store.class.files.clone(), store.class.errors.clone())
         };
         // Made-up learners must never be mixed in with real ones.
-        if is_sample && !results.is_empty() {
+        if is_sample && !files.is_empty() {
             return;
         }
 
         for outcome in outcomes {
             match outcome {
-                Ok(checked) if !results.contains(&checked) => results.push(checked),
+                Ok(contents) => files.append(contents),
                 Err(error) if !errors.contains(&error) => errors.push(error),
-                _ => {}
+                Err(_) => {}
             }
         }
-        store.class = Rc::new(Class::new(results, errors, is_sample));
+        files.remove_repeats();
+        store.class = Rc::new(Class::new(files, errors, is_sample));
     });
 }
 
 fn update(change: impl FnOnce(&mut Store)) {
     let page = STORE.with_borrow_mut(|store| {
         change(store);
-        if store.class.results.is_empty() || store.class.is_sample {
+        if store.class.files.is_empty() || store.class.is_sample {
             store.unload_guard = None;
             store.storage_listener = None;
         } else if store.unload_guard.is_none() {

@@ -1,6 +1,7 @@
 //! The "Class results" page, which verifies result files by replaying them and shows the grades for
-//! one exercise at a time.
+//! each course and for one exercise at a time.
 
+mod course;
 mod details;
 mod files;
 mod override_form;
@@ -43,7 +44,7 @@ pub struct ClassResultsProps {
 #[function_component]
 pub fn ClassResults(ClassResultsProps { query }: &ClassResultsProps) -> Html {
     let (class, progress) = files::use_class();
-    let has_results = !class.results.is_empty();
+    let has_results = !class.files.is_empty();
 
     let content = vec![
         toolbar(&class, progress.is_some()),
@@ -65,11 +66,11 @@ pub fn ClassResults(ClassResultsProps { query }: &ClassResultsProps) -> Html {
 }
 
 fn toolbar(class: &Rc<Class>, is_busy: bool) -> Html {
-    let has_results = !class.results.is_empty();
+    let has_results = !class.files.is_empty();
     let on_export = {
         let class = Rc::clone(class);
         Callback::from(move |_| {
-            browser::download("hsm-dojo-class.csv", &results::csv(&class.results));
+            browser::download("hsm-dojo-class.csv", &results::csv(&class.files.results));
         })
     };
     let on_clear = |()| {
@@ -106,9 +107,8 @@ fn toolbar(class: &Rc<Class>, is_busy: bool) -> Html {
 }
 
 fn progress_report(class: &Class, progress: Option<Progress>) -> Html {
-    let verified = class.results.iter().filter(|result| result.is_verified());
-    let verified = verified.count();
-    let total = class.results.len() + class.errors.len();
+    let (verified, opened) = class.files.count_verified();
+    let total = opened + class.errors.len();
     // The message doesn't count the files as they finish, because screen readers announce it.
     let feedback = match progress {
         Some(Progress { total, .. }) if total > 0 => Some(Feedback::new(
@@ -145,7 +145,16 @@ fn progress_report(class: &Class, progress: Option<Progress>) -> Html {
 
 /// Says where to find a result that wasn't verified, in case it's under another exercise.
 fn first_unverified(class: &Class) -> Option<String> {
-    let checked = class.results.iter().find(|result| !result.is_verified())?;
+    let Some(checked) = class
+        .files
+        .results
+        .iter()
+        .find(|result| !result.is_verified())
+    else {
+        let (verified, opened) = class.files.count_verified();
+        return (verified < opened)
+            .then(|| " A course result without recordings can't be verified.".to_owned());
+    };
     let ResultFile { name, title, .. } = &checked.result;
     let sentence = format!(" See {name} in \"{title}\".");
     (class.exercises.len() > 1).then(|| escape_control(&sentence).into_owned())
@@ -174,7 +183,7 @@ struct ExercisesProps {
     class: Rc<Class>,
 }
 
-/// Shows either the grades for the selected exercise or the details of one learner's result.
+/// Shows either the grades for the courses and the selected exercise, or one result's details.
 #[function_component]
 fn Exercises(ExercisesProps { class, query }: &ExercisesProps) -> Html {
     let exercise_id = use_state_eq(String::new);
@@ -184,6 +193,14 @@ fn Exercises(ExercisesProps { class, query }: &ExercisesProps) -> Html {
         .iter()
         .flat_map(|exercise| &exercise.grades)
         .find(|grade| details_query(class, grade.index) == *query);
+    // A course's table links to any exercise, and focus returns to that exercise's table.
+    let set_exercise = exercise_id.setter();
+    let viewed = selected.map(|grade| class.files.results[grade.index].result.exercise.clone());
+    use_effect_with(viewed, move |viewed| {
+        if let Some(id) = viewed {
+            set_exercise.set(id.clone());
+        }
+    });
     use_effect_with(selected.map(|grade| grade.index), |&index| {
         if index.is_some() {
             browser::focus(details::HEADING_ID);
@@ -201,7 +218,7 @@ fn Exercises(ExercisesProps { class, query }: &ExercisesProps) -> Html {
         .position(|exercise| exercise.id == *exercise_id)
         .or((!exercises.is_empty()).then_some(0))
     else {
-        return Html::default();
+        return course::reports(class);
     };
 
     if let Some(grade) = selected {
@@ -214,16 +231,12 @@ fn Exercises(ExercisesProps { class, query }: &ExercisesProps) -> Html {
 
     let on_select = {
         let class = Rc::clone(class);
-        move |index| {
-            browser::navigate(&page_hash(&format!(
-                "results?{}",
-                details_query(&class, index)
-            )));
-        }
+        move |index| browser::navigate(&details_hash(&class, index))
     };
     let set_sort = sort.setter();
     html! {
         <>
+            { course::reports(class) }
             { exercise_header(class, exercise, exercise_id.setter()) }
             { summary::statistics(&exercises[exercise]) }
             <GradeTable
@@ -242,7 +255,11 @@ fn Exercises(ExercisesProps { class, query }: &ExercisesProps) -> Html {
 /// Identifies a result in the URL. Indexes shift when a file is removed, so the class size is
 /// included to keep an old URL from opening someone else's result.
 fn details_query(class: &Class, index: usize) -> String {
-    format!("file={}&of={}", index + 1, class.results.len())
+    format!("file={}&of={}", index + 1, class.files.results.len())
+}
+
+fn details_hash(class: &Class, index: usize) -> String {
+    page_hash(&format!("results?{}", details_query(class, index)))
 }
 
 fn exercise_header(class: &Rc<Class>, selected: usize, set_id: UseStateSetter<String>) -> Html {
@@ -276,7 +293,7 @@ fn exercise_header(class: &Rc<Class>, selected: usize, set_id: UseStateSetter<St
         let class = Rc::clone(class);
         Callback::from(move |_| {
             let exercise = &class.exercises[selected];
-            let csv = results::gradebook_csv(&class.results, exercise);
+            let csv = results::gradebook_csv(&class.files.results, exercise);
             browser::download(&exercise.file_name(), &csv);
         })
     };

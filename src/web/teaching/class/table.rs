@@ -58,7 +58,7 @@ pub struct GradeTableProps {
 
 #[function_component]
 pub fn GradeTable(props: &GradeTableProps) -> Html {
-    let results = &props.class.results;
+    let results = &props.class.files.results;
     let mut grades: Vec<_> = props.class.exercises[props.exercise]
         .grades
         .iter()
@@ -130,7 +130,7 @@ fn heading(column: Column, label: &'static str, props: &GradeTableProps) -> Html
 
 fn row(grade: &Grade, class: &Class, on_select: &Callback<usize>) -> Html {
     let index = grade.index;
-    let checked = &class.results[index];
+    let checked = &class.files.results[index];
     let name = escape_control(&checked.result.name);
     let score = grade
         .final_points()
