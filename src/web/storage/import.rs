@@ -31,7 +31,7 @@ use super::{
 };
 use crate::{
     authoring::Handout,
-    exchange_file::PROGRAM,
+    exchange_file::{COURSE_RESULT_KIND, PROGRAM},
     lab::{ChunkReader, ChunkWriter, LoadError, SAVE_FORMAT, SavedLab},
     results::DatedAttempt,
     web::addresses::LabAddress,
@@ -82,7 +82,7 @@ pub fn read_file(text: &str) -> Result<Contents, String> {
     if file["kind"] == "task" {
         return Handout::read(text).map(Contents::Task);
     }
-    if file["kind"] == "result" {
+    if file["kind"] == "result" || file["kind"] == COURSE_RESULT_KIND {
         return Err("it's a result file. Open it from the Teach page instead".to_owned());
     }
 
