@@ -132,7 +132,7 @@ pub enum Verb {
     Passed,
     /// The lesson is complete, but its score is below the passing score.
     Failed,
-    /// The learner made a mistake or finished a drill. See [`Interaction`].
+    /// The learner did something that's reported as an [`Interaction`].
     Answered,
     /// The learner closed the lesson. This must be the session's last statement.
     Terminated,
@@ -196,7 +196,7 @@ impl Statement {
         }
     }
 
-    /// Builds the xAPI `answered` statement that reports a mistake or a completed drill. This is a
+    /// Builds the xAPI `answered` statement that reports an interaction. This is a
     /// "cmi5 allowed" statement (section 7.1.3), so it uses the platform's context template but
     /// omits the cmi5 category activity.
     pub fn answered(

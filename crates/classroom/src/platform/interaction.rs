@@ -1,10 +1,14 @@
-//! The mistakes and drill outcomes that are reported to the LMS along with the score.
+//! The mistakes, answers, and outcomes that are reported to the LMS along with the score.
 
 use dojo_lab::{
-    course::{Counter, Lesson},
+    course::{Achievement, Counter, Lesson},
     lab::Lab,
 };
-use dojo_view::view;
+use dojo_view::view::{
+    self,
+    quiz::{self, Question, QuestionKind},
+};
+use serde::{Deserialize, Serialize};
 
 use crate::results::Claim;
 
@@ -14,17 +18,20 @@ const MAX_TEXT_CHARS: usize = 250;
 
 const ELLIPSIS: &str = "...";
 
-/// A mistake or a completed drill. Each is reported to the LMS once per enrollment.
-#[derive(Clone, Debug, PartialEq, Eq)]
+const QUESTION_PREFIX: &str = "question-";
+
+/// A mistake, an answer, or a completed drill or unaided version. Each is reported to the LMS once
+/// per enrollment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Interaction {
-    /// Either `mistake-` followed by a coach note's ID, or a drill ID such as `drill-easy-4711`.
+    /// `mistake-NOTE`, `question-LESSON-QUESTION`, or the ID of a drill or an unaided version.
     pub id: String,
-    /// The takeaway from the mistake, or the problems that the drill contained.
+    /// The mistake's takeaway, the question, the drill's problems, or the unaided version's title.
     pub description: String,
     /// The text reported as the learner's response. For a drill, it summarizes the attempt. For a
     /// mistake, it repeats `description`, because SCORM 1.2 has no description field.
     pub response: String,
-    /// `true` only for a drill that the learner completed without **Show me**.
+    /// `true` for a right answer, a drill completed without **Show me**, or an Unaided attempt.
     pub is_correct: bool,
 }
 
@@ -75,10 +82,40 @@ impl Interaction {
         }
     }
 
-    /// Returns the key used to track whether this interaction has been sent. A drill completed
-    /// without **Show me** gets a different key, so a later unassisted attempt is also reported.
+    pub(super) fn unaided(lesson: &Lesson, lab: &Lab, achievement: Achievement) -> Self {
+        let claim = Claim::new(lesson, &lab.outcome());
+        Self {
+            id: lesson.id.clone(),
+            description: truncate(&lesson.title),
+            response: format!("{}: {}", achievement.label(), claim.stats()),
+            is_correct: achievement == Achievement::Unaided,
+        }
+    }
+
+    /// Returns `None` if `answer` is blank or isn't one of the options.
+    pub(super) fn answer(lesson_id: &str, question: &Question, answer: &str) -> Option<Self> {
+        let answer = answer.trim();
+        let response = match &question.kind {
+            // The options are shuffled for each learner, so a number would mean nothing.
+            QuestionKind::MultipleChoice(options) => {
+                let index = answer.parse::<usize>().ok()?.checked_sub(1)?;
+                view::plain_sentence(&options.get(index)?.text)
+            }
+            QuestionKind::ShortAnswer { .. } => answer.to_owned(),
+        };
+        Some(Self {
+            id: format!("{QUESTION_PREFIX}{lesson_id}-{}", question.id),
+            description: truncate(&view::plain_sentence(&question.text)),
+            response: truncate(&response),
+            is_correct: quiz::check(question, answer)?.correct,
+        })
+    }
+
+    /// Returns the key used to track whether this interaction has been sent. An attempt without
+    /// help gets a different key, so it's reported even after an assisted one. A question has only
+    /// one key, because only its first answer counts.
     pub fn key(&self) -> String {
-        if self.is_correct {
+        if self.is_correct && !self.id.starts_with(QUESTION_PREFIX) {
             format!("{} alone", self.id)
         } else {
             self.id.clone()

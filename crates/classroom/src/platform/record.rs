@@ -6,12 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use base64::{Engine, engine::general_purpose::STANDARD as BASE64};
 use dojo_base::saved;
 use dojo_lab::{
-    course::{Counter, StepState},
+    course::{Achievement, Counter, StepState},
     lab::Lab,
 };
+use dojo_view::view::quiz::Question;
 use serde::{Deserialize, Serialize};
 
-use super::packing;
+use super::{Interaction, packing};
 
 const FORMAT: u32 = 1;
 
@@ -46,6 +47,13 @@ pub struct Record {
     /// Whether the lesson was complete at the last call to `observe`.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     is_finished: bool,
+    /// The best achievement in the lesson's unaided version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    unaided: Option<Achievement>,
+    /// The unsent interactions that can't be derived from the lab. Only the browser's copy has
+    /// them, so that they never take the lab's space on the platform.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    queued: Vec<Interaction>,
 }
 
 impl Record {
@@ -81,11 +89,57 @@ impl Record {
         if self.is_finished && !was_finished {
             self.finishes = self.finishes.saturating_add(1);
         }
-        if self.percent_completed(lab) == 100 {
+        if lab.is_unaided() {
+            self.observe_unaided(lab);
+            self.score = self.score.max(self.unaided.map(unaided_score));
+        } else if self.percent_completed(lab) == 100 {
             self.score = self.score.max(Some(self.percent_unassisted(lab)));
+            self.credit_unaided();
         }
 
         self.steps != old_steps || self.score != old_score
+    }
+
+    /// Credits `lab` if it's a finished attempt at the lesson's unaided version. That can raise a
+    /// guided lesson's score, but only the lesson's own steps complete it. Returns `true` if the
+    /// attempt is the best so far.
+    pub fn observe_unaided(&mut self, lab: &Lab) -> bool {
+        let Some((lesson, achievement)) = lab.lesson().zip(lab.achievement()) else {
+            return false;
+        };
+        if !lesson.unaided || Some(achievement) <= self.unaided {
+            return false;
+        }
+        self.unaided = Some(achievement);
+        self.credit_unaided();
+        self.enqueue(Interaction::unaided(lesson, lab, achievement));
+        true
+    }
+
+    fn credit_unaided(&mut self) {
+        if self.score.is_some() {
+            self.score = self.score.max(self.unaided.map(unaided_score));
+        }
+    }
+
+    /// Queues an answer to one of the lesson's closing questions. Returns `true` if it's the first
+    /// answer, and ignores it otherwise. For multiple choice, `answer` is the option's number,
+    /// starting at 1.
+    pub fn observe_answer(&mut self, lesson_id: &str, question: &Question, answer: &str) -> bool {
+        Interaction::answer(lesson_id, question, answer).is_some_and(|answer| self.enqueue(answer))
+    }
+
+    fn enqueue(&mut self, interaction: Interaction) -> bool {
+        let key = interaction.key();
+        let is_new = !self.sent.contains(&key) && self.queued.iter().all(|it| it.key() != key);
+        if is_new {
+            self.queued.push(interaction);
+        }
+        is_new
+    }
+
+    pub(super) fn queued(&self) -> &[Interaction] {
+        &self.queued
     }
 
     fn percent_completed(&self, lab: &Lab) -> u8 {
@@ -106,7 +160,7 @@ impl Record {
     }
 
     /// Returns the percentage of required steps that were completed without **Show me**, or `None`
-    /// if the lesson isn't complete yet.
+    /// if the lesson isn't complete yet. An unaided version is scored by its [`Achievement`].
     pub fn score(&self) -> Option<u8> {
         self.score
     }
@@ -126,6 +180,7 @@ impl Record {
     /// it isn't sent again.
     pub fn mark_sent(&mut self, key: &str) {
         self.sent.insert(key.to_owned());
+        self.queued.retain(|interaction| interaction.key() != key);
     }
 
     /// Marks this record as stored on the learning platform. If the platform later has no copy,
@@ -167,16 +222,29 @@ impl Record {
         for (step, unassisted) in platform.steps {
             *self.steps.entry(step).or_default() |= unassisted;
         }
-        self.sent.extend(platform.sent);
+        for key in &platform.sent {
+            self.mark_sent(key);
+        }
         self.enrollment = platform.enrollment;
         self.revision = self.revision.max(platform.revision);
         self.score = self.score.max(platform.score);
+        self.unaided = self.unaided.max(platform.unaided);
+        self.credit_unaided();
         self.finishes = self.finishes.max(platform.finishes);
         if newer == ResumeFrom::Platform {
             self.is_finished = platform.is_finished;
         }
         self.is_stored = true;
         (self, newer)
+    }
+}
+
+/// Scores an unaided version. An attempt with help falls below the common passing score of 80.
+const fn unaided_score(achievement: Achievement) -> u8 {
+    match achievement {
+        Achievement::Watched => 0,
+        Achievement::Completed => 70,
+        Achievement::Unaided => 100,
     }
 }
 
@@ -210,7 +278,10 @@ fn pack(text: &str) -> String {
 /// Encodes a record and a saved lab for the platform to store. The lab is omitted if the result
 /// would otherwise be longer than `max_chars`.
 pub fn write(record: &Record, lab: &str, max_chars: usize) -> String {
-    let record_json = saved::write(record);
+    let record_json = saved::write(&Record {
+        queued: Vec::new(),
+        ..record.clone()
+    });
     // Compact JSON never contains a newline, so it's safe to use a newline as the separator.
     let with_lab = pack(&format!("{record_json}\n{lab}"));
     if with_lab.len() <= max_chars {

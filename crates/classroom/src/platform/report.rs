@@ -22,7 +22,7 @@ pub struct Report {
     pub record_without_lab: String,
     /// The key used to track whether a failing result has been sent. See [`Record::failure_key`].
     pub failure_key: String,
-    /// The mistakes and drills that haven't been sent yet.
+    /// The interactions that haven't been sent yet.
     pub interactions: Vec<Interaction>,
     /// The time since the lesson was launched, in seconds.
     pub seconds: u64,
@@ -42,6 +42,7 @@ impl Report {
             failure_key: record.failure_key(),
             interactions: Interaction::from_lab(lab)
                 .into_iter()
+                .chain(record.queued().iter().cloned())
                 .filter(|interaction| !record.sent().contains(&interaction.key()))
                 .collect(),
             seconds,

@@ -17,7 +17,7 @@ pub enum Element {
     Mode,
     /// The passing score, which [`Edition::parse_mastery`] parses.
     Mastery,
-    /// How many interactions (reported mistakes and drill outcomes) the LMS has stored.
+    /// How many interactions the LMS has stored.
     Interactions,
 }
 

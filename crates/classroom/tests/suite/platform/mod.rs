@@ -1,10 +1,12 @@
 //! Tests what the web app reports to and stores in a learning management system (LMS).
 
+mod answers;
 mod cmi5;
 mod record;
 mod scorm;
+mod unaided;
 
-use dojo_classroom::platform::{Edition, Record, Report, Standard};
+use dojo_classroom::platform::{self, Edition, Interaction, Record, Report, Standard};
 use dojo_lab::lab::Input;
 
 use crate::support::Terminal;
@@ -51,4 +53,31 @@ fn record_for(terminal: &Terminal) -> Record {
 
 fn report(standard: Standard, record: &Record, terminal: &Terminal) -> Report {
     Report::new(standard, record, &terminal.lab, SESSION_SECONDS)
+}
+
+/// Encodes and decodes `record`, as if it were stored on the platform and read back.
+fn round_trip(record: &Record) -> Record {
+    let (stored, _) = platform::read(&platform::write(record, "", 64_000)).unwrap();
+    stored
+}
+
+/// Returns the unsent interactions and marks them as sent.
+fn deliver(record: &mut Record, terminal: &Terminal) -> Vec<Interaction> {
+    let interactions = report(SCORM_12, record, terminal).interactions;
+    for interaction in &interactions {
+        record.mark_sent(&interaction.key());
+    }
+    interactions
+}
+
+/// Completes `activate-linux-unaided` after sending the inputs in `first`.
+fn complete_unaided(first: &[Input]) -> Terminal {
+    let mut terminal = Terminal::lesson("activate-linux-unaided");
+    for input in first {
+        terminal.apply(input.clone());
+    }
+    let solution = terminal.lab.current_step().unwrap().solution.clone();
+    terminal.attempt(&solution);
+    assert!(terminal.lab.is_complete(), "{}", terminal.screen);
+    terminal
 }

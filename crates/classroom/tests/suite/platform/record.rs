@@ -4,8 +4,11 @@
 use dojo_base::saved;
 use dojo_classroom::platform::{self, Record, ResumeFrom, Standard};
 use dojo_lab::course;
+use dojo_view::view::quiz;
 
-use super::{SCORM_12, SCORM_2004, STEPS, complete_lesson, record_for, report};
+use super::{
+    SCORM_12, SCORM_2004, STEPS, complete_lesson, deliver, record_for, report, round_trip,
+};
 use crate::support::{self, Terminal};
 
 /// A progress record in the first release's format, with placeholder text instead of a saved lab.
@@ -13,12 +16,6 @@ use crate::support::{self, Terminal};
 const FIRST_RELEASE: &str = "\
     TVo7DsAgCN17il7AueexxsEEpamfxcsLgtGRAQjvMRDe66c1yKcfIU4kH+7Qgirm\
     PJT/smRLSfWFEDOGqZFoCnzGxbpNQA753yLIFAQdL9D1nmgLFi6XvcG+Aw==";
-
-/// Encodes and decodes `record`, as if it were stored on the platform and read back.
-fn round_trip(record: &Record) -> Record {
-    let (stored, _) = platform::read(&platform::write(record, "", 64_000)).unwrap();
-    stored
-}
 
 #[test]
 fn progress_counts_only_required_steps() {
@@ -80,7 +77,11 @@ fn record_always_keeps_progress_and_includes_the_lab_if_it_fits() {
             terminal.play(&[format!("^{}", step.id)]);
         }
 
-        let record = record_for(&terminal);
+        let mut record = record_for(&terminal);
+        for question in quiz::questions(&terminal.lab) {
+            assert!(record.observe_answer(&lesson.id, &question, "1"));
+        }
+        deliver(&mut record, &terminal);
         for standard in [SCORM_12, SCORM_2004, Standard::Cmi5] {
             let text = report(standard, &record, &terminal).record;
             assert!(
