@@ -25,14 +25,17 @@ const MOCK_API: &str = "
         return isFailed ? (name === 'Get' ? '' : 'false') : act(...given);
     };
     api.LMSInitialize = answer('Initialize', () => 'true');
-    api.LMSGetValue = answer('Get', name => data[name] ?? '');
+    const count = () => String(Object.keys(data).filter(name => name.endsWith('.id')).length);
+    api.LMSGetValue = answer('Get', name => name.endsWith('_count') ? count() : data[name] ?? '');
     api.LMSSetValue = answer('Set', (name, value) => (data[name] = value, 'true'));
     api.LMSCommit = answer('Commit', () => 'true');
     api.LMSFinish = answer('Finish', () => 'true');
     api.LMSGetLastError = () => api.error;
     return api;";
 
-const LESSON: &str = "#/lesson/activate-linux";
+const GUIDED: &str = "activate-linux";
+const UNAIDED: &str = "activate-linux-unaided";
+const QUESTION: &str = "question-activate-linux-failed-test";
 const SEND_FAILED_NOTICE: &str = "Couldn't send your latest progress to the learning platform.";
 
 /// An instance of the app launched by the mock SCORM platform.
@@ -48,6 +51,10 @@ impl Launch {
     ///
     /// `fails` selects the calls that fail, as described for [`MOCK_API`].
     async fn new(learner: &str, data: JsValue, fails: &str) -> Self {
+        Self::of_lesson(GUIDED, learner, data, fails).await
+    }
+
+    async fn of_lesson(lesson: &str, learner: &str, data: JsValue, fails: &str) -> Self {
         Reflect::set(&data, &"cmi.core.student_id".into(), &learner.into()).unwrap();
         let api = Function::new_with_args("data", MOCK_API)
             .call1(&JsValue::NULL, &data)
@@ -57,14 +64,15 @@ impl Launch {
 
         let history = window().history().unwrap();
         history
-            .replace_state_with_url(&JsValue::NULL, "", Some("?lesson=activate-linux"))
+            .replace_state_with_url(&JsValue::NULL, "", Some(&format!("?lesson={lesson}")))
             .unwrap();
         browser::set_root_data("platform", "scorm-1.2");
         deferred::register_all();
         platform::connect_if_packaged(|_, then| then(), || {});
-        assert_eq!(browser::hash(), LESSON);
+        let hash = format!("#/lesson/{lesson}");
+        assert_eq!(browser::hash(), hash);
 
-        let page = TestPage::open(LESSON).await;
+        let page = TestPage::open(&hash).await;
         Self {
             api,
             page,
@@ -81,6 +89,52 @@ impl Launch {
             .unwrap()
             .as_string()
             .unwrap_or_default()
+    }
+
+    /// Returns one field of each interaction that has this ID.
+    fn interactions(&self, id: &str, field: &str) -> Vec<String> {
+        let value =
+            |index: usize, field: &str| self.value(&format!("cmi.interactions.{index}.{field}"));
+        (0..)
+            .take_while(|&index| !value(index, "id").is_empty())
+            .filter(|&index| value(index, "id") == id)
+            .map(|index| value(index, field))
+            .collect()
+    }
+
+    /// Opens another lesson without ending the session.
+    async fn switch_to(mut self, lesson: &str) -> Self {
+        self.page.close().await;
+        self.page = TestPage::open(&format!("#/lesson/{lesson}")).await;
+        self
+    }
+
+    async fn activate(&self) {
+        self.page.click("Connect to the client instance").await;
+        let lines = [
+            CMU,
+            "loginHSM PRECO admin password",
+            "changePswd PRECO admin Own-Passw0rd",
+            "y",
+            "logoutHSM",
+            "loginHSM CO admin Own-Passw0rd",
+            "quit",
+        ];
+        self.page.submit_all(&lines).await;
+    }
+
+    async fn finish_unaided(&self) {
+        self.activate().await;
+        self.page.click("I'm done").await;
+        wait_until("the result", || self.page.find(".earned").is_some()).await;
+    }
+
+    /// Submits an option as the answer to the open question, and returns its text.
+    async fn choose(&self, number: usize) -> String {
+        let option = format!(".question-option:nth-of-type({number})");
+        self.page.click_element(&format!("{option} input")).await;
+        self.page.click("Check answer").await;
+        self.page.text(&option)
     }
 
     /// Returns the API calls made so far, one per line.
@@ -362,4 +416,67 @@ async fn standalone_app_does_not_look_for_platform() {
     );
     assert_eq!(browser::root_data("drawn").as_deref(), Some("yes"));
     drop(invalid_api);
+}
+
+#[wasm_bindgen_test]
+async fn unaided_item_scores_less_after_a_hint() {
+    let data = reset_browser().await;
+    Reflect::set(
+        &data,
+        &"cmi.student_data.mastery_score".into(),
+        &"80".into(),
+    )
+    .unwrap();
+    let launch = Launch::of_lesson(UNAIDED, "ann", data, "").await;
+    launch.page.click("Hint").await;
+    launch.finish_unaided().await;
+    wait_until("the advice", || {
+        launch.page.notes().contains("because you used a hint")
+    })
+    .await;
+    assert_eq!(launch.value("cmi.core.score.raw"), "70");
+    assert_eq!(launch.value("cmi.core.lesson_status"), "failed");
+
+    launch.page.click("Try again").await;
+    launch.finish_unaided().await;
+    assert_eq!(launch.value("cmi.core.score.raw"), "100");
+    assert_eq!(launch.value("cmi.core.lesson_status"), "passed");
+    assert_eq!(launch.interactions(UNAIDED, "result"), ["wrong", "correct"]);
+    launch.leave().await;
+}
+
+#[wasm_bindgen_test]
+async fn guided_item_reports_first_answer_and_unaided_version() {
+    let launch = Launch::new("ann", reset_browser().await, "").await;
+    launch.activate().await;
+    let first = launch.choose(1).await;
+    launch.choose(2).await;
+    assert_eq!(launch.interactions(QUESTION, "student_response"), [first]);
+
+    let launch = launch.switch_to(UNAIDED).await;
+    assert_contains(&launch.page.notes(), "with the guided lesson");
+    launch.finish_unaided().await;
+    assert_eq!(launch.interactions(UNAIDED, "result"), ["correct"]);
+    assert_eq!(launch.value("cmi.core.score.raw"), "100");
+    launch.leave().await;
+
+    // The finished lab is still in the browser, but it doesn't count in a new enrollment.
+    let launch = Launch::new("ann", js_sys::Object::new().into(), "").await;
+    let launch = launch.switch_to(UNAIDED).await;
+    assert!(launch.interactions(UNAIDED, "result").is_empty());
+    launch.leave().await;
+}
+
+#[wasm_bindgen_test]
+async fn answer_in_another_lesson_is_reported_when_that_lesson_is_launched() {
+    let launch = Launch::of_lesson("users", "ann", reset_browser().await, "").await;
+    let launch = launch.switch_to(GUIDED).await;
+    launch.activate().await;
+    let first = launch.choose(1).await;
+    assert!(launch.interactions(QUESTION, "result").is_empty());
+    launch.leave().await;
+
+    let launch = Launch::new("ann", js_sys::Object::new().into(), "").await;
+    assert_eq!(launch.interactions(QUESTION, "student_response"), [first]);
+    launch.leave().await;
 }

@@ -1,6 +1,6 @@
 //! How a lesson ends: its questions, one at a time, and then its summary.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::OnceLock};
 
 use yew::prelude::*;
 
@@ -23,6 +23,16 @@ const NOT_SAVED: &str =
 
 /// Whether the first try at each question was right, by the question's ID.
 type Answers = BTreeMap<String, bool>;
+
+type AnswerObserver = fn(&LabHandle, &Question, &str);
+
+static OBSERVER: OnceLock<AnswerObserver> = OnceLock::new();
+
+/// Registers a function that receives the first answer each time a closing question is asked. Only
+/// the first call has any effect.
+pub(crate) fn set_answer_observer(observer: AnswerObserver) {
+    _ = OBSERVER.set(observer);
+}
 
 /// Renders everything below a completed lesson's heading. Call this only through
 /// [`deferred`](crate::web::deferred), to keep it out of the first download.
@@ -79,7 +89,11 @@ fn Ending(EndingProps { handle }: &EndingProps) -> Html {
     let on_first_try = {
         let handle = handle.clone();
         let id = question.id.clone();
-        move |correct| {
+        let question = question.clone();
+        move |(answer, correct): (String, bool)| {
+            if let Some(observer) = OBSERVER.get() {
+                observer(&handle, &question, &answer);
+            }
             answers.borrow_mut().insert(id.clone(), correct);
             if storage::save_answer(&lesson_id, &id, correct).is_err() {
                 handle.dispatch(Action::Notify(NOT_SAVED));

@@ -36,7 +36,7 @@ pub use announcer::step_status;
 pub(super) use code_block::CopyableCode;
 pub use current_step::step_banner;
 pub use demonstration::demonstration_status;
-pub(super) use ending::ending;
+pub(super) use ending::{ending, set_answer_observer};
 pub use lesson_pane::lesson_pane;
 pub use notes::notes;
 pub(super) use presets::{preset_picker, system_name, system_picker};

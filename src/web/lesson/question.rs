@@ -26,9 +26,9 @@ const UNANSWERED: &str = "Answer the question first, or skip it.";
 #[derive(PartialEq, Properties)]
 pub(super) struct QuestionFormProps {
     pub question: Question,
-    /// Receives whether the learner's first answer was right.
+    /// Receives the learner's first answer and whether it was right.
     #[prop_or_default]
-    pub on_first_try: Callback<bool>,
+    pub on_first_try: Callback<(String, bool)>,
     /// Whether the question's explanation is only a clue, which a right answer doesn't need.
     #[prop_or_default]
     pub has_clue: bool,
@@ -76,7 +76,7 @@ pub(super) fn QuestionForm(props: &QuestionFormProps) -> Html {
             if let Some(correct) = is_right
                 && !has_tried.replace(true)
             {
-                on_first_try.emit(correct);
+                on_first_try.emit((response.answer.clone(), correct));
             }
             browser::announce(&spoken);
             response.set(Response {

@@ -270,8 +270,8 @@ impl Session {
             });
         }
 
-        // If the session is ending, save interactions (mistakes and drill results) for the next
-        // session. They could push the final requests over the browser's `keepalive` size limit.
+        // If the session is ending, save interactions for the next session. They could push the
+        // final requests over the browser's `keepalive` size limit.
         if !is_ending && let Some(report) = report {
             for interaction in &report.interactions {
                 pending.push(PendingStatement {

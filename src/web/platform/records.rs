@@ -9,6 +9,7 @@ use sha2::{Digest, Sha256};
 use crate::{
     lab::SavedLab,
     platform::{self, Record, ResumeFrom},
+    view::quiz::Question,
     web::{
         addresses::LabAddress,
         browser,
@@ -73,6 +74,18 @@ pub fn load(address: LabAddress) -> Option<Record> {
 /// Writes a lesson's progress record to browser storage, or keeps it in memory if that fails.
 pub fn save(address: LabAddress, record: &Record) {
     storage::write_text(&storage_key(address), saved::write(record));
+}
+
+/// Keeps an answer until the platform launches its lesson, which won't ask the question again if
+/// the answer was right.
+pub fn keep_answer(address: LabAddress, question: &Question, answer: &str) {
+    let LabAddress::Lesson { exercise, .. } = address else {
+        return;
+    };
+    let mut record = load(address).unwrap_or_else(|| Record::new(browser::seed()));
+    if record.observe_answer(&exercise.id(), question, answer) {
+        save(address, &record);
+    }
 }
 
 fn storage_key(address: LabAddress) -> String {

@@ -1,8 +1,8 @@
 //! Decides when to report the learner's progress to the learning platform.
 //!
-//! A completed step or a mistake is reported immediately. Other input is reported after a delay, or
-//! when the page is hidden or unloaded. Batching matters because some platforms block the page
-//! while they save. A report that fails is retried later.
+//! A completed step, mistake, or answer is reported immediately. Other input is reported after a
+//! delay, or when the page is hidden or unloaded. Batching matters because some platforms block the
+//! page while they save. A report that fails is retried later.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -19,9 +19,10 @@ use super::{
 use crate::{
     course::drill::{DrillId, Level},
     platform::{Interaction, Record, Report, Standard},
+    view::quiz::Question,
     web::{
         addresses::LabAddress,
-        browser,
+        browser, lesson,
         state::{Action, LabHandle, NoteKind},
         storage,
     },
@@ -51,6 +52,14 @@ const SCORE_TOO_LOW: &str = "Your score is below the passing score because \"Sho
     too many steps for you. To pass, choose \"Try again\" and complete those steps yourself before \
     you leave. If you leave now, this attempt is recorded as failed.";
 
+const UNAIDED_SCORE_TOO_LOW: &str = "Your score is below the passing score because you used a \
+    hint or undid a command. To pass, choose \"Try again\" and finish without them before you \
+    leave. If you leave now, this attempt is recorded as failed.";
+
+const UNAIDED_COUNTS: &str = "When you finish an attempt here, your best result is reported to \
+    the learning platform with the guided lesson. It can raise your score for completing that \
+    lesson, but never lower it.";
+
 const PRIVACY_WARNING: &str = "This lab is saved to the learning platform. The platform's \
     administrators can read your lab files and everything you type in a shell.";
 
@@ -77,8 +86,11 @@ struct Reporter {
     warnings: Vec<String>,
     /// The most recent state of the launched lesson's lab.
     lab: Option<LabHandle>,
-    /// The address of the most recently opened lab, which isn't necessarily the launched lesson.
-    open_address: Option<LabAddress>,
+    /// The most recently opened lab, which isn't necessarily the launched lesson.
+    open_lab: Option<LabHandle>,
+    /// Whether the launched lesson's unaided version has been seen unfinished in this session. One
+    /// that was already finished could be from an earlier enrollment.
+    has_started_unaided: bool,
     is_sending: bool,
     has_unsent_changes: bool,
     last_send_failed: bool,
@@ -110,6 +122,7 @@ pub fn connect(standard: &str, render: fn()) {
         }
         REPORTER.set(Some(reporter));
         storage::set_save_observer(on_lab_saved);
+        lesson::set_answer_observer(on_answer);
         add_page_listeners();
         render();
     });
@@ -135,7 +148,11 @@ fn with_reporter<T>(f: impl FnOnce(&mut Reporter) -> Option<T>) -> Option<T> {
 /// Updates the progress record and the learner's warnings whenever a lab is opened or saved.
 fn on_lab_saved(lab: &LabHandle) {
     let Some((is_urgent, actions)) = with_reporter(|reporter| {
-        let is_urgent = reporter.address == Some(lab.address()) && reporter.observe(lab);
+        let is_urgent = if reporter.address == Some(lab.address()) {
+            reporter.observe(lab)
+        } else {
+            reporter.tracks_unaided(lab) && reporter.observe_unaided(lab)
+        };
         Some((is_urgent, reporter.update_notices(lab)))
     }) else {
         return;
@@ -145,6 +162,13 @@ fn on_lab_saved(lab: &LabHandle) {
         lab.dispatch(action);
     }
     if is_urgent {
+        flush();
+    }
+}
+
+fn on_answer(lab: &LabHandle, question: &Question, answer: &str) {
+    let is_new = with_reporter(|reporter| Some(reporter.observe_answer(lab, question, answer)));
+    if is_new == Some(true) {
         flush();
     }
 }
@@ -244,7 +268,8 @@ impl Reporter {
             return_url: None,
             warnings: Vec::new(),
             lab: None,
-            open_address: None,
+            open_lab: None,
+            has_started_unaided: false,
             is_sending: false,
             has_unsent_changes: false,
             last_send_failed: false,
@@ -309,11 +334,7 @@ impl Reporter {
             self.record.bump_revision();
         }
         let made_progress = self.record.observe(lab.model().lab());
-        if let Some(address) = self.address {
-            records::save(address, &self.record);
-        }
-        self.has_unsent_changes = true;
-        self.start_timer();
+        self.save_and_schedule();
 
         if lab.model().lab().is_complete()
             && let Some(mastery) = self.mastery
@@ -321,7 +342,12 @@ impl Reporter {
             && f64::from(score) / 100.0 < mastery
         {
             self.mastery = None;
-            self.warnings.push(SCORE_TOO_LOW.to_owned());
+            let warning = if lab.model().lab().is_unaided() {
+                UNAIDED_SCORE_TOO_LOW
+            } else {
+                SCORE_TOO_LOW
+            };
+            self.warnings.push(warning.to_owned());
         }
 
         let interaction_count = Interaction::from_lab(lab.model().lab()).len();
@@ -331,6 +357,54 @@ impl Reporter {
         is_first || made_progress || has_new_interactions
     }
 
+    /// Returns `true` if `lab` is the launched lesson's unaided version, and can earn credit.
+    fn tracks_unaided(&self, lab: &LabHandle) -> bool {
+        let Some(LabAddress::Lesson { exercise, .. }) = self.address else {
+            return false;
+        };
+        let unaided = exercise.entry.unaided;
+        self.is_for_credit
+            && unaided.and_then(|it| LabAddress::lesson(it.id)) == Some(lab.address())
+    }
+
+    /// Credits the launched lesson's unaided version. Returns `true` if there's a result to send.
+    fn observe_unaided(&mut self, lab: &LabHandle) -> bool {
+        let lab = lab.model().lab();
+        self.has_started_unaided |= !lab.is_complete();
+        let is_best = self.has_started_unaided && self.record.observe_unaided(lab);
+        if is_best {
+            self.save_and_schedule();
+        }
+        is_best
+    }
+
+    /// Records an answer to a closing question. Returns `true` if it should be sent now.
+    fn observe_answer(&mut self, lab: &LabHandle, question: &Question, answer: &str) -> bool {
+        if !self.is_for_credit {
+            return false;
+        }
+        let address = lab.address();
+        if self.address != Some(address) {
+            records::keep_answer(address, question, answer);
+            return false;
+        }
+
+        let lesson_id = address.id().unwrap_or_default();
+        let is_first = self.record.observe_answer(&lesson_id, question, answer);
+        if is_first {
+            self.save_and_schedule();
+        }
+        is_first
+    }
+
+    fn save_and_schedule(&mut self) {
+        if let Some(address) = self.address {
+            records::save(address, &self.record);
+        }
+        self.has_unsent_changes = true;
+        self.start_timer();
+    }
+
     /// Returns the actions that show new warnings in `lab` and dismiss outdated ones. The first
     /// call also adds the exit link.
     fn update_notices(&mut self, lab: &LabHandle) -> Vec<Action> {
@@ -338,9 +412,11 @@ impl Reporter {
             add_exit_link(return_url);
         }
 
-        let just_opened = self.open_address.replace(lab.address()) != Some(lab.address());
-        if just_opened {
-            if self.address != Some(lab.address()) {
+        let previous = self.open_lab.replace(lab.clone());
+        if previous.is_none_or(|previous| previous.address() != lab.address()) {
+            if self.tracks_unaided(lab) {
+                self.warnings.push(UNAIDED_COUNTS.to_owned());
+            } else if self.address != Some(lab.address()) {
                 self.warnings.push(NOT_TRACKED.to_owned());
             } else if self.is_for_credit {
                 self.warnings.push(PRIVACY_WARNING.to_owned());
@@ -440,7 +516,7 @@ impl Reporter {
         let is_new_failure = !receipt.is_accepted && !self.last_send_failed;
         self.last_send_failed = !receipt.is_accepted;
         if is_new_failure && !self.is_exiting {
-            self.lab.clone()
+            self.open_lab.clone()
         } else {
             None
         }

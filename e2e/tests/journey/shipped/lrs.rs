@@ -157,6 +157,11 @@ impl Lrs {
         with_verb(&self.state().statements, verb).count()
     }
 
+    /// Returns the stored statements with `verb`, in order of arrival.
+    pub fn statements(&self, verb: &str) -> Vec<Value> {
+        with_verb(&self.state().statements, verb).cloned().collect()
+    }
+
     /// Returns the verbs of the statements received before the browser navigated to the launch's
     /// `returnURL`, or `None` if it hasn't navigated there yet.
     pub fn verbs_at_return(&self) -> Option<Vec<String>> {

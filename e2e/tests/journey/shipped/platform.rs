@@ -574,3 +574,96 @@ fn cmi5_does_not_use_keepalive_during_session() {
     assert!(page.eval::<bool>("kept.length > 1"));
     assert!(page.eval::<bool>("!kept.includes(true)"));
 }
+
+const UNAIDED: &str = "activate-linux-unaided";
+const QUESTION: &str = "question-activate-linux-failed-test";
+
+fn activate(page: &Page) {
+    page.await_prompt(LINUX.laptop_prompt);
+    page.click(CONNECT_BUTTON);
+    page.await_prompt(LINUX.instance_prompt);
+    for (line, prompt) in LINUX.all_lines() {
+        page.run(&line, prompt);
+    }
+}
+
+fn finish_unaided(page: &Page) {
+    activate(page);
+    page.click("I'm done");
+    page.await_text("You did this without instructions");
+}
+
+/// Finishes the guided lesson, answers one question, and finishes the unaided version. Returns the
+/// text of the answer.
+fn answer_and_try_unaided(page: &Page) -> String {
+    activate(page);
+    page.with_element("document.querySelector('.question input')", async |field| {
+        field.click().await
+    });
+    let answer = page.eval::<String>("document.querySelector('.question-option').textContent");
+    for name in [
+        "Check answer",
+        "Continue",
+        "Skip the questions",
+        "Try it unaided",
+    ] {
+        page.click(name);
+    }
+    finish_unaided(page);
+    answer
+}
+
+#[test]
+fn scorm_2004_receives_answer_and_unaided_result() {
+    let package = unpack(SCORM_2004.package);
+    let page = SCORM_2004.launch(&package, &json!({ "cmi.learner_id": "ann" }));
+    let answer = answer_and_try_unaided(&page);
+    let reported = close_scorm_lesson(&page);
+    for (element, expected) in [
+        ("cmi.interactions.0.id", QUESTION),
+        ("cmi.interactions.0.learner_response", answer.as_str()),
+        ("cmi.interactions.1.id", UNAIDED),
+        ("cmi.interactions.1.result", "correct"),
+        ("cmi.success_status", "passed"),
+    ] {
+        assert_eq!(reported[element], expected, "{reported}");
+    }
+}
+
+#[test]
+fn cmi5_receives_answer_and_unaided_result() {
+    let package = unpack("cmi5");
+    let lrs = Lrs::start();
+    let page = launch_cmi5(&package, &lrs);
+    let answer = answer_and_try_unaided(&page);
+    let result = |id: &str| {
+        page.wait_for(id, || {
+            let mut statements = lrs.statements("answered").into_iter();
+            let statement = statements.find(|it| it["object"]["definition"]["name"]["en"] == id)?;
+            Some(statement["result"].clone())
+        })
+    };
+    assert_eq!(result(QUESTION)["response"], answer);
+    assert_eq!(result(UNAIDED)["success"], true);
+    assert_eq!(lrs.violations(), Vec::<String>::new());
+}
+
+#[test]
+fn cmi5_unaided_item_passes_only_without_a_hint() {
+    let package = unpack("cmi5");
+    let lrs = Lrs::start();
+    let url = format!("hsm-dojo.html?lesson={UNAIDED}&{}", lrs.launch());
+    let page = Page::open_directory(package.path(), &url);
+    activate(&page);
+    page.click("Hint");
+    page.click("I'm done");
+    page.wait_until("the attempt's result", || lrs.verb_count("answered") > 0);
+    assert_eq!(lrs.verbs(), ["initialized", "completed", "answered"]);
+
+    page.click("More options");
+    page.click("Try again");
+    finish_unaided(&page);
+    let passed = page.wait_for("a `passed` statement", || lrs.statements("passed").pop());
+    assert_eq!(passed["result"]["score"]["raw"], 100);
+    assert_eq!(lrs.violations(), Vec::<String>::new());
+}
