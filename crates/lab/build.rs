@@ -12,6 +12,10 @@
     reason = "the ban on I/O applies to the simulator, not to its build script"
 )]
 
+#[allow(dead_code, reason = "the listing needs only some of a course's fields")]
+#[path = "src/course/course_table.rs"]
+mod course_table;
+
 use std::{
     env,
     error::Error,
@@ -144,6 +148,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         let LoadedLesson {
             lesson, unaided, ..
         } = load_lesson(id)?;
+        let unaided_id = unaided.as_ref().map(|version| version.lesson.id.clone());
         let unaided = match unaided {
             Some(version) => format!("Some(&{})", write_lesson(&version.lesson, "None")?),
             None => "None".to_owned(),
@@ -154,12 +159,16 @@ fn main() -> Result<(), Box<dyn Error>> {
             "id": id,
             "title": lesson.title,
             "minutes": lesson.minutes,
+            "unaided": unaided_id,
         });
         writeln!(listing, "{summary}")?;
     }
+    for course in &course_table::COURSES {
+        writeln!(listing, "{}", course_summary(course))?;
+    }
 
-    // This listing has the same form as `hsm-dojo --list --json`, so `make scorm` can read it
-    // without having to build `hsm-dojo`.
+    // This listing has the same form as `hsm-dojo --list --json`, plus the courses, so `make scorm`
+    // can read it without having to build `hsm-dojo`.
     fs::write(lessons_dir.join("lessons.jsonl"), listing)?;
     fs::write(out_dir.join("catalogue.rs"), format!("&[{catalog}]\n"))?;
     fs::write(out_dir.join("texts.rs"), format!("&[{includes}]\n"))?;
@@ -173,6 +182,17 @@ fn main() -> Result<(), Box<dyn Error>> {
         copy_lessons(&lessons_dir, profile_dir)?;
     }
     Ok(())
+}
+
+/// Describes a course for the listing, with the ID of each lesson's Linux version.
+fn course_summary(course: &course_table::Course) -> serde_json::Value {
+    let linux_id = |name: &&str| {
+        LESSONS
+            .iter()
+            .find(|id| id.trim_end_matches("-linux") == *name)
+    };
+    let lessons: Vec<_> = course.lesson_names.iter().filter_map(linux_id).collect();
+    json!({ "kind": "course", "id": course.id, "title": course.title, "lessons": lessons })
 }
 
 /// Loads a lesson from its TOML file. The Linux and Windows versions of a lesson share one file,

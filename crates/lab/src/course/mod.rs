@@ -14,6 +14,7 @@
 
 mod achievement;
 mod catalog;
+mod course_table;
 mod courses;
 pub mod drill;
 mod each_command;
@@ -29,7 +30,8 @@ pub use achievement::Achievement;
 pub use catalog::{Entry, Exercise, LESSON_FILES, LessonMismatch, SHELL_BASICS, catalog};
 #[cfg(not(target_arch = "wasm32"))]
 pub use catalog::{built_in, lessons};
-pub use courses::{COURSES, Course, CourseLesson};
+pub use course_table::{COURSES, Course};
+pub use courses::CourseLesson;
 pub use dojo_lesson::{
     Block, Change, Checkpoint, ConditionalText, Document, EventPattern, Fact, Goal, Inline, Lesson,
     Note, Quantifier, Situation, Step, Stream, UserState, WorldChange,
