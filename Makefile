@@ -122,8 +122,9 @@ single: build ## Build the web app as a single HTML file, packages/hsm-dojo.html
 	@echo 'Created packages/hsm-dojo.html'
 
 needs.scorm = $(needs.build) python
-scorm: single ## Build SCORM and cmi5 packages in packages/ (for one lesson, add LESSON=ID)
-	scripts/scorm packages/hsm-dojo.html packages $(LESSON) <target/page/lessons.jsonl
+scorm: single ## Build SCORM and cmi5 packages in packages/ (COURSE=ID, LESSON=ID, or UNAIDED=1)
+	scripts/scorm packages/hsm-dojo.html packages $(LESSON) $(if $(COURSE),--course $(COURSE)) \
+		$(if $(UNAIDED),--unaided) <target/page/lessons.jsonl
 
 needs.pkcs11 = $(if $(LINUX),zig)
 pkcs11: export CARGO_ENCODED_RUSTFLAGS := $(REMAP_PATHS)

@@ -8,7 +8,8 @@ use std::{
 };
 
 use dojo_e2e::real_programs;
-use hsm_dojo::course::{catalog, drill::Level};
+use hsm_dojo::course::{COURSES, catalog, drill::Level};
+use serde_json::json;
 use tempfile::TempDir;
 
 use crate::support::{executable, root};
@@ -24,22 +25,28 @@ const PACKAGES: [&str; 3] = [
 ];
 
 /// Runs `scripts/scorm` on the HTML in `page`. Returns the package directory and the script's
-/// output. If `lessons` is empty, the packages contain the whole course.
-fn build_packages(page: &str, lessons: &[&str]) -> (TempDir, Output) {
+/// output. If `arguments` is empty, the packages contain every lesson.
+fn build_packages(page: &str, arguments: &[&str]) -> (TempDir, Output) {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("page.html");
     fs::write(&path, page).unwrap();
-    let list = Command::new(executable())
+    let mut list = Command::new(executable())
         .args(["--list", "--json"])
         .output()
         .unwrap();
+    for course in &COURSES {
+        let ids: Vec<_> = course.lessons().iter().map(|it| it.linux.id).collect();
+        let row =
+            json!({ "kind": "course", "id": course.id, "title": course.title, "lessons": ids });
+        writeln!(list.stdout, "{row}").unwrap();
+    }
 
     real_programs::require("python");
     let script = root().join("scripts/scorm");
     let mut child = real_programs::program(script)
         .arg(path)
         .arg(directory.path())
-        .args(lessons)
+        .args(arguments)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -144,6 +151,12 @@ fn rejects_an_unknown_lesson_or_an_unexpected_page() {
             "unknown lesson no-such-lesson",
         ),
         (
+            PAGE,
+            vec!["--course", "users"],
+            "unknown course users. Choose one of these: build-a-cluster, ",
+        ),
+        (PAGE, vec!["users", "--course", "manage-users"], "not both"),
+        (
             "<html>",
             vec![],
             "expected exactly one occurrence of connect-src 'none' in the page",
@@ -153,5 +166,34 @@ fn rejects_an_unknown_lesson_or_an_unexpected_page() {
         assert!(!output.status.success());
         let stderr = String::from_utf8(output.stderr).unwrap();
         assert!(stderr.contains(message), "{stderr}");
+    }
+}
+
+#[test]
+fn course_package_follows_each_lesson_with_its_unaided_version() {
+    for course in &COURSES {
+        let (directory, _) = build_packages(PAGE, &["--course", course.id]);
+        let manifest = read_from_package(&directory, PACKAGES[2], "cmi5.xml");
+        let expected: Vec<_> = course
+            .lessons()
+            .into_iter()
+            .flat_map(|lesson| lesson.linux.with_unaided())
+            .map(|entry| entry.id)
+            .collect();
+        assert_eq!(query_values(&manifest, "?lesson="), expected);
+        assert!(manifest.contains(course.title), "{manifest}");
+    }
+}
+
+#[test]
+fn unaided_version_is_packaged_on_request() {
+    let (guided, unaided) = ("activate-linux", "activate-linux-unaided");
+    for (arguments, expected) in [
+        (vec![unaided], vec![unaided]),
+        (vec![guided, "--unaided"], vec![guided, unaided]),
+    ] {
+        let (directory, _) = build_packages(PAGE, &arguments);
+        let manifest = read_from_package(&directory, PACKAGES[0], "imsmanifest.xml");
+        assert_eq!(query_values(&manifest, "?lesson="), expected);
     }
 }
