@@ -167,21 +167,24 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         self.input_kind() == Some(InputKind::Continuation)
     }
 
+    fn begin_command(&mut self, command: &Command) {
+        self.trace = Trace {
+            line: command.line,
+            text: command.text.clone(),
+            written: command.text.clone(),
+            ..Trace::default()
+        };
+        self.tool = match self.target_of(command) {
+            Target::Tool(tool) => Some(tool),
+            Target::Foreground => self.state.open_tool(),
+            _ => None,
+        };
+        self.is_cloudhsm = self.tool.is_some() || self.state.indirect.uses_cloudhsm(&command.text);
+    }
+
     async fn run_command(&mut self, command: &Command, step: &Step) -> Result<(), Stop> {
         if !self.is_continuing() {
-            self.trace = Trace {
-                line: command.line,
-                text: command.text.clone(),
-                written: command.text.clone(),
-                ..Trace::default()
-            };
-            self.tool = match self.target_of(command) {
-                Target::Tool(tool) => Some(tool),
-                Target::Foreground => self.state.open_tool(),
-                _ => None,
-            };
-            self.is_cloudhsm =
-                self.tool.is_some() || self.state.indirect.uses_cloudhsm(&command.text);
+            self.begin_command(command);
         }
         if !command.runs_on(self.state.lab.world().instance.flavour) {
             if command.has_alternative {
