@@ -146,9 +146,13 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
                 )
             })
             .unwrap_or_default(),
-        (route, Ok(lesson)) => deferred::learner_pages()
-            .map(|pages| (pages.page)(&route, lesson))
-            .unwrap_or_default(),
+        (route, Ok(lesson)) => {
+            // The result page replays attempts.
+            super::teaching::set_certificates(certificates.clone());
+            deferred::learner_pages()
+                .map(|pages| (pages.page)(&route, lesson))
+                .unwrap_or_default()
+        }
     };
 
     html! {

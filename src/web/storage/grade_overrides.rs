@@ -4,7 +4,7 @@ use dojo_base::{bytes::to_hex, saved};
 use sha2::{Digest, Sha256};
 
 use super::{fallback_store, keys::OVERRIDE_PREFIX};
-use crate::results::{GradeOverride, ResultFile};
+use crate::results::{GradeOverride, ResultFile, StoredOverride};
 
 /// The key covers the learner and their graded work, so it survives downloading the file again.
 fn key(result: &ResultFile) -> String {
@@ -16,12 +16,13 @@ fn key(result: &ResultFile) -> String {
 }
 
 pub(crate) fn grade_override(result: &ResultFile) -> Option<GradeOverride> {
-    fallback_store::read(&key(result))
+    let stored: StoredOverride = fallback_store::read(&key(result))?;
+    Some(stored.for_result(result))
 }
 
 pub(crate) fn save_grade_override(result: &ResultFile, grade: Option<&GradeOverride>) {
     match grade {
-        Some(grade) => fallback_store::replace(&key(result), grade),
+        Some(grade) => fallback_store::replace(&key(result), &StoredOverride::new(grade, result)),
         None => fallback_store::remove(&key(result)),
     }
 }

@@ -14,8 +14,12 @@ use gloo::timers::callback::Timeout;
 use yew::platform::time::sleep;
 
 use crate::{
+    course::{Exercise, Lesson},
     results::ReplayRunner,
-    web::browser::{self, Worker},
+    web::{
+        browser::{self, Worker},
+        network,
+    },
 };
 
 /// How long to wait for the worker to start or to finish a job before giving up.
@@ -114,6 +118,11 @@ impl ReplayRunner for BrowserRunner {
         let output = saved::read::<Option<JobOutput>>(&response).ok()??;
         self.worker = Some(worker);
         Some(output)
+    }
+
+    async fn lesson(&mut self, exercise: Exercise) -> Option<Lesson> {
+        let text = network::fetch_lesson_text(exercise).await?;
+        exercise.read(&text).ok()
     }
 
     async fn pause(&mut self) -> bool {

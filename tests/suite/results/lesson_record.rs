@@ -32,12 +32,12 @@ fn more_practice_keeps_the_best_verified_achievement() {
     let mut learner = finished(TICKET, 1);
     solve(learner.send(Input::Reset).send(Input::Hint)).send(Input::Check);
     let mut result = learner.result("Ann");
-    assert_eq!(grade(&[&result]).achievement, Some(Unaided));
+    assert_eq!(grade(&[&result]).best_achievement, Some(Unaided));
     assert!(results::csv(&[submit(&result)]).ends_with("\"completed\"\r\n"));
 
     result.attempts[0].version = "0.0.1".into();
     result.attempts[0].inputs.clear();
-    assert_eq!(grade(&[&result]).achievement, Some(Completed));
+    assert_eq!(grade(&[&result]).best_achievement, Some(Completed));
 }
 
 #[test]
@@ -47,7 +47,10 @@ fn another_version_raises_the_achievement_but_not_the_points() {
     let separate = grade(&[&exam, &ticket.result("ann")]);
     exam.set_related(ticket.dated_attempts());
     for grade in [separate, grade(&[&exam])] {
-        assert_eq!((grade.achievement, grade.points), (Some(Unaided), Some(0)));
+        assert_eq!(
+            (grade.best_achievement, grade.points),
+            (Some(Unaided), Some(0))
+        );
     }
 }
 
@@ -67,17 +70,17 @@ fn doubtful_or_unrelated_work_raises_nothing() {
         [&unrelated, &copy],
     ] {
         assert_eq!(
-            grade(&[&guided, others[0], others[1]]).achievement,
+            grade(&[&guided, others[0], others[1]]).best_achievement,
             Some(Completed)
         );
     }
 
     let mut attempts = ticket.dated_attempts();
     guided.set_related(attempts.clone());
-    assert_eq!(grade(&[&guided, &copy]).achievement, Some(Completed));
+    assert_eq!(grade(&[&guided, &copy]).best_achievement, Some(Completed));
     Rc::make_mut(&mut attempts[0].attempt).inputs.truncate(2);
     guided.set_related(attempts);
-    assert_eq!(grade(&[&guided]).achievement, Some(Completed));
+    assert_eq!(grade(&[&guided]).best_achievement, Some(Completed));
 }
 
 #[test]

@@ -155,9 +155,16 @@ impl ClassReport {
         let CheckedResult { result, file, .. } = checked;
         let name = &result.name;
 
-        let newer = self
-            .included_results()
-            .map(|other| &results[other])
+        // Results are added in order of name, so this learner's rows are the last ones.
+        let first_row = self
+            .rows
+            .iter()
+            .rposition(|row| !checked.is_from(&row.name))
+            .map_or(0, |row| row + 1);
+        let newer = self.rows[first_row..]
+            .iter()
+            .flat_map(|row| row.results.iter().flatten())
+            .map(|&other| &results[other])
             .find(|other| other.shares_lab(checked) && other.supersedes(checked));
         if let Some(newer) = newer {
             let message = format!(
@@ -174,10 +181,8 @@ impl ClassReport {
             .position(|(id, _)| *id == result.exercise)
             .unwrap_or_default();
         // Two learners can have the same name, so start a new row if this cell is already taken.
-        let existing_row = self
-            .rows
-            .iter()
-            .position(|row| checked.is_from(&row.name) && row.results[column].is_none());
+        let existing_row =
+            (first_row..self.rows.len()).find(|&row| self.rows[row].results[column].is_none());
         let row = existing_row.unwrap_or_else(|| {
             self.rows.push(LearnerRow {
                 name: name.clone(),
@@ -191,6 +196,7 @@ impl ClassReport {
 
 /// Lists the mistakes in the verified `results`, sorted by how many learners made each one. The
 /// list includes the reasons that learners didn't finish, as worded by `describe_unfinished`.
+/// `results` must be sorted by learner.
 pub(super) fn common_mistakes<'a>(
     results: impl Iterator<Item = &'a CheckedResult>,
     describe_unfinished: impl Fn(&ResultFile, &str) -> String,
@@ -233,7 +239,8 @@ fn add_mistake(
 
     let mistake = &mut mistakes[index];
     mistake.times = mistake.times.saturating_add(times);
-    if !mistake.learners.iter().any(|name| source.is_from(name)) {
+    let previous = mistake.learners.last();
+    if !previous.is_some_and(|name| source.is_from(name)) {
         mistake.learners.push(source.result.name.clone());
     }
 }

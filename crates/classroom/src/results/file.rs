@@ -61,14 +61,15 @@ pub struct ResultFile {
     /// A copy of the exercise if it isn't in the catalog, so that the attempts can be replayed.
     #[serde(rename = "own", default, skip_serializing_if = "Option::is_none")]
     pub custom_lesson: Option<Rc<CustomLesson>>,
+    /// Attempts at the lesson's other versions. See [`ResultFile::set_related`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(super) related: Vec<RelatedAttempt>,
+    pub related: Vec<RelatedAttempt>,
     /// The achievements that verification confirmed, and the lab that each was earned in.
     #[serde(skip)]
-    pub(super) confirmed: Vec<(Start, Achievement)>,
+    pub confirmed: Vec<(Start, Achievement)>,
     /// What an unaided lesson is worth. Verification sets this, whatever its verdict.
     #[serde(skip)]
-    pub(super) ticket_points: Option<usize>,
+    pub ticket_points: Option<usize>,
 }
 
 /// One attempt in a result file: its claimed outcome, and everything needed to replay it.

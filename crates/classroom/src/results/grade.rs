@@ -1,7 +1,10 @@
 //! Grades each learner's result. The class page, the CSV export, and `hsm-dojo verify` all report
 //! these grades, so that they can't disagree.
 
-use std::{cmp::Reverse, collections::BTreeMap};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use dojo_lab::{course::Achievement, lab::GoalResult};
 
@@ -19,6 +22,8 @@ pub struct Grade {
     /// The overall result.
     pub outcome: GradeOutcome,
     /// The learner's best verified achievement in any attempt at any version of the lesson.
+    pub best_achievement: Option<Achievement>,
+    /// How much help the learner had, if the graded attempt is complete and recorded this.
     pub achievement: Option<Achievement>,
     /// The number of goals met and the total. See [`Claim::score`](super::Claim::score).
     pub score: Option<(usize, usize)>,
@@ -113,27 +118,72 @@ impl Grade {
     }
 }
 
+/// Indexes the results for one exercise, so that grading doesn't compare every pair of them.
+#[derive(Default)]
+struct Cohort<'a> {
+    members: Vec<&'a CheckedResult>,
+    by_name: BTreeMap<String, Vec<usize>>,
+    by_seed: BTreeMap<u64, BTreeSet<usize>>,
+    /// The number of verified exams that had each time limit.
+    time_limits: BTreeMap<u32, usize>,
+}
+
+impl<'a> Cohort<'a> {
+    fn add(&mut self, checked: &'a CheckedResult) {
+        let position = self.members.len();
+        self.members.push(checked);
+        let name = checked.result.name.to_lowercase();
+        self.by_name.entry(name).or_default().push(position);
+        for attempt in &checked.result.attempts {
+            let seed = attempt.start.seed;
+            self.by_seed.entry(seed).or_default().insert(position);
+        }
+        if let Some(minutes) = time_limit(checked).filter(|_| checked.is_verified()) {
+            *self.time_limits.entry(minutes).or_default() += 1;
+        }
+    }
+
+    /// Returns the other results that share a name or a random seed with `member`.
+    fn similar_to(&self, member: &CheckedResult) -> Vec<&'a CheckedResult> {
+        let attempts = member.result.attempts.iter();
+        let positions: BTreeSet<_> = attempts
+            .flat_map(|attempt| &self.by_seed[&attempt.start.seed])
+            .chain(&self.by_name[&member.result.name.to_lowercase()])
+            .collect();
+        positions
+            .into_iter()
+            .map(|&position| self.members[position])
+            .filter(|other| !std::ptr::eq(*other, member))
+            .collect()
+    }
+}
+
+fn time_limit(checked: &CheckedResult) -> Option<u32> {
+    checked.result.graded()?.start.exam
+}
+
 /// Grades a class's results, sorted by learner. A file that [`ClassReport`] skips as a duplicate
 /// gets no grade.
 pub fn grades(results: &[CheckedResult]) -> Vec<Grade> {
     let included: Vec<_> = ClassReport::new(results).included_results().collect();
+    let mut cohorts: BTreeMap<_, Cohort<'_>> = BTreeMap::new();
+    for checked in included.iter().map(|&index| &results[index]) {
+        let exercise = &checked.result.exercise;
+        cohorts.entry(exercise).or_default().add(checked);
+    }
     let mut grades: Vec<_> = included
         .iter()
         .map(|&index| {
-            let classmates: Vec<_> = included
-                .iter()
-                .filter(|&&other| other != index)
-                .map(|&other| &results[other])
-                .filter(|other| other.result.exercise == results[index].result.exercise)
-                .collect();
-            grade(index, &results[index], &classmates)
+            let checked = &results[index];
+            grade(index, checked, &cohorts[&checked.result.exercise])
         })
         .collect();
     lesson_record::combine(results, &mut grades);
     grades
 }
 
-fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -> Grade {
+fn grade(index: usize, checked: &CheckedResult, cohort: &Cohort<'_>) -> Grade {
+    let classmates = &cohort.similar_to(checked);
     let is_copy = classmates.iter().any(|other| is_same_work(checked, other));
     let attempt = checked
         .result
@@ -179,7 +229,13 @@ fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -
             .iter()
             .map(|message| Warning::new(WarningKind::SideEffect, message)),
     );
-    warnings.extend(extra_time(checked, classmates));
+    warnings.extend(extra_time(checked, cohort));
+    if !cohort.time_limits.is_empty() && time_limit(checked).is_none() {
+        warnings.push(Warning::new(
+            WarningKind::NotAnExam,
+            "This is a practice result, but other learners took the exercise as an exam.",
+        ));
+    }
     warnings.extend(compare(checked, classmates, outcome));
     warnings.sort_by_key(|warning| warning.kind);
 
@@ -187,6 +243,7 @@ fn grade(index: usize, checked: &CheckedResult, classmates: &[&CheckedResult]) -
         index,
         outcome,
         achievement: attempt.and_then(|attempt| attempt.claim.achievement),
+        best_achievement: attempt.and_then(|attempt| attempt.claim.achievement),
         score: attempt.map(|attempt| attempt.claim.score()),
         points: attempt.map(|attempt| attempt.claim.points()),
         goals: attempt.map_or_else(Vec::new, |attempt| attempt.claim.goals.clone()),
@@ -207,15 +264,10 @@ fn is_same_work(checked: &CheckedResult, other: &CheckedResult) -> bool {
 
 /// Warns if the exam's time limit is longer than the class's most common one. The limit is part of
 /// the exam's link, so a learner can change it.
-fn extra_time(checked: &CheckedResult, classmates: &[&CheckedResult]) -> Option<Warning> {
-    let time_limit = |checked: &CheckedResult| checked.result.graded()?.start.exam;
+fn extra_time(checked: &CheckedResult, cohort: &Cohort<'_>) -> Option<Warning> {
     let minutes = time_limit(checked)?;
-
-    let mut counts = BTreeMap::from([(minutes, 1_usize)]);
-    let verified = classmates.iter().filter(|other| other.is_verified());
-    for limit in verified.filter_map(|other| time_limit(other)) {
-        *counts.entry(limit).or_default() += 1;
-    }
+    let mut counts = cohort.time_limits.clone();
+    *counts.entry(minutes).or_default() += usize::from(!checked.is_verified());
     // A tie goes to the shorter limit.
     let (usual, _) = counts
         .into_iter()
@@ -274,20 +326,6 @@ fn compare(
             namesake.file
         );
         warnings.push(Warning::new(WarningKind::SameName, &message));
-    }
-
-    let took_exam = |other: &CheckedResult| {
-        let attempts = &other.result.attempts;
-        attempts.iter().any(|attempt| attempt.start.exam.is_some())
-    };
-    let is_exam = classmates
-        .iter()
-        .any(|other| other.is_verified() && took_exam(other));
-    if is_exam && !took_exam(checked) {
-        warnings.push(Warning::new(
-            WarningKind::NotAnExam,
-            "This is a practice result, but other learners took the exercise as an exam.",
-        ));
     }
     warnings
 }

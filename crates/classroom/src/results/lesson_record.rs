@@ -52,7 +52,7 @@ pub(super) fn combine(results: &[CheckedResult], grades: &mut [Grade]) {
             .filter(|(start, _)| owners.get(&lab_id(start)).is_some_and(|it| it.len() == 1))
             .map(|(_, earned)| *earned)
             .max();
-        grade.achievement = grade.achievement.max(best);
+        grade.best_achievement = grade.best_achievement.max(best);
 
         if !grade
             .warning_kinds()

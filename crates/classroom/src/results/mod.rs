@@ -39,7 +39,7 @@ pub use course::{
 pub use file::{AttemptEntry, DatedAttempt, ExamEnd, NAME_MAX, ParsedResult, ResultFile, VERSION};
 pub use grade::{Grade, GradeOutcome, grades};
 pub use grade_override::{GradeOverride, StoredOverride};
-pub use related::other_versions;
+pub use related::{RelatedAttempt, other_versions};
 pub use remarks::remarks;
 pub use sample::sample_class;
 pub use spreadsheet::{csv, gradebook_csv};

@@ -12,14 +12,14 @@ use super::{AttemptEntry, DatedAttempt, ResultFile};
 
 /// An attempt at another version of the lesson. It claims nothing, so only replay gives it credit.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(super) struct RelatedAttempt {
-    pub began: String,
-    pub ended: String,
-    pub start: Start,
+pub struct RelatedAttempt {
+    pub(super) began: String,
+    pub(super) ended: String,
+    pub(super) start: Start,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub revision: Option<u32>,
+    pub(super) revision: Option<u32>,
     /// Empty if only the attempt's dates matter.
-    pub inputs: Vec<Rc<RecordingEntry>>,
+    pub(super) inputs: Vec<Rc<RecordingEntry>>,
 }
 
 /// Lists a built-in lesson's other versions: guided and unaided, on each host.

@@ -82,7 +82,7 @@ pub fn csv(results: &[CheckedResult]) -> String {
         let checked = &results[grade.index];
         for (index, entry) in checked.result.attempts.iter().enumerate() {
             let grade_cells = if checked.result.graded_index() == Some(index) {
-                grade_cells(&grade, entry)
+                grade_cells(&grade)
             } else {
                 Default::default()
             };
@@ -111,7 +111,10 @@ pub fn gradebook_csv(results: &[CheckedResult], exercise: &ExerciseSummary) -> S
             number(grade.grade_override.as_ref().map(|it| it.points)),
             override_reason(grade),
             number(grade.final_points()),
-            grade.achievement.map_or("", Achievement::label).to_owned(),
+            grade
+                .best_achievement
+                .map_or("", Achievement::label)
+                .to_owned(),
         ]
     });
     write(&GRADEBOOK_HEADERS, rows)
@@ -181,9 +184,7 @@ fn row(checked: &CheckedResult, index: usize, entry: &AttemptEntry) -> [String; 
     ]
 }
 
-fn grade_cells(grade: &Grade, attempt: &AttemptEntry) -> [String; GRADE_HEADERS.len()] {
-    // The row describes one attempt, which may not be the learner's best.
-    let achievement = grade.score.and(attempt.claim.achievement);
+fn grade_cells(grade: &Grade) -> [String; GRADE_HEADERS.len()] {
     let goals = |met: bool| {
         let matching = grade
             .goals
@@ -211,7 +212,7 @@ fn grade_cells(grade: &Grade, attempt: &AttemptEntry) -> [String; GRADE_HEADERS.
         number(grade.grade_override.as_ref().map(|it| it.points)),
         override_reason(grade),
         number(grade.final_points()),
-        achievement.map_or("", Achievement::name).to_owned(),
+        grade.achievement.map_or("", Achievement::name).to_owned(),
     ]
 }
 

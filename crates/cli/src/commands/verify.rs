@@ -266,7 +266,7 @@ fn grade_json(report: &CheckedResult, grade: &Grade) -> Value {
         "goals_total": grade.score.map(|(_, total)| total),
         "points": grade.points,
         "achievement": graded.and_then(|attempt| attempt.claim.achievement),
-        "best_achievement": grade.achievement,
+        "best_achievement": grade.best_achievement,
         "goals": grade.goals,
         "elapsed_seconds": grade.seconds,
         "exam_end": grade.exam_end.map(ExamEnd::name),

@@ -52,8 +52,8 @@ impl Class {
         verified
             .map(|other| &other.result)
             .chain([result])
-            .find_map(ResultFile::graded)
-            .map_or(0, |attempt| attempt.claim.score().1)
+            .find_map(ResultFile::total_points)
+            .unwrap_or(0)
     }
 
     fn new(files: Submissions, errors: Vec<String>, is_sample: bool) -> Self {

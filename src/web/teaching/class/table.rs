@@ -138,7 +138,7 @@ fn row(grade: &Grade, class: &Class, on_select: &Callback<usize>) -> Html {
     let time = grade.seconds.map(view::format_stopwatch);
     // Completed would only repeat the result.
     let achievement = grade
-        .achievement
+        .best_achievement
         .filter(|it| *it != Achievement::Completed)
         .map(|it| html! { <>{ " " }{ achievement_badge(it) }</> });
     let verification = if checked.is_verified() {

@@ -44,13 +44,16 @@ impl LessonGrade {
                 (
                     is_overridden,
                     percent(results, grade),
-                    grade.achievement,
+                    grade.best_achievement,
                     Reverse(grade.outcome),
                 )
             })
         });
 
-        let achievement = grades.iter().filter_map(|grade| grade.achievement).max();
+        let achievement = grades
+            .iter()
+            .filter_map(|grade| grade.best_achievement)
+            .max();
         let mut warnings: Vec<_> = grades
             .iter()
             .flat_map(|grade| grade.warning_kinds())
@@ -113,10 +116,11 @@ impl LessonGrade {
 /// Converts a grade to a percentage. Until the lesson is completed, a step that **Show me** worked
 /// on earns nothing.
 fn percent(results: &[CheckedResult], grade: &Grade) -> Option<usize> {
-    let claim = &results[grade.index].result.graded()?.claim;
-    let (_, total) = grade.score.unwrap_or_else(|| claim.score());
+    let result = &results[grade.index].result;
+    let claim = &result.graded()?.claim;
+    let total = result.total_points()?;
     let mut points = grade.final_points()?;
-    if grade.grade_override.is_none() && grade.achievement < Some(Achievement::Completed) {
+    if grade.grade_override.is_none() && grade.best_achievement < Some(Achievement::Completed) {
         let unwatched = grade
             .goals
             .iter()
