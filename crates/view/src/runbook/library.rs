@@ -31,8 +31,15 @@ struct Outline {
     title: Option<String>,
     title_on_windows: Option<String>,
     warning: Option<String>,
-    prerequisites: Vec<String>,
+    prerequisites: Vec<Prerequisite>,
     parts: Vec<PartOutline>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Prerequisite {
+    id: String,
+    text: String,
 }
 
 #[derive(Deserialize)]
@@ -63,6 +70,11 @@ pub(super) fn version(id: &str) -> Option<u32> {
     Some(LIBRARY.runbooks.get(name(id))?.version)
 }
 
+pub(super) fn prerequisite_id(runbook: &str, text: &str) -> Option<&'static str> {
+    let prerequisites = &LIBRARY.runbooks.get(name(runbook))?.prerequisites;
+    Some(&prerequisites.iter().find(|it| it.text == text)?.id)
+}
+
 /// Returns `None` if there's no such runbook, or if it refers to a step that's missing.
 pub(super) fn assemble(id: &str, title: String, flavour: Flavour) -> Option<Runbook> {
     let outline = LIBRARY.runbooks.get(name(id))?;
@@ -91,7 +103,11 @@ pub(super) fn assemble(id: &str, title: String, flavour: Flavour) -> Option<Runb
         id: id.to_owned(),
         title: own_title.clone().unwrap_or(title),
         warning: outline.warning.clone(),
-        prerequisites: outline.prerequisites.clone(),
+        prerequisites: outline
+            .prerequisites
+            .iter()
+            .map(|it| it.text.clone())
+            .collect(),
         parts,
         flavour,
     })

@@ -1,13 +1,31 @@
-//! Decides which check marks still apply after a reader changes a cluster ID.
+//! Identifies check marks, and decides which still apply after a reader changes a cluster ID.
 
 use std::collections::BTreeSet;
 
-use super::{Entry, Runbook, RunbookStep, Values};
+use dojo_base::bytes::to_hex;
+use sha2::{Digest, Sha256};
+
+use super::{Entry, Runbook, RunbookStep, Values, library};
 
 /// The IDs of the clusters and backups that a runbook creates along the way.
 const LATER_TARGETS: [&str; 4] = ["TEST_CLUSTER_ID", "TEST_BACKUP_ID", "COPY_ID", "STANDBY_ID"];
 
+/// Converts a saved check mark to an ID. Older records have a prerequisite's text, so the IDs of
+/// the prerequisites from those releases are digests of that text.
+pub fn upgrade_mark(mark: String) -> String {
+    if mark.contains(' ') {
+        to_hex(&Sha256::digest(&mark)[..4])
+    } else {
+        mark
+    }
+}
+
 impl Runbook {
+    /// Returns the ID to save when the reader checks `item`, a step's ID or a prerequisite's text.
+    pub fn mark_id<'a>(&self, item: &'a str) -> &'a str {
+        library::prerequisite_id(&self.id, item).unwrap_or(item)
+    }
+
     /// Returns the `marks` that are still valid for the `new` values, given that the reader checked
     /// them with the `old` ones. Filling in a blank value changes nothing.
     pub fn valid_marks(

@@ -13,6 +13,7 @@ mod variables;
 
 pub use self::{
     entry::{Entry, Terminal},
+    marks::upgrade_mark,
     secrets::Secret,
     variables::{Values, Variable},
 };

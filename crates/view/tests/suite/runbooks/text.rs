@@ -164,6 +164,17 @@ fn a_changed_runbook_gets_a_new_version() {
 }
 
 #[test]
+fn every_check_box_in_a_runbook_has_its_own_id() {
+    for runbook in all_runbooks() {
+        let mut ids: BTreeSet<_> = runbook.steps().map(|step| step.id.as_str()).collect();
+        for text in &runbook.prerequisites {
+            let id = runbook.mark_id(text);
+            assert!(!id.contains(' ') && ids.insert(id), "{}: {id}", runbook.id);
+        }
+    }
+}
+
+#[test]
 fn check_marks_apply_only_to_the_cluster_that_they_were_made_for() {
     for (id, name, old, kept) in [
         ("tear-down", "CLUSTER_ID", "old", Some(0)),
