@@ -9,6 +9,7 @@ use web_sys::HtmlElement;
 use crate::support::{
     CMU, TestPage, all_records, assert_contains, choose_files, download, download_result,
     fill_field, read_record, run_js, wait_for_lab, wait_for_render, wait_for_text, wait_until,
+    write_from_other_tab,
 };
 
 const SANDBOX: &str = "#/sandbox?preset=single&host=linux";
@@ -248,4 +249,30 @@ async fn edits_from_two_tabs_are_both_kept() {
     browser::navigate("#/instructors");
     wait_for_text(&first, "Tuesday (from another tab)").await;
     assert!(first.button("Edit: Friday").is_some());
+}
+
+#[wasm_bindgen_test]
+async fn reloading_keeps_this_tabs_draft() {
+    let page = create_task().await;
+    write_from_other_tab("hsm-dojo.1.open-draft", r#"{"format":1,"value":7}"#);
+    let page = page.reload().await;
+    wait_for_text(&page, "is worth 1 point").await;
+}
+
+#[wasm_bindgen_test]
+async fn a_replaced_drafts_recovery_copy_has_its_own_title() {
+    let page = create_task().await;
+    let export = page.in_settings(download(&page, "Export everything")).await;
+    page.click("2. Instructions").await;
+    fill_field(&page, "Title", "Tuesday").await;
+    page.close().await;
+    let page = TestPage::open("#/").await;
+    import_text(&export).unwrap();
+    page.in_settings(async {
+        assert_contains(
+            &page.text("[aria-label='Recovery copies']"),
+            "Task: Tuesday",
+        );
+    })
+    .await;
 }

@@ -104,6 +104,27 @@ fn a_stored_rehearsal_from_another_tab_is_not_overwritten() {
 }
 
 #[test]
+fn an_edit_that_conflicts_with_another_tab_can_be_restored() {
+    let page = Page::open("#/rehearse");
+    paste(
+        &page,
+        "    aws cloudhsmv2 describe-clusters --no-such-option",
+    );
+    page.click("Run step");
+    page.await_button("Edit and retry");
+    page.put_record(KEY, include_str!("../../../tests/samples/rehearsal-1.json"));
+    correct(&page, "echo my-edit");
+    page.await_text("To use yours instead");
+    assert!(!page.records()[KEY].contains("my-edit"));
+
+    page.click("Settings");
+    page.await_button("Restore Rehearsed runbook");
+    page.click("Restore Rehearsed runbook");
+    page.await_text("echo my-edit");
+    assert!(page.records()[KEY].contains("my-edit"));
+}
+
+#[test]
 fn an_assumption_can_be_changed_and_survives_a_reload() {
     let page = Page::open("#/rehearse");
     paste(

@@ -47,3 +47,24 @@ fn a_second_tab_never_changes_the_cluster_without_asking() {
     assert!(records[KEY].contains("cluster-a"));
     assert!(records.values().any(|copy| copy.contains("cluster-b")));
 }
+
+#[test]
+fn a_prerequisite_that_was_saved_by_its_text_stays_checked() {
+    let page = Page::open(ROUTE);
+    let text = "You know which other Regions have copies of the cluster's backups.";
+    page.put_record(
+        KEY,
+        &format!(r#"{{"format":1,"value":{{"values":{{}},"checked":["{text}"]}}}}"#),
+    );
+    page.reload();
+    enter_cluster(&page, "cluster-a");
+    assert!(!page.records()[KEY].contains(text));
+
+    page.reload();
+    await_cluster(&page, "cluster-a");
+    let checked = page.execute(
+        "return document.querySelectorAll('.checklist :checked').length",
+        Vec::new(),
+    );
+    assert_eq!(checked, 1);
+}

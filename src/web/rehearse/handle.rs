@@ -26,6 +26,10 @@ const PROGRESS_MICROS: u64 = 500_000;
 
 const CHANGED_ELSEWHERE: &str =
     "Another tab or an import changed this rehearsal, so this page now shows that version.";
+const CHANGE_SET_ASIDE: &str = "Another tab or an import changed this rehearsal, so this page now \
+    shows that version. To use yours instead, restore it from \"Recovery copies\" in Settings.";
+const NO_ROOM_FOR_COPY: &str = "Another tab or an import changed this rehearsal, and there's no \
+    room to save both versions. Copy any text that you want to keep, and then reload the page.";
 const WORKER_FAILED: &str = "Couldn't run the step because the cryptography module isn't \
     available. Check your connection and try again.";
 
@@ -187,7 +191,7 @@ impl Handle {
     }
 
     pub fn close(&self) {
-        if self.is_up_to_date() {
+        if self.is_up_to_date(None) {
             RehearsalRecord::remove();
             self.update(|model| {
                 *model = Model {
@@ -198,25 +202,32 @@ impl Handle {
         }
     }
 
-    /// Returns `false`, and loads the stored rehearsal, if something else has changed it.
-    fn is_up_to_date(&self) -> bool {
-        let is_same = self.model().stored == RehearsalRecord::read();
-        if !is_same {
-            self.update(|model| {
-                *model = Model {
-                    feedback: Some(Feedback::new(Tone::Warning, CHANGED_ELSEWHERE)),
-                    ..Model::load()
-                }
-            });
+    /// Returns `false`, and loads the stored rehearsal, if something else has changed it. In that
+    /// case, this page's `unsaved` version becomes a recovery copy.
+    fn is_up_to_date(&self, unsaved: Option<&RehearsalRecord>) -> bool {
+        if self.model().stored == RehearsalRecord::read() {
+            return true;
         }
-        is_same
+        let message = match unsaved.map(RehearsalRecord::back_up) {
+            None => CHANGED_ELSEWHERE,
+            Some(Ok(())) => CHANGE_SET_ASIDE,
+            Some(Err(_)) => {
+                self.update(|model| model.is_busy = false);
+                self.show_error(NO_ROOM_FOR_COPY.to_owned());
+                return false;
+            }
+        };
+        self.update(|model| {
+            *model = Model {
+                feedback: Some(Feedback::new(Tone::Warning, message)),
+                ..Model::load()
+            }
+        });
+        false
     }
 
     /// Shows and saves `session`, unless that would overwrite another tab's work.
     fn publish(&self, session: &Session) -> bool {
-        if !self.is_up_to_date() {
-            return false;
-        }
         let record = RehearsalRecord {
             name: session.name.clone(),
             preset: session.preset,
@@ -224,7 +235,11 @@ impl Handle {
             plan: session.rehearsal.plan_to_save(),
             choices: session.rehearsal.choices().cloned(),
         };
-        if self.model().stored.as_ref() != Some(&record) {
+        let has_changed = self.model().stored.as_ref() != Some(&record);
+        if !self.is_up_to_date(has_changed.then_some(&record)) {
+            return false;
+        }
+        if has_changed {
             record.write();
         }
         self.update(|model| {

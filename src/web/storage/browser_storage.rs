@@ -216,7 +216,7 @@ pub fn request_persistence() {
 ///
 /// This also calls [`close`], because the page would otherwise save its open lab again.
 pub fn erase() {
-    super::runbook::erase_tab_copies();
+    super::tab_store::erase();
     drop_unsaved();
     let Ok(storage) = BrowserStorage::open() else {
         return;

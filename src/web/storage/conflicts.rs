@@ -44,14 +44,14 @@ pub(crate) fn newer_work(contents: &Contents) -> Vec<String> {
             .is_some_and(|(ours, theirs)| ours < theirs);
         let differs = || fallback_store::read_text(key).is_some_and(|stored| stored != *text);
         if is_replaced && (lab.and_then(unsaved_lab).is_some() || (!is_superseded && differs())) {
-            descriptions.push(describe_record(key));
+            descriptions.push(describe_record(key, key));
         }
     }
     descriptions
 }
 
-/// Names the contents of a storage key for the learner.
-pub(super) fn describe_record(key: &str) -> String {
+/// Names a record for the learner. `stored_at` is `key`, or the key of the record's recovery copy.
+pub(super) fn describe_record(key: &str, stored_at: &str) -> String {
     let key = key.strip_prefix(RECORD_PREFIX).unwrap_or(key);
     let (kind, name) = key.split_once('.').unwrap_or((key, ""));
     match kind {
@@ -62,8 +62,7 @@ pub(super) fn describe_record(key: &str) -> String {
         "runbook" => format!("Runbook values and check marks ({name})"),
         "draft" if name.ends_with("start") => "Starting state of a task draft".to_owned(),
         "draft" => {
-            let draft =
-                fallback_store::read::<Value>(&format!("{DRAFT_PREFIX}{name}")).unwrap_or_default();
+            let draft = fallback_store::read::<Value>(stored_at).unwrap_or_default();
             format!("Task: {}", draft["title"].as_str().unwrap_or("untitled"))
         }
         "progress" => "Lesson progress".to_owned(),

@@ -10,6 +10,7 @@ use super::{
     dates::Dates,
     fallback_store,
     keys::{DRAFT_PREFIX, OPEN_DRAFT_KEY},
+    tab_store,
 };
 use crate::{
     authoring::Draft,
@@ -41,13 +42,14 @@ impl DraftId {
     pub fn selected(address: LabAddress) -> Self {
         Self {
             address,
-            number: fallback_store::read(OPEN_DRAFT_KEY).flatten(),
+            number: tab_store::open(OPEN_DRAFT_KEY),
         }
     }
 
-    /// Makes this the draft that the task editor opens.
+    /// Makes this the draft that the task editor opens in this tab and in new ones.
     pub fn select(self) {
         fallback_store::write(OPEN_DRAFT_KEY, &self.number);
+        tab_store::write(OPEN_DRAFT_KEY, &self.number);
     }
 
     /// Returns an ID whose number no draft has in any sandbox.

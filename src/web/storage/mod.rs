@@ -44,6 +44,7 @@ mod saving;
 mod screens;
 mod settings;
 mod status;
+mod tab_store;
 mod undo;
 mod unsaved;
 
@@ -69,8 +70,8 @@ pub use lab_record::{clear_all, clear_lab, save_lab};
 pub use learner_name::{learner_name, save_learner_name};
 pub(super) use open_lab::has_saved_state;
 pub use open_lab::{OpenedLab, OpenedRecord, is_stored, open_lab, open_next};
-pub(crate) use progress::save_answer;
 pub use progress::{AttemptSummary, LessonRecord, SavedProgress, read_progress, save_progress};
+pub(crate) use progress::save_answer;
 pub use recovery::{RecoveryCopy, RecoveryReason};
 pub(crate) use rehearsal::RehearsalRecord;
 pub(crate) use runbook::RunbookRecord;

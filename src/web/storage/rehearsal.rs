@@ -2,7 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{dates::Dates, fallback_store, keys::REHEARSAL_KEY};
+use super::{
+    BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store, keys::REHEARSAL_KEY,
+};
 use crate::{
     host::{Flavour, Preset},
     rehearsal::{Choices, Plan},
@@ -34,6 +36,13 @@ impl RehearsalRecord {
     pub fn write(&self) {
         fallback_store::replace(REHEARSAL_KEY, self);
         Dates::touch(REHEARSAL_KEY);
+    }
+
+    /// Makes a recovery copy of a version that would overwrite another tab's work.
+    pub fn back_up(&self) -> Result<(), StorageError> {
+        let text = fallback_store::serialize(self);
+        BrowserStorage::open()?.save_recovery_copy(REHEARSAL_KEY, &text, RecoveryReason::Tabs)?;
+        Ok(())
     }
 
     pub fn remove() {

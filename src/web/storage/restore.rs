@@ -14,7 +14,7 @@ use super::{
 impl RecoveryCopy {
     /// Says what the copy contains, such as a lesson's title.
     pub(crate) fn subject(&self) -> String {
-        describe_record(self.original_key())
+        describe_record(self.original_key(), &self.key)
     }
 
     /// Returns when the copy was made, in ISO 8601 format. Earlier releases didn't record this.

@@ -1,24 +1,21 @@
 //! Stores what a reader has filled in and checked off on a runbook.
-//!
-//! Each tab also keeps its own copy in `sessionStorage`, so that reloading a page can't silently
-//! swap in another tab's values.
 
 use std::collections::BTreeSet;
 
-use serde::{Deserialize, Serialize};
-use web_sys::Storage;
+use serde::{Deserialize, Deserializer, Serialize};
 
 use super::{
     BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store,
-    keys::RUNBOOK_PREFIX,
+    keys::RUNBOOK_PREFIX, tab_store,
 };
-use crate::runbook::Values;
+use crate::runbook::{Values, upgrade_mark};
 
 /// A reader's place in one runbook.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RunbookRecord {
     pub values: Values,
-    /// The IDs of the checked steps and the text of the checked prerequisites.
+    /// The IDs of the checked steps and prerequisites.
+    #[serde(deserialize_with = "read_marks")]
     pub checked: BTreeSet<String>,
 }
 
@@ -30,26 +27,18 @@ impl RunbookRecord {
 
     /// Returns what this tab last showed, or else the shared record.
     pub fn open(id: &str) -> Self {
-        // This tab's copy doesn't outlive data that was erased.
-        if fallback_store::read_text(&key(id)).is_none() {
-            if let Some(storage) = tab_storage() {
-                _ = storage.remove_item(&key(id));
-            }
-            return Self::default();
+        let record: Self = tab_store::open(&key(id));
+        if record != Self::default() {
+            return record;
         }
-        let record = Self::read_for_tab(id).unwrap_or_else(|| Self::read(id));
-        record.save_for_tab(id);
-        record
-    }
-
-    fn read_for_tab(id: &str) -> Option<Self> {
-        fallback_store::parse(&tab_storage()?.get_item(&key(id)).ok()??)
+        // A blank runbook has nothing to lose.
+        let shared = Self::read(id);
+        shared.save_for_tab(id);
+        shared
     }
 
     pub fn save_for_tab(&self, id: &str) {
-        if let Some(storage) = tab_storage() {
-            _ = storage.set_item(&key(id), &fallback_store::serialize(self));
-        }
+        tab_store::write(&key(id), self);
     }
 
     /// Replaces the shared record.
@@ -68,20 +57,9 @@ impl RunbookRecord {
     }
 }
 
-/// Removes this tab's copies of every runbook's record.
-pub(super) fn erase_tab_copies() {
-    let Some(storage) = tab_storage() else { return };
-    for index in (0..storage.length().unwrap_or(0)).rev() {
-        if let Ok(Some(key)) = storage.key(index)
-            && key.starts_with(RUNBOOK_PREFIX)
-        {
-            _ = storage.remove_item(&key);
-        }
-    }
-}
-
-fn tab_storage() -> Option<Storage> {
-    web_sys::window()?.session_storage().ok()?
+fn read_marks<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<String>, D::Error> {
+    let marks = Vec::<String>::deserialize(deserializer)?;
+    Ok(marks.into_iter().map(upgrade_mark).collect())
 }
 
 fn key(id: &str) -> String {

@@ -53,7 +53,7 @@ impl Sheet {
     }
 
     pub fn is_checked(&self, key: &str) -> bool {
-        self.record.checked.contains(key)
+        self.record.checked.contains(self.runbook.mark_id(key))
     }
 
     pub fn code(&self, entry: &Entry) -> Option<String> {
@@ -68,7 +68,7 @@ impl Sheet {
     pub fn checkbox(&self, key: &str, label: Html) -> Html {
         let checked = self.is_checked(key);
         let sheet = self.clone();
-        let key = key.to_owned();
+        let key = self.runbook.mark_id(key).to_owned();
         let onchange = move |_| sheet.update(|draft| draft.toggle(&key));
         html! {
             <label class="runbook-check">
