@@ -1,11 +1,11 @@
 //! Unaided lessons, questions, and how courses report Watched, Completed, and Unaided.
 
-use hsm_dojo::{authoring::script::START_CMU, course::Achievement, web::storage};
+use hsm_dojo::{authoring::script::START_CMU, course::Achievement, saved, web::storage};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{
-    TestPage, assert_contains, focused_id, keydown_event, wait_for_render, wait_for_text,
-    wait_until,
+    TestPage, assert_contains, download, fail_writes_if, focused_id, keydown_event, read_record,
+    set_field, wait_for_lab, wait_for_render, wait_for_text, wait_until, write_from_other_tab,
 };
 
 const GUIDED: &str = "#/lesson/activate-linux";
@@ -167,4 +167,102 @@ async fn a_missed_question_is_listed_but_does_not_change_the_result() {
     assert_contains(&page.text("#quiz-heading"), "1 of 2");
     page.click("Skip the questions").await;
     assert_contains(&page.text(".earned"), "1 of 3 correct");
+}
+
+#[wasm_bindgen_test]
+async fn unsaved_progress_and_answers_are_exported_and_later_merged() {
+    let page = TestPage::fresh(GUIDED).await;
+    let full = fail_writes_if("key.endsWith('.progress')");
+    activate(&page).await;
+    answer(&page, 1).await;
+    let export = page.in_settings(download(&page, "Export everything")).await;
+    let page = go(page, COURSE).await;
+    assert_eq!(page.text(".lesson-list .badge"), "Completed");
+
+    drop(full);
+    write_from_other_tab(
+        storage::PROGRESS_KEY,
+        r#"{"format":1,"lessons":{"users":{"complete":true,"done":[]}}}"#,
+    );
+    page.click("Retry saving").await;
+    let stored = read_record(storage::PROGRESS_KEY).unwrap();
+    assert_contains(&stored, r#""users":{"complete":true"#);
+    assert_contains(&stored, r#""activate-linux":{"complete":true"#);
+    page.close().await;
+
+    TestPage::fresh("#/").await.close().await;
+    storage::import(&storage::read_file(&export).unwrap()).unwrap();
+    let imported = storage::read_progress().0.lesson("activate-linux");
+    assert_eq!(imported.best, Some(Achievement::Completed));
+    assert_eq!(imported.answers.len(), 1);
+}
+
+#[wasm_bindgen_test]
+async fn the_summary_names_the_system_that_was_done_unaided() {
+    let record = r#"{"format":1,"lessons":{
+        "activate-linux":{"complete":true,"done":["connect"]},
+        "activate-windows-unaided":{"complete":true,"done":[],"best":"unaided"}}}"#;
+    let page = TestPage::with_record(SUMMARY, storage::PROGRESS_KEY, record).await;
+    assert_contains(&page.text("[aria-label='What you did unaided']"), "Windows");
+}
+
+async fn download_course(page: &TestPage) -> saved::Value {
+    set_field(page, "#summary-name", "Ann");
+    saved::parse(&download(page, "Download result").await).unwrap()
+}
+
+#[wasm_bindgen_test]
+async fn the_course_result_has_the_attempts_and_the_very_first_answers() {
+    let page = TestPage::fresh(GUIDED).await;
+    activate(&page).await;
+    let first = answer(&page, 1).await;
+    let mut option = 1;
+    loop {
+        if page.button("Continue").is_some() {
+            page.click("Continue").await;
+        }
+        page.click("Skip the questions").await;
+        page.click("Answer the questions").await;
+        option += 1;
+        if answer(&page, option).await != first {
+            break;
+        }
+    }
+
+    let page = go(page, SUMMARY).await;
+    page.click("Download result").await;
+    wait_for_text(&page, "Enter your name first.").await;
+    let file = download_course(&page).await;
+    assert_eq!(file["results"][0]["exercise"], "activate-linux");
+    let answers = file["progress"]["activate-linux"]["first_answers"]
+        .as_object()
+        .unwrap();
+    assert_eq!(answers.values().collect::<Vec<_>>(), [first]);
+}
+
+#[wasm_bindgen_test]
+async fn an_unaided_exam_counts_once_it_is_submitted() {
+    let exam = format!("{UNAIDED}?exam=30");
+    let page = TestPage::fresh(&exam).await;
+    page.click("Start exam").await;
+    wait_for_lab(&page).await;
+    activate(&page).await;
+
+    let page = go(page, SUMMARY).await;
+    assert_contains(&page.text(".lead"), "You completed 0 of");
+    set_field(&page, "#summary-name", "Ann");
+    page.click("Download result").await;
+    wait_for_text(&page, "Submit your exam").await;
+
+    let page = go(page, &exam).await;
+    page.click("Submit").await;
+    page.click("Submit exam").await;
+    wait_for_text(&page, "Exam result").await;
+    let page = go(page, COURSE).await;
+    assert_eq!(page.text(".lesson-list .badge"), "Unaided");
+    let page = go(page, SUMMARY).await;
+    assert_eq!(
+        download_course(&page).await["results"][0]["exercise"],
+        "activate-linux-unaided"
+    );
 }

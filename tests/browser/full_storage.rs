@@ -251,12 +251,10 @@ async fn failure_is_shown_on_every_page_until_the_record_is_saved() {
         page.close().await;
         let page = TestPage::open("#/").await;
         assert_contains(&page.text(".save-bar"), "Not saving");
-        if record != ".progress" {
-            assert_contains(
-                &page.in_settings(download(&page, "Export everything")).await,
-                record,
-            );
-        }
+        assert_contains(
+            &page.in_settings(download(&page, "Export everything")).await,
+            record,
+        );
 
         drop(full);
         page.click_element(".save-bar .button").await;

@@ -13,13 +13,10 @@ use crate::{
     web::{
         effects::{focus_after_render, reveal_current_step},
         elements::quiet_button,
-        state::{Action, LabHandle},
+        state::LabHandle,
         storage,
     },
 };
-
-const NOT_SAVED: &str =
-    "Couldn't save your answer in this browser, so the course summary won't include it.";
 
 /// Whether the first try at each question was right, by the question's ID.
 type Answers = BTreeMap<String, bool>;
@@ -95,9 +92,7 @@ fn Ending(EndingProps { handle }: &EndingProps) -> Html {
                 observer(&handle, &question, &answer);
             }
             answers.borrow_mut().insert(id.clone(), correct);
-            if storage::save_answer(&lesson_id, &id, correct).is_err() {
-                handle.dispatch(Action::Notify(NOT_SAVED));
-            }
+            storage::save_answer(&lesson_id, &id, correct);
         }
     };
     let position = format!("{} of {}", round.position + 1, round.questions.len());

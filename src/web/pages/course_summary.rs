@@ -1,8 +1,15 @@
 //! A printable summary of a course: what the learner can do unaided, and what to revisit.
 
+use std::iter;
+
 use yew::prelude::*;
 
-use super::{footer::footer, learning, takeaways::Takeaways};
+use super::{
+    course_result::{NAME_FIELD, SaveCourseResult},
+    footer::footer,
+    learning,
+    takeaways::Takeaways,
+};
 use crate::{
     course::{Achievement, Course, CourseLesson, Entry},
     runbook::Runbook,
@@ -10,7 +17,7 @@ use crate::{
     web::{
         addresses::{self, lesson_hash},
         browser,
-        elements::{back_link, link, list, page, primary_button, safe_text},
+        elements::{back_link, link, list, page, safe_text},
         lesson::achievement_badge,
         storage::{self, SavedProgress},
         ui::{Badge, Card, PrintedField},
@@ -32,9 +39,14 @@ impl Standing {
             let count = answers.values().filter(|correct| !**correct).count();
             (count > 0).then_some((version, count))
         });
+        let achievement = learning::achievement(lesson, progress);
+        let preferred = learning::version(lesson, learning::preferred_system(progress));
+        let earned_in = iter::once(preferred)
+            .chain(lesson.versions())
+            .find(|version| learning::version_achievement(version, progress) == achievement);
         Self {
-            entry: learning::version(lesson, learning::preferred_system(progress)),
-            achievement: learning::achievement(lesson, progress),
+            entry: earned_in.unwrap_or(preferred),
+            achievement,
             missed,
         }
     }
@@ -121,8 +133,8 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
             if let Some(warning) = warning {
                 <p role="status">{ safe_text(&warning) }</p>
             }
-            <PrintedField id="summary-name" label="Name" initial={storage::learner_name()} />
-            <p class="row">{ primary_button("Print", Callback::from(|_| browser::print())) }</p>
+            <PrintedField id={NAME_FIELD} label="Name" initial={storage::learner_name()} />
+            <SaveCourseResult course_id={course.id} />
         </header>
     };
     page(

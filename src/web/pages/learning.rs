@@ -16,7 +16,17 @@ pub fn is_in_progress(lesson: &Entry, progress: &SavedProgress) -> bool {
 pub fn achievement(lesson: CourseLesson, progress: &SavedProgress) -> Option<Achievement> {
     lesson
         .versions()
-        .flat_map(Entry::with_unaided)
+        .filter_map(|version| version_achievement(version, progress))
+        .max()
+}
+
+/// Returns the learner's best result on one operating system, guided or unaided.
+pub fn version_achievement(
+    lesson: &'static Entry,
+    progress: &SavedProgress,
+) -> Option<Achievement> {
+    lesson
+        .with_unaided()
         .filter_map(|version| progress.lesson(version.id).achievement())
         .max()
 }

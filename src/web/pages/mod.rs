@@ -8,6 +8,7 @@
 
 mod auto_connect;
 mod course;
+mod course_result;
 mod course_summary;
 mod drills;
 mod exam;

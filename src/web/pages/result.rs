@@ -92,6 +92,17 @@ fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     let name = use_state_eq(storage::learner_name);
     let message = use_state_eq(|| None);
     let (mut result, unreadable_count) = load_result(lesson, &name);
+    // An exam can pass when it's submitted, without its lab ever being complete.
+    let earned = result
+        .attempts
+        .iter()
+        .filter_map(|it| it.claim.achievement)
+        .max();
+    use_effect_with((lesson.id.clone(), earned), |(id, earned)| {
+        if let Some(achievement) = *earned {
+            storage::save_achievement(id, achievement);
+        }
+    });
     let checked = use_checked(Rc::clone(lesson), result.attempts.clone());
     let verified = checked.as_deref().filter(|checked| checked.is_verified());
     if let Some(verified) = verified {
@@ -198,15 +209,9 @@ fn export_form(
         let name = name.clone();
         let message = message.setter();
         Callback::from(move |_| {
-            let outcome = match name.trim().chars().count() {
-                0 => Some(Feedback::error("Enter your name first.")),
-                1..=NAME_MAX => {
-                    storage::save_learner_name(name.trim());
-                    export(&standalone_result(&lesson, &name))
-                }
-                _ => Some(Feedback::error(format!(
-                    "Your name can't be longer than {NAME_MAX} characters."
-                ))),
+            let outcome = match accept_name(&name) {
+                Ok(name) => export(&standalone_result(&lesson, &name)),
+                Err(error) => Some(Feedback::error(error)),
             };
             message.set(outcome);
         })
@@ -282,10 +287,28 @@ pub(super) fn load_result(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
 
 fn download(result: &ResultFile) -> Option<Feedback> {
     browser::download(&result.file_name(), &result.write());
-    Some(Feedback::success(format!(
-        "Downloaded {}. Send this file to your instructor without editing it.",
-        result.file_name()
-    )))
+    Some(downloaded(&result.file_name()))
+}
+
+pub(super) fn downloaded(file_name: &str) -> Feedback {
+    Feedback::success(format!(
+        "Downloaded {file_name}. Send this file to your instructor without editing it."
+    ))
+}
+
+/// Validates the name that the learner entered, and remembers it for their next result.
+pub(super) fn accept_name(name: &str) -> Result<String, String> {
+    let name = name.trim();
+    match name.chars().count() {
+        0 => Err("Enter your name first.".to_owned()),
+        1..=NAME_MAX => {
+            storage::save_learner_name(name);
+            Ok(name.to_owned())
+        }
+        _ => Err(format!(
+            "Your name can't be longer than {NAME_MAX} characters."
+        )),
+    }
 }
 
 /// Opens the browser's print dialog. The signature matches `download` so that `export_form` can

@@ -3,7 +3,7 @@
 use yew::{platform::spawn_local, prelude::*};
 
 use crate::{
-    course::{Entry, Exercise, Inline},
+    course::{Entry, Exercise, Lesson},
     web::{lesson::list_item, network},
 };
 
@@ -20,7 +20,7 @@ pub(super) fn Takeaways(&TakeawaysProps { entry }: &TakeawaysProps) -> Html {
     use_effect_with(entry.id, move |_| {
         spawn_local(async move {
             let failure = "Couldn't load this lesson. Check your connection and reload the page.";
-            set_recap.set(fetch_recap(entry).await.ok_or(failure));
+            set_recap.set(fetch_lesson(entry).await.map(|it| it.recap).ok_or(failure));
         });
     });
     let contents = match &*recap {
@@ -30,7 +30,7 @@ pub(super) fn Takeaways(&TakeawaysProps { entry }: &TakeawaysProps) -> Html {
     html! { <li><div class="prose"><h3>{ entry.title }</h3>{ contents }</div></li> }
 }
 
-async fn fetch_recap(entry: &Entry) -> Option<Vec<Vec<Inline>>> {
+pub(super) async fn fetch_lesson(entry: &Entry) -> Option<Lesson> {
     let text = network::fetch_lesson_text(Exercise::find(entry.id)?).await?;
-    Some(entry.read(&text).ok()?.recap)
+    entry.read(&text).ok()
 }

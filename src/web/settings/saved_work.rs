@@ -150,7 +150,9 @@ fn export_lab() {
 
 /// Downloads all saved work, along with the open lab and any records that exist only in memory.
 fn export_everything() {
-    let open_lab = storage::save_now();
+    // This also merges other tabs' progress into any that's only in memory.
+    storage::retry_saving();
+    let open_lab = storage::current_lab();
     let mut records = storage::in_memory();
     let open_address = open_lab.as_ref().map(LabHandle::address);
     for unsaved in storage::all_unsaved() {

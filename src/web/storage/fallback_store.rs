@@ -1,5 +1,5 @@
-//! Stores everything other than labs and progress, and falls back to memory if the browser won't
-//! store it. This lets a learner take and submit an exam without any browser storage.
+//! Stores everything other than labs, and falls back to memory if the browser won't store it. This
+//! lets a learner take and submit an exam without any browser storage.
 //! [`status`] reports the failure until [`retry`] succeeds.
 
 use std::cell::RefCell;
@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use super::{
     BrowserStorage, StorageError,
     format::{FORMAT, check_format},
-    status,
+    keys::PROGRESS_KEY,
+    progress, status,
 };
 
 thread_local! {
@@ -35,13 +36,30 @@ struct Record<T> {
 
 /// Returns a record's raw JSON, looking in memory first and then in storage.
 pub fn read_text(key: &str) -> Option<String> {
-    let in_memory = IN_MEMORY.with_borrow(|records| {
+    read_from_memory(key).or_else(|| BrowserStorage::open().ok()?.read(key).ok()?)
+}
+
+pub fn read_from_memory(key: &str) -> Option<String> {
+    IN_MEMORY.with_borrow(|records| {
         records
             .iter()
             .find(|record| record.key == key)
             .map(|record| record.text.clone())
-    });
-    in_memory.or_else(|| BrowserStorage::open().ok()?.read(key).ok()?)
+    })
+}
+
+/// Sets or clears the in-memory version of a record that the caller writes to storage itself.
+pub fn set_in_memory(key: &str, text: Option<String>) {
+    remove_from_memory(key);
+    if let Some(text) = text {
+        let record = Pending {
+            key: key.to_owned(),
+            text,
+            needs_copy: false,
+        };
+        IN_MEMORY.with_borrow_mut(|records| records.push(record));
+    }
+    status::refresh();
 }
 
 /// Parses a record's JSON. Returns `None` if it's corrupted or in a newer format.
@@ -109,7 +127,13 @@ pub fn replace<T: Serialize + DeserializeOwned>(key: &str, value: &T) {
 pub fn retry() -> Result<(), StorageError> {
     let mut result = Ok(());
     for record in IN_MEMORY.with_borrow(Clone::clone) {
-        result = store(record).and(result);
+        // Progress is merged, because another tab may have added to it.
+        let outcome = if record.key == PROGRESS_KEY {
+            progress::retry()
+        } else {
+            store(record)
+        };
+        result = outcome.and(result);
     }
     result
 }

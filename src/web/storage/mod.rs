@@ -71,7 +71,7 @@ pub use learner_name::{learner_name, save_learner_name};
 pub(super) use open_lab::has_saved_state;
 pub use open_lab::{OpenedLab, OpenedRecord, is_stored, open_lab, open_next};
 pub use progress::{AttemptSummary, LessonRecord, SavedProgress, read_progress, save_progress};
-pub(crate) use progress::save_answer;
+pub(crate) use progress::{save_achievement, save_answer};
 pub use recovery::{RecoveryCopy, RecoveryReason};
 pub(crate) use rehearsal::RehearsalRecord;
 pub(crate) use runbook::RunbookRecord;

@@ -11,7 +11,7 @@ use dojo_base::saved;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    BrowserStorage, StorageError,
+    BrowserStorage, StorageError, fallback_store,
     format::{FORMAT, check_format, corrupted_message},
     keys::PROGRESS_KEY,
     recovery::set_aside_unreadable,
@@ -27,6 +27,10 @@ use crate::{
 pub struct SavedProgress {
     format: u32,
     lessons: BTreeMap<String, LessonRecord>,
+    /// Whether the learner's very first try was right, for each question that they've answered
+    /// again since. The keys are `LESSON.QUESTION`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    first_answers: BTreeMap<String, bool>,
 }
 
 /// The learner's progress in one lesson, combined across all attempts.
@@ -96,6 +100,17 @@ impl SavedProgress {
         self.lessons.get(id).cloned().unwrap_or_default()
     }
 
+    /// Returns whether the learner's very first try at each of a lesson's questions was right.
+    pub(crate) fn first_answers(&self, lesson: &str) -> BTreeMap<String, bool> {
+        let mut answers = self.lesson(lesson).answers;
+        for (question, correct) in &mut answers {
+            if let Some(first) = self.first_answers.get(&answer_key(lesson, question)) {
+                *correct = *first;
+            }
+        }
+        answers
+    }
+
     /// Merges in a lab's progress. Returns `true` if anything changed.
     fn add_lab(&mut self, lab: &Lab) -> bool {
         let Some(lesson) = lab.lesson() else {
@@ -149,6 +164,9 @@ impl SavedProgress {
 
     /// Merges in `other`. If both have a result for a lesson, the existing result is kept.
     fn merge(&mut self, other: Self) {
+        for (key, correct) in other.first_answers {
+            self.first_answers.entry(key).or_insert(correct);
+        }
         for (id, other_record) in other.lessons {
             let record = self.lessons.entry(id).or_default();
             if record.best.is_some() || other_record.best.is_some() {
@@ -164,14 +182,25 @@ impl SavedProgress {
     }
 }
 
-/// Reads the stored progress. If it can't be read, this returns empty progress and a warning.
+fn answer_key(lesson: &str, question: &str) -> String {
+    format!("{lesson}.{question}")
+}
+
+/// Reads the learner's progress, including any that's only in memory. Also returns a warning if the
+/// stored record can't be read.
 ///
 /// A corrupted record is moved to a recovery copy.
 pub fn read_progress() -> (SavedProgress, Option<String>) {
-    match try_read_progress() {
+    let (stored, warning) = match try_read_progress() {
         Ok(book) => (book, None),
         Err(warning) => (SavedProgress::default(), Some(warning)),
-    }
+    };
+    let unsaved = fallback_store::read_from_memory(PROGRESS_KEY);
+    let Some(mut book) = unsaved.and_then(|text| parse_progress(&text).ok()) else {
+        return (stored, warning);
+    };
+    book.merge(stored);
+    (book, warning)
 }
 
 fn try_read_progress() -> Result<SavedProgress, String> {
@@ -192,44 +221,81 @@ fn try_read_progress() -> Result<SavedProgress, String> {
 /// # Errors
 ///
 /// Fails if storage is blocked or full, or if the stored record is unreadable and there's no room
-/// for a recovery copy.
+/// for a recovery copy. The progress is then kept in memory.
 pub fn save_progress(_address: LabAddress, lab: &Lab) -> Result<(), StorageError> {
-    let storage = BrowserStorage::open()?;
-    let (mut book, warning) = read_progress();
-    if !book.add_lab(lab) {
-        return Ok(());
-    }
-    write_progress(&storage, book, warning.is_some())
+    update(&|book| book.add_lab(lab))
 }
 
-/// Records whether the learner's first try at a question was right.
-pub(crate) fn save_answer(lesson: &str, question: &str, correct: bool) -> Result<(), StorageError> {
-    let storage = BrowserStorage::open()?;
+/// Records whether the learner's first try at a question was right this time.
+pub(crate) fn save_answer(lesson: &str, question: &str, correct: bool) {
+    _ = update(&|book| {
+        let record = book.lessons.entry(lesson.to_owned()).or_default();
+        if let Some(earlier) = record.answers.insert(question.to_owned(), correct) {
+            book.first_answers
+                .entry(answer_key(lesson, question))
+                .or_insert(earlier);
+        }
+        true
+    });
+}
+
+/// Credits work that was graded outside its lab, such as a submitted exam.
+pub(crate) fn save_achievement(lesson: &str, achievement: Achievement) {
+    _ = update(&|book| {
+        let record = book.lessons.entry(lesson.to_owned()).or_default();
+        let is_better = Some(achievement) > record.achievement();
+        if is_better {
+            record.best = Some(achievement);
+            record.complete = true;
+        }
+        is_better
+    });
+}
+
+/// Tries again to store the progress that's only in memory.
+pub(super) fn retry() -> Result<(), StorageError> {
+    update(&|_| false)
+}
+
+/// Applies `change`, which returns whether it changed anything, and stores the result or else keeps
+/// it in memory. Every page reports a failure, so callers can ignore it.
+fn update(change: &dyn Fn(&mut SavedProgress) -> bool) -> Result<(), StorageError> {
+    let storage = BrowserStorage::open();
     let (mut book, warning) = read_progress();
-    let record = book.lessons.entry(lesson.to_owned()).or_default();
-    record.answers.insert(question.to_owned(), correct);
-    write_progress(&storage, book, warning.is_some())
+    if !change(&mut book) && fallback_store::read_from_memory(PROGRESS_KEY).is_none() {
+        return storage.map(drop);
+    }
+    let text = serialize(book);
+    let result = storage.and_then(|storage| write_progress(&storage, &text, warning.is_some()));
+    fallback_store::set_in_memory(PROGRESS_KEY, result.is_err().then_some(text));
+    result
 }
 
 /// Merges imported progress into the stored record.
 pub fn add_progress(storage: &BrowserStorage, imported: SavedProgress) -> Result<(), StorageError> {
     let (mut book, warning) = read_progress();
     book.merge(imported);
-    write_progress(storage, book, warning.is_some())
+    write_progress(storage, &serialize(book), warning.is_some())
+}
+
+fn serialize(book: SavedProgress) -> String {
+    saved::write(&SavedProgress {
+        format: FORMAT,
+        ..book
+    })
 }
 
 /// Writes the progress record. Fails if `read_failed` is set and the unreadable record is still in
 /// storage, because that means there was no room for a recovery copy.
 fn write_progress(
     storage: &BrowserStorage,
-    mut book: SavedProgress,
+    text: &str,
     read_failed: bool,
 ) -> Result<(), StorageError> {
     if read_failed && storage.read(PROGRESS_KEY)?.is_some() {
         return Err(StorageError::Full);
     }
-    book.format = FORMAT;
-    storage.write(PROGRESS_KEY, &saved::write(&book))
+    storage.write(PROGRESS_KEY, text)
 }
 
 /// Parses a progress record. On failure, returns an error message for the learner.

@@ -5,7 +5,7 @@ use js_sys::{Array, Promise, Reflect};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 
-use super::{Override, TestPage, fill_field, run_js, wait_for_text};
+use super::{Override, TestPage, fill_field, run_js, wait_for_text, wait_until};
 
 /// Clicks `button`, intercepts the download, and returns the file's contents.
 pub async fn download(page: &TestPage, button: &str) -> String {
@@ -18,6 +18,7 @@ pub async fn download(page: &TestPage, button: &str) -> String {
     let _ignore_clicks = Override::new(&prototype, "click", |_| run_js("return () => {}", &[]));
 
     page.click(button).await;
+    wait_until("the download", || blobs.length() > 0).await;
 
     let text: Promise = run_js("return a[0].text()", &[&blobs]).unchecked_into();
     JsFuture::from(text).await.unwrap().as_string().unwrap()
