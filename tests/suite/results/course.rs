@@ -1,14 +1,15 @@
 //! Course results: one file per learner, and one table and gradebook for the class.
 
-use std::{collections::BTreeMap, fs, process::Command};
+use std::{collections::BTreeMap, fs, process::Command, rc::Rc};
 
 use hsm_dojo::{
     authoring::script,
     course::{self, Achievement, Course},
     exchange_file::BYTES_MAX,
-    lab::Input,
+    lab::{Input, RecordedInput},
     results::{
-        self, ClassReport, CourseReport, CourseResult, GradeOverride, ResultFile, Submissions,
+        self, ClassReport, CourseReport, CourseResult, ExerciseSummary, GradeOverride, ResultFile,
+        Submissions,
     },
     saved::{self, Value},
     view,
@@ -331,4 +332,33 @@ fn the_format_1_sample_still_opens() {
     let report = report(&open(&[SAMPLE.to_owned()]));
     assert_eq!(statuses(&report), [["Completed", "Completed (unverified)"]]);
     assert_eq!(report.missed_questions.len(), 1);
+}
+
+#[test]
+fn more_practice_never_lowers_a_lesson() {
+    let lesson = |result| {
+        let class = open(&[course_file("Ann", [result]).to_json().unwrap()]);
+        let grade = &report(&class).rows[0].lessons[0];
+        (grade.label(), grade.percent.unwrap())
+    };
+    let mut learner = Learner::start("activate-linux", 1, None);
+    let partial = lesson(learner.play(&["^connect", "^start"]).result(""));
+    assert!(partial.1 > 0);
+    assert_eq!(
+        lesson(learner.send(Input::Reset).play(&["ls"]).result("")),
+        partial
+    );
+
+    let mut result = solved("activate-linux", 1);
+    let mut imported = solved("activate-linux", 2).attempts.remove(0);
+    Rc::make_mut(&mut imported.inputs[0]).input = RecordedInput::Gap;
+    result.attempts.push(imported);
+    assert_eq!(lesson(result), ("Completed".to_owned(), 100));
+}
+
+#[test]
+fn watching_is_not_counted_as_completing() {
+    let class = open(&[watched(1).write()]);
+    let summary = ExerciseSummary::all(&class.results).remove(0);
+    assert_eq!((summary.verified(), summary.completed()), (1, 0));
 }

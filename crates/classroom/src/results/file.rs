@@ -67,6 +67,9 @@ pub struct ResultFile {
     /// The achievements that verification confirmed, and the lab that each was earned in.
     #[serde(skip)]
     pub confirmed: Vec<(Start, Achievement)>,
+    /// The indexes of the attempts that verification confirmed.
+    #[serde(skip)]
+    pub replayed: Vec<usize>,
     /// What an unaided lesson is worth. Verification sets this, whatever its verdict.
     #[serde(skip)]
     pub ticket_points: Option<usize>,
@@ -176,6 +179,7 @@ impl ResultFile {
             custom_lesson: custom,
             related: Vec::new(),
             confirmed: Vec::new(),
+            replayed: Vec::new(),
             ticket_points: None,
         }
     }

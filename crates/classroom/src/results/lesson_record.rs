@@ -4,9 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_lab::lab::Start;
 
-use super::{CheckedResult, Grade, WarningKind, other_versions, remarks::other_version_during};
+use super::{
+    CheckedResult, Grade, GradeOutcome, WarningKind, other_versions, remarks::other_version_during,
+};
 
-/// Gives each scored grade its learner's best verified achievement in the lesson, and warns about
+/// Gives each grade its learner's best verified achievement in the lesson, and warns about
 /// work on another version during an exam. Points don't change.
 pub(super) fn combine(results: &[CheckedResult], grades: &mut [Grade]) {
     let mut submitted: BTreeMap<_, Vec<_>> = BTreeMap::new();
@@ -29,8 +31,13 @@ pub(super) fn combine(results: &[CheckedResult], grades: &mut [Grade]) {
     }
 
     let mut versions = BTreeMap::new();
-    for grade in grades.iter_mut().filter(|grade| grade.score.is_some()) {
+    for grade in grades {
         let result = &results[grade.index].result;
+        let is_partly_verified =
+            grade.outcome == GradeOutcome::NotVerified && !result.confirmed.is_empty();
+        if grade.score.is_none() && !is_partly_verified {
+            continue;
+        }
         let files = |id| submitted.get(&(result.name.to_lowercase(), id));
         let others: Vec<_> = versions
             .entry(&result.exercise)

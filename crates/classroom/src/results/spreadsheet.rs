@@ -111,10 +111,7 @@ pub fn gradebook_csv(results: &[CheckedResult], exercise: &ExerciseSummary) -> S
             number(grade.grade_override.as_ref().map(|it| it.points)),
             override_reason(grade),
             number(grade.final_points()),
-            grade
-                .best_achievement
-                .map_or("", Achievement::label)
-                .to_owned(),
+            grade.achievement.map_or("", Achievement::label).to_owned(),
         ]
     });
     write(&GRADEBOOK_HEADERS, rows)

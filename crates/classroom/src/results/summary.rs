@@ -2,6 +2,8 @@
 
 use std::cmp::Reverse;
 
+use dojo_lab::course::Achievement;
+
 use super::{CheckedResult, CommonMistake, Grade, GradeOutcome, class::common_mistakes, grades};
 use crate::exchange_file;
 
@@ -71,9 +73,12 @@ impl ExerciseSummary {
         self.count(|grade| grade.outcome < GradeOutcome::NotVerified)
     }
 
-    /// Returns the number of learners who completed the exercise.
+    /// Returns the number of learners who completed the exercise. Watching doesn't count.
     pub fn completed(&self) -> usize {
-        self.count(|grade| grade.outcome == GradeOutcome::Complete)
+        self.count(|grade| {
+            grade.outcome == GradeOutcome::Complete
+                && grade.best_achievement != Some(Achievement::Watched)
+        })
     }
 
     /// Returns the number of results that aren't graded because they have the same attempt.

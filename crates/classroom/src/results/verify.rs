@@ -172,8 +172,9 @@ pub async fn check(
     };
     if matches!(verdict, Verdict::Verified(_)) {
         replay_related(&mut result, runner).await;
-    } else {
+    } else if verdict.is_invalid() {
         result.confirmed.clear();
+        result.replayed.clear();
     }
     result.ticket_points = ticket.and_then(|ticket| {
         let graded = result.graded()?;
@@ -250,6 +251,7 @@ async fn replay_attempts(
                     result.confirmed.push((entry.start.clone(), earned));
                 }
                 result.attempts[index].claim = claim;
+                result.replayed.push(index);
             }
             Err(ReplayError::NotReplayed(reason)) => {
                 return Verdict::NotReplayed(format!("attempt {number} {reason}"));

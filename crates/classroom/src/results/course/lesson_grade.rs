@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use dojo_lab::course::Achievement;
 
-use crate::results::{CheckedResult, Grade, GradeOutcome, WarningKind};
+use crate::results::{AttemptEntry, CheckedResult, Grade, GradeOutcome, WarningKind};
 
 /// How a learner did in a lesson, across its hosts and its guided, unaided, and exam attempts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,7 +92,9 @@ impl LessonGrade {
     /// Describes the lesson's status, as in `Unaided` or `Completed (unverified)`.
     pub fn label(&self) -> String {
         let recorded = match (self.outcome, self.achievement) {
-            (Some(outcome), Some(best)) if outcome < GradeOutcome::NotVerified => {
+            (Some(outcome), Some(best))
+                if outcome < GradeOutcome::NotVerified || self.percent.is_some() =>
+            {
                 Some(best.label())
             }
             (outcome, _) => outcome.map(GradeOutcome::label),
@@ -113,19 +115,37 @@ impl LessonGrade {
     }
 }
 
-/// Converts a grade to a percentage. Until the lesson is completed, a step that **Show me** worked
-/// on earns nothing.
+/// Converts a grade to a percentage. Without an exam or an override, the best attempt counts.
 fn percent(results: &[CheckedResult], grade: &Grade) -> Option<usize> {
     let result = &results[grade.index].result;
-    let claim = &result.graded()?.claim;
-    let total = result.total_points()?;
-    let mut points = grade.final_points()?;
-    if grade.grade_override.is_none() && grade.best_achievement < Some(Achievement::Completed) {
-        let unwatched = grade
-            .goals
-            .iter()
-            .filter(|goal| goal.met && !claim.shown.contains(&goal.text));
-        points = points.min(unwatched.count());
+    let graded = result.graded()?;
+    if grade.grade_override.is_some() || graded.start.exam.is_some() {
+        return percent_of(grade.final_points()?, result.total_points()?);
     }
+    if grade.best_achievement >= Some(Achievement::Completed) {
+        return Some(100);
+    }
+    grade.points?;
+    // Only the graded attempt's lab is checked for copying.
+    let attempts = result
+        .replayed
+        .iter()
+        .filter_map(|index| result.attempts.get(*index));
+    attempts
+        .filter(|it| it.start == graded.start)
+        .filter_map(unwatched_percent)
+        .max()
+}
+
+/// Scores an attempt without the steps that **Show me** worked on.
+fn unwatched_percent(AttemptEntry { claim, .. }: &AttemptEntry) -> Option<usize> {
+    let unwatched = claim
+        .goals
+        .iter()
+        .filter(|goal| goal.met && !claim.shown.contains(&goal.text));
+    percent_of(claim.points().min(unwatched.count()), claim.score().1)
+}
+
+fn percent_of(points: usize, total: usize) -> Option<usize> {
     points.min(total).saturating_mul(100).checked_div(total)
 }
