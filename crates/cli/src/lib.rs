@@ -111,7 +111,7 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
         Action::Tool(tool, world_options, args) => {
             run_tool(tool, Settings::new(world_options, None)?, &args)
         }
-        Action::Command(command, command_args) => run_command(command, command_args),
+        Action::Command(command, command_args) => run_command(command, *command_args),
         Action::Shell(options) => shell::run(options),
     }
 }

@@ -236,7 +236,7 @@ fn parse_subcommand(
             dry_run: is_set(matches, "dry-run"),
         },
     };
-    Ok(Action::Command(command, command_args))
+    Ok(Action::Command(command, Box::new(command_args)))
 }
 
 fn parse_serve_options(matches: &ArgMatches) -> Result<ServeOptions, Failure> {

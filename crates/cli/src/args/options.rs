@@ -30,7 +30,7 @@ pub(crate) enum Action {
     Generate(Option<Shell>),
     /// Run a simulated tool. Holds `(tool, simulator options, the tool's own arguments)`.
     Tool(Tool, WorldOptions, Vec<OsString>),
-    Command(Subcommand, CommandArgs),
+    Command(Subcommand, Box<CommandArgs>),
     Shell(ShellOptions),
 }
 

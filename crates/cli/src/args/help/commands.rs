@@ -171,14 +171,7 @@ pub(super) fn description(command: Subcommand) -> Page {
             Block::Heading("Changes"),
             Block::table(fault::CHANGES.iter().chain(api_fault::CHANGES).copied()),
         ],
-        Subcommand::Verify => vec![Block::text(
-            "Verify result files that learners saved with 'Save result' in the web app. For each \
-             attempt at a lesson or drill, the command replays the learner's recorded input and \
-             confirms that it produces the result stated in the file. If a file was edited, the \
-             output shows which part was changed. Verification can't tell you who typed the \
-             commands or whether they had help. For course results, the output also has each \
-             learner's grade in each lesson and the most missed questions.",
-        )],
+        Subcommand::Verify => verify_description(),
         Subcommand::Lesson => vec![
             Block::text(
                 "Write and test custom lessons, or get the answers to a drill. Errors in a lesson \
@@ -188,6 +181,17 @@ pub(super) fn description(command: Subcommand) -> Page {
             Block::table(lesson::FORMS.iter().copied()),
         ],
     }
+}
+
+fn verify_description() -> Page {
+    vec![Block::text(
+        "Verify result files that learners saved with 'Save result' in the web app. For each \
+         attempt at a lesson or drill, the command replays the learner's recorded input and \
+         confirms that it produces the result stated in the file. If a file was edited, the \
+         output shows which part was changed. Verification can't tell you who typed the \
+         commands or whether they had help. For course results, the output also has each \
+         learner's grade in each lesson and the most missed questions.",
+    )]
 }
 
 fn rehearse_description() -> Page {
