@@ -3,7 +3,7 @@
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{
-    result::{accept_name, downloaded, load_result},
+    result::{accept_name, credit_progress, downloaded, load_result},
     takeaways::fetch_lesson,
 };
 use crate::{
@@ -80,7 +80,9 @@ async fn download(course_id: &str) -> Result<Feedback, String> {
                     entry.title
                 )
             })?;
-            result.add_result(load_result(&lesson, &name).0);
+            let (lesson_result, _) = load_result(&lesson, &name);
+            credit_progress(&lesson_result);
+            result.add_result(lesson_result);
         }
     }
     let (progress, _) = storage::read_progress();

@@ -92,17 +92,7 @@ fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     let name = use_state_eq(storage::learner_name);
     let message = use_state_eq(|| None);
     let (mut result, unreadable_count) = load_result(lesson, &name);
-    // An exam can pass when it's submitted, without its lab ever being complete.
-    let earned = result
-        .attempts
-        .iter()
-        .filter_map(|it| it.claim.achievement)
-        .max();
-    use_effect_with((lesson.id.clone(), earned), |(id, earned)| {
-        if let Some(achievement) = *earned {
-            storage::save_achievement(id, achievement);
-        }
-    });
+    use_effect_with(result.clone(), credit_progress);
     let checked = use_checked(Rc::clone(lesson), result.attempts.clone());
     let verified = checked.as_deref().filter(|checked| checked.is_verified());
     if let Some(verified) = verified {
@@ -288,6 +278,19 @@ pub(super) fn load_result(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
 fn download(result: &ResultFile) -> Option<Feedback> {
     browser::download(&result.file_name(), &result.write());
     Some(downloaded(&result.file_name()))
+}
+
+/// Adds a result's best achievement to the learner's progress. An exam can pass when it ends,
+/// without its lab ever being complete.
+pub(super) fn credit_progress(result: &ResultFile) {
+    if let Some(best) = result
+        .attempts
+        .iter()
+        .filter_map(|it| it.claim.achievement)
+        .max()
+    {
+        storage::save_achievement(&result.exercise, best);
+    }
 }
 
 pub(super) fn downloaded(file_name: &str) -> Feedback {

@@ -115,8 +115,13 @@ pub fn connect(standard: &str, render: fn()) {
 
     let on_launch = Box::new(move |launch| {
         let reporter = Reporter::new(standard, launch);
+        // Unaided work is reported with the launched lesson's lab, so that has to open first.
+        let hash = browser::hash();
         if let Some(address) = reporter.address
-            && browser::hash().is_empty()
+            && (hash.is_empty()
+                || reporter
+                    .unaided_address()
+                    .is_some_and(|it| it.hash() == hash))
         {
             browser::navigate(&address.hash());
         }
@@ -359,12 +364,14 @@ impl Reporter {
 
     /// Returns `true` if `lab` is the launched lesson's unaided version, and can earn credit.
     fn tracks_unaided(&self, lab: &LabHandle) -> bool {
-        let Some(LabAddress::Lesson { exercise, .. }) = self.address else {
-            return false;
+        self.is_for_credit && self.unaided_address() == Some(lab.address())
+    }
+
+    fn unaided_address(&self) -> Option<LabAddress> {
+        let LabAddress::Lesson { exercise, .. } = self.address? else {
+            return None;
         };
-        let unaided = exercise.entry.unaided;
-        self.is_for_credit
-            && unaided.and_then(|it| LabAddress::lesson(it.id)) == Some(lab.address())
+        LabAddress::lesson(exercise.entry.unaided?.id)
     }
 
     /// Credits the launched lesson's unaided version. Returns `true` if there's a result to send.

@@ -365,7 +365,7 @@ impl Saver {
         {
             self.mark_saved();
         }
-        !self.has_unsaved_work && self.progress_error.is_none()
+        !self.has_unsaved_work
     }
 
     fn back_up(&self) -> Result<(), StorageError> {
