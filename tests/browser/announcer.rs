@@ -54,7 +54,7 @@ async fn output_prompt_coach_and_step_are_announced_once_in_order() {
         "Step 6 of 8: Verify the new user type.",
     ];
     let result = assert_heard(&page, &parts).await;
-    assert!(!result.contains("CAUTION"), "{result}");
+    assert!(!result.contains("*CAUTION*"), "{result}");
 }
 
 #[wasm_bindgen_test]

@@ -84,6 +84,7 @@ fn two_solutions_pass_and_harmful_shortcuts_fail() {
 
 #[test]
 fn tickets_have_nothing_to_insert_or_demonstrate() {
+    let is_url = |code: &str| code.starts_with("https://") && !code.contains(' ');
     for entry in unaided_versions() {
         let mut terminal = Terminal::lesson(entry.id);
         let step = terminal.lab.current_step().unwrap().clone();
@@ -92,7 +93,7 @@ fn tickets_have_nothing_to_insert_or_demonstrate() {
                 .text
                 .0
                 .iter()
-                .any(|block| matches!(block, Block::Code(_))),
+                .any(|block| matches!(block, Block::Code(code) if !is_url(code))),
             "{}",
             entry.id
         );

@@ -61,6 +61,10 @@ fn a_module_is_left_out_exactly_when_it_is_test_only() {
             let Some(name) = name.trim_start_matches("r#").strip_suffix(';') else {
                 continue;
             };
+            let path = previous
+                .strip_prefix("#[path = \"")
+                .and_then(|rest| rest.strip_suffix(".rs\"]"));
+            let name = path.unwrap_or(name);
             let module = [
                 parent.with_extension("").join(name),
                 parent.with_file_name(name),
