@@ -33,6 +33,7 @@ fn more_practice_keeps_the_best_verified_achievement() {
     solve(learner.send(Input::Reset).send(Input::Hint)).send(Input::Check);
     let mut result = learner.result("Ann");
     assert_eq!(grade(&[&result]).best_achievement, Some(Unaided));
+    assert_eq!(grade(&[&result]).achievement, Some(Unaided));
     assert!(results::csv(&[submit(&result)]).ends_with("\"completed\"\r\n"));
 
     result.attempts[0].version = "0.0.1".into();
@@ -47,6 +48,7 @@ fn another_version_raises_the_achievement_but_not_the_points() {
     let separate = grade(&[&exam, &ticket.result("ann")]);
     exam.set_related(ticket.dated_attempts());
     for grade in [separate, grade(&[&exam])] {
+        assert_eq!(grade.achievement, None);
         assert_eq!(
             (grade.best_achievement, grade.points),
             (Some(Unaided), Some(0))

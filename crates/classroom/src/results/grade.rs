@@ -24,6 +24,7 @@ pub struct Grade {
     /// The learner's best verified achievement in any attempt at any version of the lesson.
     pub best_achievement: Option<Achievement>,
     /// How much help the learner had, if the graded attempt is complete and recorded this.
+    /// Practicing the exercise again doesn't lower it.
     pub achievement: Option<Achievement>,
     /// The number of goals met and the total. See [`Claim::score`](super::Claim::score).
     pub score: Option<(usize, usize)>,

@@ -50,16 +50,21 @@ pub(super) fn combine(results: &[CheckedResult], grades: &mut [Grade]) {
         let mut all = others.iter().copied().chain(files(&result.exercise));
         let is_one_person = all.all(|files| files.len() == 1);
         let others = others.into_iter().flatten().copied();
-        let best = others
+        let earned = others
             .clone()
             .filter(|_| is_one_person)
             .chain([result])
             .flat_map(|result| &result.confirmed)
             // Work that was submitted under several names raises no one's grade.
-            .filter(|(start, _)| owners.get(&lab_id(start)).is_some_and(|it| it.len() == 1))
-            .map(|(_, earned)| *earned)
-            .max();
-        grade.best_achievement = grade.best_achievement.max(best);
+            .filter(|(start, _)| owners.get(&lab_id(start)).is_some_and(|it| it.len() == 1));
+        let is_finished_practice = grade.achievement.is_some()
+            && result.graded().is_some_and(|it| it.start.exam.is_none());
+        for (start, achievement) in earned {
+            grade.best_achievement = grade.best_achievement.max(Some(*achievement));
+            if is_finished_practice && start.lesson.as_ref() == Some(&result.exercise) {
+                grade.achievement = grade.achievement.max(Some(*achievement));
+            }
+        }
 
         if !grade
             .warning_kinds()

@@ -82,7 +82,7 @@ pub fn csv(results: &[CheckedResult]) -> String {
         let checked = &results[grade.index];
         for (index, entry) in checked.result.attempts.iter().enumerate() {
             let grade_cells = if checked.result.graded_index() == Some(index) {
-                grade_cells(&grade)
+                grade_cells(&grade, entry)
             } else {
                 Default::default()
             };
@@ -181,7 +181,9 @@ fn row(checked: &CheckedResult, index: usize, entry: &AttemptEntry) -> [String; 
     ]
 }
 
-fn grade_cells(grade: &Grade) -> [String; GRADE_HEADERS.len()] {
+fn grade_cells(grade: &Grade, attempt: &AttemptEntry) -> [String; GRADE_HEADERS.len()] {
+    // The row describes one attempt, which may not be the learner's best.
+    let achievement = grade.score.and(attempt.claim.achievement);
     let goals = |met: bool| {
         let matching = grade
             .goals
@@ -209,7 +211,7 @@ fn grade_cells(grade: &Grade) -> [String; GRADE_HEADERS.len()] {
         number(grade.grade_override.as_ref().map(|it| it.points)),
         override_reason(grade),
         number(grade.final_points()),
-        grade.achievement.map_or("", Achievement::name).to_owned(),
+        achievement.map_or("", Achievement::name).to_owned(),
     ]
 }
 

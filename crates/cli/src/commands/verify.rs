@@ -250,12 +250,11 @@ fn to_json(report: &CheckedResult, grade: Option<&Grade>) -> String {
         "title": result.title,
         "version": result.version,
         "attempts": attempts.collect::<Vec<_>>(),
-        "grade": grade.map(|grade| grade_json(report, grade)),
+        "grade": grade.map(grade_json),
     }))
 }
 
-fn grade_json(report: &CheckedResult, grade: &Grade) -> Value {
-    let graded = grade.score.and(report.result.graded());
+fn grade_json(grade: &Grade) -> Value {
     let warnings = grade
         .warnings
         .iter()
@@ -265,7 +264,7 @@ fn grade_json(report: &CheckedResult, grade: &Grade) -> Value {
         "goals_met": grade.score.map(|(met, _)| met),
         "goals_total": grade.score.map(|(_, total)| total),
         "points": grade.points,
-        "achievement": graded.and_then(|attempt| attempt.claim.achievement),
+        "achievement": grade.achievement,
         "best_achievement": grade.best_achievement,
         "goals": grade.goals,
         "elapsed_seconds": grade.seconds,
