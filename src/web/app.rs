@@ -140,10 +140,9 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
             .unwrap_or_default(),
         (Route::Rehearse, _) => deferred::instructor_pages()
             .map(|pages| {
-                keyed(
-                    &generation.to_string(),
-                    (pages.rehearse)(certificates.clone()),
-                )
+                // Yew compares a fragment's key only if all of its siblings have keys.
+                let page = (pages.rehearse)(certificates.clone());
+                Html::from_iter([keyed(&generation.to_string(), page)])
             })
             .unwrap_or_default(),
         (route, Ok(lesson)) => {
