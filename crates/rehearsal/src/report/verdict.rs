@@ -37,7 +37,11 @@ impl Tally {
     }
 }
 
-impl Report<'_> {
+#[allow(
+    clippy::elidable_lifetime_names,
+    reason = "the compatibility check compares this header with the released one"
+)]
+impl<'a> Report<'a> {
     /// Returns the line and status of each CloudHSM command so far. A loop or pipeline is one command.
     pub fn cloudhsm_commands(&self) -> impl Iterator<Item = (usize, Status)> {
         let commands = self.rehearsal.records().flat_map(|record| &record.cloudhsm);
