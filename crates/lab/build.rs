@@ -12,120 +12,44 @@
     reason = "the ban on I/O applies to the simulator, not to its build script"
 )]
 
-#[allow(dead_code, reason = "the listing needs only some of a course's fields")]
-#[path = "src/course/course_table.rs"]
-mod course_table;
-
 use std::{
     env,
     error::Error,
     fmt::Write,
     fs,
     path::{Path, PathBuf},
+    process::ExitCode,
 };
 
 use dojo_lesson::{
     Lesson,
-    loader::{self, LoadedLesson},
+    loader::library::{LessonKind, Library, Listing, Section},
 };
 use serde_json::json;
 use sha2::{Digest, Sha256};
-
-/// The IDs of the built-in lessons, in catalog order.
-const LESSONS: &[&str] = &[
-    "activate-cloudhsm-cli-linux",
-    "activate-cloudhsm-cli-windows",
-    "activate-linux",
-    "activate-windows",
-    "users",
-    "lockout",
-    "second-officer",
-    "several-hsms",
-    "out-of-sync",
-    "audit-log",
-    "automation",
-    "quorum-first-time",
-    "quorum-in-use",
-    "two-factor",
-    "users-cloudhsm-cli",
-    "from-cmu-to-cloudhsm-cli",
-    "quorum-cloudhsm-cli",
-    "plan-cluster",
-    "create-cluster",
-    "create-cluster-windows",
-    "verify-identity",
-    "create-and-initialize",
-    "create-and-initialize-windows",
-    "install-and-configure",
-    "install-and-configure-windows",
-    "second-admin-and-hsm",
-    "review-cluster",
-    "back-up-and-restore",
-    "tear-down",
-    "the-whole-road",
-    "hsm-failure",
-    "read-logs",
-    "mutual-tls",
-    "upgrade-client",
-    "recover-in-another-region",
-    "pause-cluster",
-    "repair-empty-csr",
-    "repair-second-hsm",
-    "repair-closed-port",
-    "repair-old-type",
-    "repair-no-mode",
-    "repair-zone",
-    "repair-trust-anchor",
-    "repair-not-activated",
-    "repair-no-address",
-    "repair-degraded",
-    "repair-stale-csr",
-    "repair-same-file",
-    "repair-login-cmu",
-    "repair-login-cli",
-    "repair-login-locked",
-    "first-key",
-    "who-may-use-a-key",
-    "import-key",
-    "sign-a-release",
-    "key-on-one-hsm",
-    "key-quorum",
-    "key-store",
-    "connect-an-application",
-    "repair-key-cannot-sign",
-    "repair-key-not-found",
-    "repair-key-unavailable",
-    "repair-key-approval",
-    "repair-key-store",
-    "repair-pkcs11-template",
-    "repair-pkcs11-slot",
-    "repair-pkcs11-signing",
-    "shell-basics",
-    "drill",
-    "drill-coverage",
-    "drill-quorum",
-    "drill-activation",
-    "drill-cli-activation",
-];
 
 /// The lesson that the home page's main button opens. Every build embeds it, so it opens without
 /// another request.
 const DEFAULT_LESSON: &str = "activate-linux";
 
-/// The file that defines the coach notes and situations shared by all lessons.
-const SHARED_FILE: &str = "static/courses/shared.toml";
-
-fn main() -> Result<(), Box<dyn Error>> {
-    // All paths in this script are relative to the workspace root.
-    env::set_current_dir("../..")?;
+fn main() -> ExitCode {
     println!("cargo::rerun-if-changed=../../static/courses");
+    if let Err(error) = compile() {
+        eprintln!("{error}");
+        return ExitCode::FAILURE;
+    }
+    ExitCode::SUCCESS
+}
 
+fn compile() -> Result<(), Box<dyn Error>> {
+    let library = Library::read(Path::new("../.."))?;
     let out_dir = PathBuf::from(env::var("OUT_DIR")?);
     let lessons_dir = out_dir.join("lessons");
     recreate_dir(&lessons_dir)?;
 
     let is_split = env::var_os("CARGO_CFG_IN_PARTS").is_some();
     let mut catalog = String::new();
+    let mut placements = String::new();
     let mut includes = String::new();
     let mut listing = String::new();
     // Writes a lesson's JSON file, and returns its catalog entry.
@@ -144,33 +68,51 @@ fn main() -> Result<(), Box<dyn Error>> {
         }
         Ok(catalog_entry(lesson, &name, digest, unaided))
     };
-    for id in LESSONS {
-        let LoadedLesson {
-            lesson, unaided, ..
-        } = load_lesson(id)?;
-        let unaided_id = unaided.as_ref().map(|version| version.lesson.id.clone());
-        let unaided = match unaided {
-            Some(version) => format!("Some(&{})", write_lesson(&version.lesson, "None")?),
-            None => "None".to_owned(),
-        };
-        writeln!(catalog, "{},", write_lesson(&lesson, &unaided)?)?;
-        let summary = json!({
-            "kind": "lesson",
-            "id": id,
-            "title": lesson.title,
-            "minutes": lesson.minutes,
-            "unaided": unaided_id,
-        });
-        writeln!(listing, "{summary}")?;
+    let mut ids = Vec::new();
+    for (section, listed) in library.manifest.lessons() {
+        for version in library.load(section, listed)? {
+            let lesson = version.lesson;
+            let unaided = version.unaided.map(|version| version.lesson);
+            let unaided_entry = match &unaided {
+                Some(unaided) => format!("Some(&{})", write_lesson(unaided, "None")?),
+                None => "None".to_owned(),
+            };
+            writeln!(catalog, "{},", write_lesson(&lesson, &unaided_entry)?)?;
+            writeln!(
+                placements,
+                "Placement {{ name: {:?}, kind: LessonKind::{:?}, section_title: {:?} }},",
+                listed.name(),
+                section.kind,
+                section.title
+            )?;
+            let summary = json!({
+                "kind": "lesson",
+                "id": lesson.id,
+                "title": lesson.title,
+                "minutes": lesson.minutes,
+                "unaided": unaided.map(|unaided| unaided.id),
+                "template": section.kind == LessonKind::DrillTemplate,
+            });
+            writeln!(listing, "{summary}")?;
+            ids.push(lesson.id);
+        }
     }
-    for course in &course_table::COURSES {
-        writeln!(listing, "{}", course_summary(course))?;
+
+    let mut courses = String::new();
+    for section in &library.manifest.sections {
+        if section.kind == LessonKind::Course {
+            writeln!(courses, "{},", course_entry(section, &ids))?;
+            writeln!(listing, "{}", course_summary(section))?;
+        }
     }
 
     // This listing has the same form as `hsm-dojo --list --json`, plus the courses, so `make scorm`
     // can read it without having to build `hsm-dojo`.
     fs::write(lessons_dir.join("lessons.jsonl"), listing)?;
     fs::write(out_dir.join("catalogue.rs"), format!("&[{catalog}]\n"))?;
+    fs::write(out_dir.join("placements.rs"), format!("&[{placements}]\n"))?;
+    fs::write(out_dir.join("courses.rs"), format!("[{courses}]\n"))?;
+    fs::write(out_dir.join("shared.toml"), &library.shared)?;
     fs::write(out_dir.join("texts.rs"), format!("&[{includes}]\n"))?;
 
     if is_split {
@@ -185,30 +127,29 @@ fn main() -> Result<(), Box<dyn Error>> {
 }
 
 /// Describes a course for the listing, with the ID of each lesson's Linux version.
-fn course_summary(course: &course_table::Course) -> serde_json::Value {
-    let linux_id = |name: &&str| {
-        LESSONS
-            .iter()
-            .find(|id| id.trim_end_matches("-linux") == *name)
-    };
-    let lessons: Vec<_> = course.lesson_names.iter().filter_map(linux_id).collect();
-    json!({ "kind": "course", "id": course.id, "title": course.title, "lessons": lessons })
+fn course_summary(course: &Section) -> serde_json::Value {
+    let lessons: Vec<_> = course.lessons.iter().map(Listing::linux_id).collect();
+    json!({ "kind": "course", "id": course.id(), "title": course.title, "lessons": lessons })
 }
 
-/// Loads a lesson from its TOML file. The Linux and Windows versions of a lesson share one file,
-/// named after the lesson ID without its `-linux` or `-windows` suffix.
-fn load_lesson(id: &str) -> Result<LoadedLesson, Box<dyn Error>> {
-    let file = format!(
-        "static/courses/{}.toml",
-        id.trim_end_matches("-linux").trim_end_matches("-windows")
-    );
-    let versions = loader::load_all(
-        &file,
-        &fs::read_to_string(&file)?,
-        (SHARED_FILE, &fs::read_to_string(SHARED_FILE)?),
-    )?;
-    let lesson = versions.into_iter().find(|version| version.lesson.id == id);
-    Ok(lesson.ok_or_else(|| format!("{file}: id: no version of this lesson has the ID {id}"))?)
+/// Formats a course as a Rust expression. `ids` lists the catalog's entries in order.
+fn course_entry(course: &Section, ids: &[String]) -> String {
+    let listed: Vec<_> = course.lessons.iter().flat_map(Listing::versions).collect();
+    let start = ids
+        .iter()
+        .position(|id| listed.iter().any(|(_, other)| other == id))
+        .unwrap_or_default();
+    format!(
+        "Course {{ id: {:?}, title: {:?}, tool: {:?}, summary: {:?}, audience: {:?}, \
+         entries: {:?}, runbook_length: {} }}",
+        course.id(),
+        course.title,
+        course.tool,
+        course.summary,
+        course.audience,
+        start..start + listed.len(),
+        course.runbook_length()
+    )
 }
 
 /// Formats a lesson's catalog entry as a Rust expression. `unaided` is also an expression.

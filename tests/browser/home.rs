@@ -1,7 +1,7 @@
 //! The Learn and Practice sections: the home page, course pages, scenarios, and drill numbers.
 
 use hsm_dojo::{
-    course::{COURSES, drill},
+    course::{COURSES, catalog, drill},
     web::storage,
 };
 use wasm_bindgen::JsCast;
@@ -178,7 +178,8 @@ async fn suggests_lesson_after_last_completed_one() {
 async fn scenarios_can_be_found_by_their_error_message() {
     let page = TestPage::fresh("#/practice").await;
     let scenarios = || links(&page.get("main"), ".scenario-card a");
-    assert_eq!(scenarios().len(), 23);
+    let listed = catalog().iter().filter(|entry| entry.is_repair_drill());
+    assert_eq!(scenarios().len(), listed.count());
 
     for query in ["HSM1 context", "Error: Failed to initialize hsm1 context\n"] {
         set_field(&page, "[type=search]", query);

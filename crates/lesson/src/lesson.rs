@@ -12,9 +12,11 @@ use crate::{
 
 /// The lessons in `static/runbooks/index.toml`. The runbooks are compiled in a crate that depends on
 /// this one, so a test there keeps this list current.
-const LESSONS_WITH_RUNBOOKS: [&str; 8] = [
-    "activate",
-    "activate-cloudhsm-cli",
+const LESSONS_WITH_RUNBOOKS: [&str; 10] = [
+    "activate-linux",
+    "activate-windows",
+    "activate-cloudhsm-cli-linux",
+    "activate-cloudhsm-cli-windows",
     "back-up-and-restore",
     "mutual-tls",
     "pause-cluster",
@@ -396,11 +398,7 @@ impl Lesson {
     /// prerequisites for one. Only built-in runbooks can be opened.
     #[doc(hidden)]
     pub fn has_runbook(&self) -> bool {
-        let name = self
-            .id
-            .trim_end_matches("-linux")
-            .trim_end_matches("-windows");
-        LESSONS_WITH_RUNBOOKS.contains(&name) || !self.prerequisites.is_empty()
+        LESSONS_WITH_RUNBOOKS.contains(&self.id.as_str()) || !self.prerequisites.is_empty()
     }
 
     /// Looks up a coach note by its ID.

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use super::code_block::{CopyableCode, code_block, plain_code};
 use crate::{
-    course::{Block, Document, Inline},
+    course::{Block, Document, Exercise, Inline, drill},
     web::{
         deferred,
         elements::{group, text_element, text_node},
@@ -62,10 +62,11 @@ pub(super) fn prose_around(
 /// Returns a built-in drill's table of users and passwords, which doesn't belong in the terminal.
 pub(super) fn ticket_table(handle: &LabHandle) -> Option<&Block> {
     let lab = handle.model().lab();
-    let drill = lab
-        .lesson()
-        .filter(|lesson| lab.custom_lesson().is_none() && lesson.id.starts_with("drill"))?;
-    drill
+    let lesson = lab.lesson().filter(|_| lab.custom_lesson().is_none())?;
+    if !drill::is_template(Exercise::find(&lesson.id)?.entry.id) {
+        return None;
+    }
+    lesson
         .text
         .0
         .iter()

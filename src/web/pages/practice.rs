@@ -21,10 +21,6 @@ use crate::{
 
 const LEAD: &str = "Diagnose a broken cluster on your own, without step-by-step instructions.";
 
-const SETUP: &str = "Cluster and client setup";
-const LOGINS: &str = "Logins";
-const KEYS: &str = "Keys";
-
 /// The Practice page. It reads the learner's progress once, when it's first rendered.
 #[function_component]
 pub fn Practice() -> Html {
@@ -37,17 +33,16 @@ pub fn Practice() -> Html {
     let matches: Vec<_> = scenarios()
         .filter(|scenario| ids.contains(&scenario.id) || matches_query(scenario, &query))
         .collect();
-    let groups = [SETUP, LOGINS, KEYS].map(|title| {
-        let cards: Vec<_> = matches
+    let sections = matches.chunk_by(|a, b| a.section_title() == b.section_title());
+    let groups = sections.map(|scenarios| {
+        let cards = scenarios
             .iter()
-            .filter(|scenario| group_title(scenario) == title)
-            .map(|scenario| scenario_card(scenario, "h4", &progress))
-            .collect();
+            .map(|scenario| scenario_card(scenario, "h4", &progress));
         html! {
-            if !cards.is_empty() {
-                <h3 class="eyebrow">{ title }</h3>
+            <>
+                <h3 class="eyebrow">{ scenarios[0].section_title() }</h3>
                 <ul class="card-grid scenario-cards" role="list">{ for cards }</ul>
-            }
+            </>
         }
     });
     let contents = html! {
@@ -112,16 +107,6 @@ fn use_search(query: &str) -> ScenarioSearch {
     match pages {
         Some(pages) if is_search => (pages.search_scenarios)(query),
         _ => ScenarioSearch::default(),
-    }
-}
-
-fn group_title(scenario: &Entry) -> &'static str {
-    if scenario.id.starts_with("repair-login-") {
-        LOGINS
-    } else if scenario.is_about_keys() {
-        KEYS
-    } else {
-        SETUP
     }
 }
 

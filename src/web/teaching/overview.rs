@@ -128,10 +128,12 @@ pub(super) fn level_options(selected: &str) -> impl Iterator<Item = (String, Str
     })
 }
 
+const DEFAULT_EXAM: &str = "activate-cloudhsm-cli-linux";
+
 /// A form that generates a link for taking a lesson or drill as a timed exam.
 #[function_component]
 fn ExamLink() -> Html {
-    let selected = use_state_eq(|| course::catalog()[0].id.to_owned());
+    let selected = use_state_eq(|| DEFAULT_EXAM.to_owned());
     let drill_number = use_state_eq(|| (browser::seed() % 10_000).to_string());
     let minutes = use_state_eq(|| "30".to_owned());
 

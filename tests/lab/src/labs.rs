@@ -5,7 +5,7 @@ use std::{
     cell::RefCell,
     collections::BTreeMap,
     rc::Rc,
-    sync::{Mutex, PoisonError},
+    sync::{LazyLock, Mutex, PoisonError},
 };
 
 use dojo_base::{
@@ -18,10 +18,17 @@ use dojo_lab::{
     course::{self, Lesson},
     lab::{Lab, LoadError, SavedLab, Start},
 };
-use dojo_lesson::loader::{self, LoadedLesson};
+use dojo_lesson::loader::{
+    LoadedLesson,
+    library::{JoinedText, Library},
+};
 use dojo_world::host::World;
 
 use crate::root;
+
+/// The built-in lessons' source files.
+pub static LIBRARY: LazyLock<Library> =
+    LazyLock::new(|| Library::read(root()).unwrap_or_else(|error| panic!("{error}")));
 
 /// Returns the lesson specified in `start`, or `None` for a sandbox.
 ///
@@ -57,19 +64,24 @@ pub fn load_authored(id: &str) -> Option<LoadedLesson> {
 }
 
 fn compile_lesson(id: &str) -> Option<LoadedLesson> {
-    let text = course_file(id)?;
-    let shared = course_file("shared")?;
-    loader::load_all(&format!("{id}.toml"), &text, ("shared.toml", &shared))
+    let (section, listing) = LIBRARY.manifest.find(id)?;
+    LIBRARY
+        .load(section, listing)
         .unwrap_or_else(|error| panic!("{error}"))
         .into_iter()
         .find(|version| version.lesson.id == id)
 }
 
-/// Reads the file in `static/courses` that defines a lesson, or returns `None` if there isn't one.
-/// A lesson's Linux and Windows versions share one file.
+/// Returns a built-in lesson's source, which its Linux and Windows versions share.
+pub fn course_source(id: &str) -> Option<JoinedText> {
+    let (section, listing) = LIBRARY.manifest.find(id)?;
+    let source = LIBRARY.source(section, listing);
+    Some(source.unwrap_or_else(|error| panic!("{error}")))
+}
+
+/// Returns a built-in lesson as the text of a single lesson file.
 pub fn course_file(id: &str) -> Option<String> {
-    let name = id.trim_end_matches("-linux").trim_end_matches("-windows");
-    std::fs::read_to_string(format!("{}/static/courses/{name}.toml", root().display())).ok()
+    course_source(id).map(|source| source.text)
 }
 
 /// Creates a lab with its lesson loaded and cryptographic jobs enabled.

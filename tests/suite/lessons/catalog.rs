@@ -1,8 +1,10 @@
 //! Tests for the list of built-in lessons and the outline of each one.
 
-use hsm_dojo::course;
+use dojo_lesson::loader::library::{LessonKind, Listing};
+use hsm_dojo::course::{self, Course, Exercise};
 
 use super::common::{authored_lessons, load_lesson, selected_lessons};
+use crate::support::LIBRARY;
 
 /// Asserts that a lesson has exactly the `expected` steps, each given as `(id, is_optional)`.
 #[track_caller]
@@ -17,94 +19,33 @@ fn assert_steps(id: &str, expected: &[(&str, bool)]) {
 }
 
 #[test]
-fn lessons_are_in_order_and_have_hints() {
-    let ids: Vec<_> = course::lessons()
-        .into_iter()
-        .map(|lesson| lesson.id)
-        .collect();
-    let cli_activation = [
-        "activate-cloudhsm-cli-linux",
-        "activate-cloudhsm-cli-windows",
-    ];
-    let one_hsm = [
-        "activate-linux",
-        "activate-windows",
-        "users",
-        "lockout",
-        "second-officer",
-    ];
-    let several_hsms = ["several-hsms", "out-of-sync", "audit-log", "automation"];
-    let quorum = ["quorum-first-time", "quorum-in-use", "two-factor"];
-    let cloudhsm_cli = [
-        "users-cloudhsm-cli",
-        "from-cmu-to-cloudhsm-cli",
-        "quorum-cloudhsm-cli",
-    ];
-    let cluster_setup = [
-        "plan-cluster",
-        "create-cluster",
-        "create-cluster-windows",
-        "verify-identity",
-        "create-and-initialize",
-        "create-and-initialize-windows",
-        "install-and-configure",
-        "install-and-configure-windows",
-    ];
-    let production = [
-        "second-admin-and-hsm",
-        "review-cluster",
-        "back-up-and-restore",
-        "tear-down",
-        "the-whole-road",
-        "hsm-failure",
-        "read-logs",
-        "mutual-tls",
-        "upgrade-client",
-        "recover-in-another-region",
-        "pause-cluster",
-    ];
-    let keys = [
-        "first-key",
-        "who-may-use-a-key",
-        "import-key",
-        "sign-a-release",
-        "key-on-one-hsm",
-        "key-quorum",
-        "key-store",
-        "connect-an-application",
-    ];
-    let practice = [
-        "shell-basics",
-        "drill",
-        "drill-coverage",
-        "drill-quorum",
-        "drill-activation",
-        "drill-cli-activation",
-    ];
+fn courses_follow_the_manifest() {
+    for (section, listing) in LIBRARY.manifest.lessons() {
+        for (_, id) in listing.versions() {
+            for entry in Exercise::find(id).unwrap().entry.with_unaided() {
+                let expected = (section.kind == LessonKind::Course).then(|| section.id());
+                assert_eq!(Course::of(entry).map(|course| course.id), expected, "{id}");
+                assert_eq!(entry.guided_id(), id);
+            }
+        }
+    }
+    for section in &LIBRARY.manifest.sections {
+        if let Some(course) = Course::find(section.id()) {
+            let found = course.lessons().into_iter().map(|it| it.linux.id);
+            let listed = section.lessons.iter().map(Listing::linux_id);
+            assert!(found.eq(listed), "{}", course.id);
+        }
+    }
+}
 
-    let (repairs, others): (Vec<_>, Vec<_>) = ids.iter().partition(|id| id.starts_with("repair-"));
-    assert_eq!(
-        others,
-        [
-            &cli_activation[..],
-            &one_hsm,
-            &several_hsms,
-            &quorum,
-            &cloudhsm_cli,
-            &cluster_setup,
-            &production,
-            &keys,
-            &practice
-        ]
-        .concat()
-    );
-
+#[test]
+fn lessons_are_short_and_have_hints() {
     for lesson in selected_lessons() {
         if let Some(next) = &lesson.next {
             assert!(course::built_in(next).is_some(), "{}", lesson.id);
         }
 
-        let minutes = if repairs.contains(&&lesson.id) {
+        let minutes = if Exercise::find(&lesson.id).unwrap().entry.is_repair_drill() {
             5..=5
         } else {
             10..=20

@@ -1,12 +1,9 @@
 //! Tests that every lesson has coach notes for common mistakes, and that steps are marked complete
 //! at the right time.
 
-use hsm_dojo::{
-    course::{self, StepState},
-    lab::FIRST_TERMINAL,
-};
+use hsm_dojo::{course::StepState, lab::FIRST_TERMINAL};
 
-use super::common::step_state;
+use super::common::{selected_lessons, step_state};
 use crate::support::{self, CMU_START_COMMANDS, Terminal};
 
 /// Types `lines` and returns the IDs of the coach notes triggered by the last line.
@@ -23,7 +20,7 @@ fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
     let script = format!("{} <<EOF", CMU_START_COMMANDS[0]);
     let create = "user create --username a-b --role crypto-user";
     let mut failures = Vec::new();
-    for lesson in course::lessons() {
+    for lesson in selected_lessons() {
         // Lessons that start from an empty account have no HSM tool installed.
         let has_tool = lesson.client != "none";
         let has_cmu = has_tool && lesson.client != "sdk-5";
@@ -120,7 +117,7 @@ fn remaining_login_attempts_count_down_to_the_lockout() {
 #[test]
 fn no_step_completes_before_the_last_line_of_its_solution() {
     let mut early = Vec::new();
-    for lesson in course::lessons() {
+    for lesson in selected_lessons() {
         let mut terminal = Terminal::lesson(&lesson.id);
         for step in terminal.lab.lesson().unwrap().steps.clone() {
             for line in &step.solution {

@@ -2,7 +2,8 @@
 
 use dojo_lesson::loader::{LoadedLesson, StepTests};
 use hsm_dojo::{
-    course::{self, Lesson, StepState},
+    authoring::TestFailure,
+    course::{self, Exercise, Lesson, StepState},
     lab::FIRST_TERMINAL,
 };
 
@@ -19,16 +20,25 @@ pub fn selected_ids() -> Vec<String> {
         .collect();
     if let Ok(only) = std::env::var("HSM_DOJO_LESSON") {
         ids.retain(|id| *id == only);
+        assert!(
+            !ids.is_empty(),
+            "the manifest has no lesson with the ID {only}"
+        );
     }
     ids
+}
+
+/// Returns `true` for any version of the two activation lessons.
+pub fn is_activation(id: &str) -> bool {
+    let name = Exercise::find(id).unwrap().entry.name();
+    ["activate", "activate-cloudhsm-cli"].contains(&name)
 }
 
 /// Returns the lessons for the slowest tests: the activation lessons and a sample of the others, or
 /// every lesson in `make test-long`.
 pub fn sampled_ids() -> Vec<String> {
-    let (mut ids, others): (Vec<_>, Vec<_>) = selected_ids()
-        .into_iter()
-        .partition(|id| id.starts_with("activate-"));
+    let (mut ids, others): (Vec<_>, Vec<_>) =
+        selected_ids().into_iter().partition(|id| is_activation(id));
     ids.extend(others.into_iter().step_by(effort::stride(5, 5)));
     ids
 }
@@ -111,6 +121,14 @@ impl Failures {
         let lines: Vec<_> = terminal.screen.lines().collect();
         let tail = lines[lines.len().saturating_sub(SCREEN_TAIL_LINES)..].join("\n  ");
         self.0.push(format!("{lesson}: {message}\n  {tail}"));
+    }
+
+    /// Records a failed test from lesson `id`, at the file and line that define it.
+    pub fn add_test(&mut self, id: &str, failure: &TestFailure) {
+        let source = support::course_source(id).unwrap();
+        let error = source.error(failure.line, &failure.message);
+        let screen = failure.screen.join("\n  ");
+        self.0.push(format!("{error} (in {id})\n  {screen}"));
     }
 
     pub fn assert_none(&self) {

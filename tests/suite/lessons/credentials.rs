@@ -7,7 +7,7 @@ use hsm_dojo::{
     view::{self, RoleNames},
 };
 
-use super::common::{Failures, selected_ids};
+use super::common::{Failures, is_activation, selected_ids};
 use crate::support::{
     Terminal, assert_occurrences,
     native::{NativeEnv, run},
@@ -15,7 +15,7 @@ use crate::support::{
 
 /// Returns `true` for an exercise that has the learner activate, or has its logins in a ticket.
 fn lists_none(entry: &Entry) -> bool {
-    entry.id.starts_with("activate-") || entry.id.starts_with("drill")
+    is_activation(entry.id) || course::drill::is_template(entry.id)
 }
 
 fn wrong_logins(terminal: &Terminal) -> Vec<String> {

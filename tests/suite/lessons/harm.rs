@@ -18,7 +18,7 @@ use hsm_dojo::{
     lab::{FIRST_TERMINAL, Input, Start},
 };
 
-use super::common::{Failures, selected_ids};
+use super::common::{Failures, is_activation, selected_ids};
 use crate::support::{Terminal, effort};
 
 /// Chooses the sample of exercises and the earlier insertion point.
@@ -340,7 +340,7 @@ fn exercises() -> Vec<String> {
         .flat_map(|entry| [Some(entry), entry.unaided])
         .flatten()
         .map(|entry| entry.id.to_owned())
-        .partition(|id| id.starts_with("activate-"));
+        .partition(|id| is_activation(id));
     if selected.len() == 1 {
         return [ids, others].concat();
     }

@@ -1,12 +1,12 @@
 //! Introduces errors into a built-in lesson's file and checks what the loader reports.
 
 use dojo_lesson::loader::{self, LessonError, LoadedLesson};
+use hsm_dojo::course::SHARED_SOURCE;
 
 use crate::support::course_file;
 
 fn load(text: &str) -> Result<LoadedLesson, LessonError> {
-    let shared = course_file("shared").unwrap();
-    loader::load("x.toml", text, ("shared.toml", &shared))
+    loader::load("x.toml", text, ("shared.toml", SHARED_SOURCE))
 }
 
 #[test]
@@ -35,7 +35,6 @@ fn error_for_an_unknown_prompt_lists_the_valid_ones() {
 #[expect(clippy::too_many_lines, reason = "one flat table of cases")]
 fn errors_name_the_file_line_and_field() {
     let source = course_file("activate-linux").unwrap();
-    let shared = course_file("shared").unwrap();
     let line_of = |prefix: &str| {
         source
             .lines()
@@ -184,7 +183,7 @@ fn errors_name_the_file_line_and_field() {
     ] {
         assert!(source.contains(from), "{from}");
         let text = source.replacen(from, to, 1);
-        let report = loader::check("x.toml", &text, ("shared.toml", &shared));
+        let report = loader::check("x.toml", &text, ("shared.toml", SHARED_SOURCE));
         let errors = report.errors.into_vec();
         // Changing an ID also breaks the fields that refer to it, and a required field that's
         // misspelled beyond recognition is also reported as missing.

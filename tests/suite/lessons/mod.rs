@@ -23,6 +23,7 @@ mod evidence;
 mod fingerprints;
 mod harm;
 mod hosts;
+mod library;
 mod loader_errors;
 mod lockout;
 mod playing;

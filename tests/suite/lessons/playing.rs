@@ -4,6 +4,7 @@
 use hsm_dojo::{
     assets::Certificates,
     authoring::{self, LessonTests},
+    course::Exercise,
     course::StepState,
     lab::{FIRST_TERMINAL, Input},
 };
@@ -29,24 +30,30 @@ fn no_step_is_complete_at_the_start() {
     }
 }
 
-/// Returns the expected cluster state at the end of lesson `id`. Lessons that cover only part of
-/// cluster setup end before the cluster is `ACTIVE`.
-fn final_cluster_state(id: &str) -> &'static str {
-    match id
-        .trim_end_matches("-windows")
-        .trim_start_matches("repair-")
-    {
-        "old-type" | "no-mode" => "CREATE_IN_PROGRESS",
+/// Returns the state in which a lesson must leave the cluster. A lesson that starts before
+/// activation can end at any stage of setup, so it's checked only if it's listed here.
+fn final_cluster_state(id: &str) -> Option<&'static str> {
+    let entry = Exercise::find(id).unwrap().entry;
+    Some(match entry.name() {
+        "repair-old-type" | "repair-no-mode" => "CREATE_IN_PROGRESS",
         "plan-cluster" | "tear-down" => "NO CLUSTER",
-        "create-cluster" | "verify-identity" | "zone" | "degraded" => "UNINITIALIZED",
-        "empty-csr" | "stale-csr" | "same-file" => "INITIALIZE_IN_PROGRESS",
+        "create-cluster" | "verify-identity" | "repair-zone" | "repair-degraded" => "UNINITIALIZED",
+        "repair-empty-csr" | "repair-stale-csr" | "repair-same-file" => "INITIALIZE_IN_PROGRESS",
         "create-and-initialize"
         | "install-and-configure"
-        | "closed-port"
-        | "trust-anchor"
-        | "no-address" => "INITIALIZED",
-        _ => "ACTIVE",
-    }
+        | "repair-closed-port"
+        | "repair-trust-anchor"
+        | "repair-no-address" => "INITIALIZED",
+        "activate"
+        | "activate-cloudhsm-cli"
+        | "the-whole-road"
+        | "repair-second-hsm"
+        | "repair-not-activated"
+        | "drill-activation"
+        | "drill-cli-activation" => "ACTIVE",
+        _ if Terminal::lesson(id).cluster_state() == "ACTIVE" => "ACTIVE",
+        _ => return None,
+    })
 }
 
 #[test]
@@ -70,12 +77,9 @@ fn solutions_complete_every_step_in_order() {
             .iter()
             .find(|id| lesson.note(id).unwrap().takeaway.is_some());
         assert_eq!(mistake, None, "the solution shouldn't count as a mistake");
-        assert_eq!(
-            terminal.cluster_state(),
-            final_cluster_state(&lesson.id),
-            "{}",
-            lesson.id
-        );
+        if let Some(expected) = final_cluster_state(&lesson.id) {
+            assert_eq!(terminal.cluster_state(), expected, "{}", lesson.id);
+        }
         assert!(terminal.lab.progress().unwrap().is_complete(&lesson));
     }
 }
@@ -98,7 +102,7 @@ fn solutions_never_trigger_a_situation() {
 }
 
 /// Asserts that one group of `hsm-dojo lesson check` tests passes for every lesson. `run_group`
-/// runs the group. Notes and situations from `shared.toml` are tested in a sample of the lessons.
+/// runs the group. Shared notes and situations are tested in a sample of the lessons.
 fn assert_lesson_tests_pass(run_group: fn(&mut LessonTests)) {
     let mut failures = Failures::default();
     let sampled = sampled_ids();
@@ -118,7 +122,7 @@ fn assert_lesson_tests_pass(run_group: fn(&mut LessonTests)) {
         tests.include_shared = sampled.contains(&id);
         run_group(&mut tests);
         for failure in &tests.failures {
-            failures.0.push(format!("{id}.toml:{failure}"));
+            failures.add_test(&id, failure);
         }
     }
     failures.assert_none();

@@ -2,7 +2,7 @@
 
 use hsm_dojo::course::{self, WorldChange};
 
-use crate::support::{course_file, load_authored};
+use crate::support::{course_source, load_authored};
 
 /// The TOML keys that hold learner-facing prose in a lesson file.
 const PROSE_KEYS: [&str; 5] = ["text", "because", "teaches", "title", "summary"];
@@ -142,18 +142,14 @@ fn multi_hsm_lessons_do_not_hard_code_server_numbers() {
         .iter()
         .filter(|entry| matches!(entry.world, "three-hsms" | "out-of-sync"));
     for entry in entries {
-        let text = course_file(entry.id).unwrap();
+        let source = course_source(entry.id).unwrap();
         let mut in_multiline_prose = false;
-        for (number, line) in numbered_lines(&text) {
+        for (number, line) in numbered_lines(&source.text) {
             let starts_prose = PROSE_KEYS.iter().any(|key| line.starts_with(key));
             // Code blocks are exempt because they show input and output verbatim.
             let is_code_block = line.starts_with("    ");
             if (starts_prose || in_multiline_prose) && !is_code_block {
-                assert!(
-                    !has_server_number(line),
-                    "{}.toml:{number}: {line}",
-                    entry.id
-                );
+                assert!(!has_server_number(line), "{}", source.error(number, line));
             }
 
             let delimiters = line.matches("\"\"\"").count();

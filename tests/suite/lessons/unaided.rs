@@ -8,7 +8,7 @@ use hsm_dojo::{
     results, saved, view,
 };
 
-use super::common::{Failures, selected_ids};
+use super::common::{Failures, is_activation, selected_ids};
 use crate::support::{
     self, Terminal, assert_contains,
     learner::{Learner, verdict},
@@ -42,7 +42,7 @@ fn every_lesson_that_changes_the_cluster_has_an_unaided_version() {
             ["build-a-cluster", "run-a-cluster", "manage-users"].contains(&course.id)
         });
         let is_read_only = ["plan-cluster", "verify-identity"].contains(&entry.id);
-        if entry.id.starts_with("activate-") || (in_course && !is_read_only) {
+        if is_activation(entry.id) || (in_course && !is_read_only) {
             assert!(entry.unaided.is_some(), "{}", entry.id);
         }
     }
@@ -76,7 +76,7 @@ fn two_solutions_pass_and_harmful_shortcuts_fail() {
             .run_all()
             .failures
         {
-            failures.0.push(format!("{}:{failure}", entry.id));
+            failures.add_test(entry.guided_id(), &failure);
         }
     }
     failures.assert_none();

@@ -24,13 +24,6 @@ pub const CLI_TEMPLATE: &str = include_str!("../../../../static/lesson-template-
 /// The JSON Schema for lesson files.
 pub const SCHEMA: &str = loader::SCHEMA;
 
-/// The name and contents of `shared.toml`, which defines coach notes and situations that any lesson
-/// can refer to by ID.
-const SHARED: (&str, &str) = (
-    "shared.toml",
-    include_str!("../../../../static/courses/shared.toml"),
-);
-
 /// The size limit for a lesson file, set to several times the size of the largest built-in lesson.
 const MAX_FILE_BYTES: usize = 500_000;
 
@@ -110,7 +103,7 @@ pub fn check(file: &str, text: &str) -> CheckedFile {
         report.errors.add(error_at(1, message), None);
         report
     } else {
-        loader::check(file, text, SHARED)
+        loader::check(file, text, ("shared", course::SHARED_SOURCE))
     };
 
     let is_complete = report.errors.is_empty();

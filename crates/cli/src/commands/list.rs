@@ -47,6 +47,9 @@ struct Row<'a> {
     /// The ID of the lesson's unaided version.
     #[serde(skip_serializing_if = "Option::is_none")]
     unaided: Option<&'a str>,
+    /// Whether drills are generated from the lesson.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    template: bool,
 }
 
 /// Formats the lessons and presets as JSON, with one object per line.
@@ -57,6 +60,7 @@ pub(crate) fn json() -> String {
         title: lesson.title,
         minutes: Some(lesson.minutes),
         unaided: lesson.unaided.map(|entry| entry.id),
+        template: course::drill::is_template(lesson.id),
     });
     let presets = Preset::ALL.into_iter().map(|preset| Row {
         kind: "preset",
@@ -64,6 +68,7 @@ pub(crate) fn json() -> String {
         title: preset.summary(),
         minutes: None,
         unaided: None,
+        template: false,
     });
     lessons
         .chain(presets)

@@ -1,10 +1,12 @@
 //! Lists the built-in lessons and looks up lessons and drills by ID.
 //!
-//! The build script generates the catalog, so a front end can list lessons without loading them.
+//! The build script generates the catalog from `static/courses/manifest.toml`, so a front end can
+//! list lessons without loading them.
 
 use std::{borrow::Cow, fmt};
 
 use dojo_base::saved;
+use dojo_lesson::loader::library::LessonKind;
 use sha2::{Digest, Sha256};
 
 use super::{
@@ -14,6 +16,10 @@ use super::{
 
 /// The ID of the introductory shell lesson, which isn't tied to any HSM tool.
 pub const SHELL_BASICS: &str = "shell-basics";
+
+/// The TOML source of the coach notes and situations that any lesson can include.
+#[doc(hidden)]
+pub const SHARED_SOURCE: &str = include_str!(concat!(env!("OUT_DIR"), "/shared.toml"));
 
 /// A built-in lesson's metadata, which is available without loading the lesson.
 // `crates/lab/build.rs` generates code that refers to these fields by name.
@@ -56,7 +62,33 @@ impl Entry {
 
     /// Returns the ID of the guided lesson. For a guided lesson, that's its own ID.
     pub fn guided_id(&self) -> &'static str {
-        self.id.trim_end_matches(dojo_lesson::UNAIDED_SUFFIX)
+        self.position().map_or(self.id, |index| CATALOG[index].id)
+    }
+
+    /// Returns the name that the lesson's Linux, Windows, and unaided versions share.
+    pub fn name(&self) -> &'static str {
+        self.placement().map_or(self.id, |placement| placement.name)
+    }
+
+    /// Returns the title of the course or other group that lists the lesson.
+    pub fn section_title(&self) -> Option<&'static str> {
+        self.placement().map(|placement| placement.section_title)
+    }
+
+    /// Returns the index of the guided lesson in the catalog.
+    pub(super) fn position(&self) -> Option<usize> {
+        CATALOG
+            .iter()
+            .position(|entry| entry.with_unaided().any(|version| version.id == self.id))
+    }
+
+    fn placement(&self) -> Option<&'static Placement> {
+        PLACEMENTS.get(self.position()?)
+    }
+
+    pub(super) fn is(&self, kind: LessonKind) -> bool {
+        self.placement()
+            .is_some_and(|placement| placement.kind == kind)
     }
 
     /// Returns `true` if the lesson is about key management. Only key management lessons use the
@@ -68,7 +100,7 @@ impl Entry {
     /// Returns `true` for a repair drill. Unlike a generated drill, a repair drill is a built-in
     /// lesson that presents the same problem every time.
     pub fn is_repair_drill(&self) -> bool {
-        self.id.starts_with("repair-")
+        self.is(LessonKind::Scenario)
     }
 
     /// Parses the lesson from the contents of its JSON file.
@@ -92,6 +124,16 @@ impl Entry {
         saved::read(text).map_err(|_| LessonMismatch)
     }
 }
+
+/// What the manifest says about a lesson.
+struct Placement {
+    name: &'static str,
+    kind: LessonKind,
+    section_title: &'static str,
+}
+
+/// One placement for each entry in [`CATALOG`].
+static PLACEMENTS: &[Placement] = include!(concat!(env!("OUT_DIR"), "/placements.rs"));
 
 static CATALOG: &[Entry] = include!(concat!(env!("OUT_DIR"), "/catalogue.rs"));
 

@@ -1,6 +1,36 @@
 //! Groups the built-in lessons into courses.
 
-use super::{COURSES, Course, Entry, catalog};
+use std::ops::Range;
+
+use super::{Entry, catalog};
+
+/// Every course in `static/courses/manifest.toml`, in display order.
+pub static COURSES: [Course; 5] = include!(concat!(env!("OUT_DIR"), "/courses.rs"));
+
+/// A sequence of lessons on one topic.
+#[derive(Debug)]
+pub struct Course {
+    /// The course's stable ID, which appears in its URL.
+    pub id: &'static str,
+    /// The title that learners see.
+    pub title: &'static str,
+    /// The main tool that the lessons use.
+    pub tool: &'static str,
+    /// One sentence that describes what the course covers.
+    pub summary: &'static str,
+    /// Who should take the course, and what they should know first.
+    pub audience: &'static str,
+    /// Where the course's lessons are in the catalog.
+    entries: Range<usize>,
+    /// How many lessons, counting from the first, the course's runbook covers.
+    runbook_length: usize,
+}
+
+impl PartialEq for Course {
+    fn eq(&self, other: &Self) -> bool {
+        self.id == other.id
+    }
+}
 
 /// A lesson in a course. Completing either of its versions completes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,86 +57,38 @@ impl Course {
     /// Returns the course that `lesson` belongs to. Drills, troubleshooting scenarios, and the
     /// shell basics lesson don't belong to one.
     pub fn of(lesson: &Entry) -> Option<&'static Self> {
+        let position = lesson.position()?;
         COURSES
             .iter()
-            .find(|course| course.lesson_names.contains(&name(lesson)))
+            .find(|course| course.entries.contains(&position))
     }
 
     /// Returns the course whose last lesson is `lesson`.
     pub fn ending_with(lesson: &Entry) -> Option<&'static Self> {
-        Self::of(lesson).filter(|course| course.lesson_names.last() == Some(&name(lesson)))
+        Self::of(lesson).filter(|course| catalog()[course.entries.end - 1].name() == lesson.name())
     }
 
     /// Returns the course's lessons in order.
     pub fn lessons(&self) -> Vec<CourseLesson> {
-        let lesson = |wanted: &&str| {
-            let version = |host| {
-                let mut entries = catalog().iter();
-                entries.find(|entry| name(entry) == *wanted && entry.host == host)
-            };
-            Some(CourseLesson {
-                linux: version("linux")?,
-                windows: version("windows"),
+        // A Windows version comes right after its Linux version.
+        catalog()[self.entries.clone()]
+            .chunk_by(|_, next| next.host == "windows")
+            .map(|versions| CourseLesson {
+                linux: &versions[0],
+                windows: versions.get(1),
             })
-        };
-        self.lesson_names.iter().filter_map(lesson).collect()
+            .collect()
     }
 
     /// Returns the lessons that make up the course's runbook, which is for Linux. The list is empty
     /// if the course has no runbook.
     pub fn runbook_lessons(&self) -> Vec<&'static Entry> {
-        let mut lessons: Vec<_> = self.lessons().iter().map(|lesson| lesson.linux).collect();
-        let end = lessons
-            .iter()
-            .position(|lesson| Some(name(lesson)) == self.runbook_end);
-        lessons.truncate(end.map_or(0, |index| index + 1));
-        lessons
+        let lessons = self.lessons().into_iter().take(self.runbook_length);
+        lessons.map(|lesson| lesson.linux).collect()
     }
 
     /// Returns `true` if the course has a runbook that covers several of its lessons.
     pub const fn has_runbook(&self) -> bool {
-        self.runbook_end.is_some()
-    }
-}
-
-/// Returns the part of a lesson's ID that all of its versions share.
-fn name(lesson: &Entry) -> &'static str {
-    lesson
-        .guided_id()
-        .trim_end_matches("-linux")
-        .trim_end_matches("-windows")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::course::SHELL_BASICS;
-
-    #[test]
-    fn every_ordinary_lesson_is_in_exactly_one_course() {
-        let listed: Vec<_> = COURSES
-            .iter()
-            .flat_map(Course::lessons)
-            .flat_map(CourseLesson::versions)
-            .collect();
-        for entry in catalog() {
-            let is_ordinary = !entry.id.starts_with("drill")
-                && !entry.id.starts_with("repair-")
-                && entry.id != SHELL_BASICS;
-            let count = listed.iter().filter(|other| **other == entry).count();
-            assert_eq!(count, usize::from(is_ordinary), "{}", entry.id);
-        }
-    }
-
-    #[test]
-    fn every_listed_lesson_exists() {
-        for course in &COURSES {
-            let found: Vec<_> = course
-                .lessons()
-                .iter()
-                .map(|lesson| name(lesson.linux))
-                .collect();
-            assert_eq!(found, course.lesson_names);
-        }
+        self.runbook_length > 0
     }
 }

@@ -14,7 +14,6 @@
 
 mod achievement;
 mod catalog;
-mod course_table;
 mod courses;
 pub mod drill;
 mod each_command;
@@ -27,11 +26,12 @@ mod revised_goals;
 mod tally;
 
 pub use achievement::Achievement;
-pub use catalog::{Entry, Exercise, LESSON_FILES, LessonMismatch, SHELL_BASICS, catalog};
+pub use catalog::{
+    Entry, Exercise, LESSON_FILES, LessonMismatch, SHARED_SOURCE, SHELL_BASICS, catalog,
+};
 #[cfg(not(target_arch = "wasm32"))]
 pub use catalog::{built_in, lessons};
-pub use course_table::{COURSES, Course};
-pub use courses::CourseLesson;
+pub use courses::{COURSES, Course, CourseLesson};
 pub use dojo_lesson::{
     Block, Change, Checkpoint, ConditionalText, Document, EventPattern, Fact, Goal, Inline, Lesson,
     Note, Quantifier, Situation, Step, Stream, UserState, WorldChange,

@@ -9,6 +9,8 @@ mod compile;
 mod convert;
 mod fields;
 mod hosts;
+#[doc(hidden)]
+pub mod library;
 pub mod markdown;
 mod missing;
 mod problems;

@@ -17,7 +17,7 @@ pub use self::{
     secrets::Secret,
     variables::{Values, Variable},
 };
-use dojo_lab::course::{Course, Exercise, Lesson};
+use dojo_lab::course::{Course, Exercise, Lesson, catalog};
 use dojo_world::host::Flavour;
 
 /// The warning at the top of every runbook.
@@ -85,9 +85,10 @@ pub struct RunbookStep {
     pub guide: Option<String>,
 }
 
-/// Returns the part of an ID that a runbook's Linux and Windows versions share.
+/// Returns the name that a lesson's Linux and Windows runbooks share. A course's is its ID.
 fn name(id: &str) -> &str {
-    id.trim_end_matches("-linux").trim_end_matches("-windows")
+    let lesson = catalog().iter().find(|entry| entry.id == id);
+    lesson.map_or(id, |entry| entry.name())
 }
 
 impl Runbook {
@@ -99,14 +100,9 @@ impl Runbook {
 
     /// Returns the runbook for the built-in lesson or course `id`, if it has one.
     pub fn find(id: &str) -> Option<Self> {
-        let title = match Exercise::find(id) {
-            Some(exercise) => exercise.title().into_owned(),
-            None => Course::find(id)?.title.to_owned(),
-        };
-        let flavour = if id.ends_with("-windows") {
-            Flavour::Windows
-        } else {
-            Flavour::Linux
+        let (title, flavour) = match Exercise::find(id) {
+            Some(it) => (it.title().into_owned(), Flavour::find(it.entry.host)?),
+            None => (Course::find(id)?.title.to_owned(), Flavour::Linux),
         };
         library::assemble(id, title, flavour)
     }

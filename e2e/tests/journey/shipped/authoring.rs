@@ -8,7 +8,7 @@ use crate::page::Page;
 
 #[test]
 fn tests_that_generate_keys_run_in_the_page() {
-    let source = root().join("static/courses/first-key.toml");
+    let source = root().join("static/courses/work-with-keys/first-key.toml");
     let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let broken = directory.path().join("broken.toml");
     let text = fs::read_to_string(&source).expect("failed to read the lesson");

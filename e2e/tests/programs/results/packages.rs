@@ -8,7 +8,10 @@ use std::{
 };
 
 use dojo_e2e::real_programs;
-use hsm_dojo::course::{COURSES, catalog, drill::Level};
+use hsm_dojo::course::{
+    COURSES, catalog,
+    drill::{self, Level},
+};
 use serde_json::json;
 use tempfile::TempDir;
 
@@ -90,7 +93,7 @@ fn full_course_lists_every_lesson_in_catalog_order() {
     let lessons: Vec<_> = catalog()
         .iter()
         .map(|lesson| lesson.id)
-        .filter(|id| !id.starts_with("drill"))
+        .filter(|id| !drill::is_template(id))
         .collect();
     let manifest_names = ["imsmanifest.xml", "imsmanifest.xml", "cmi5.xml"];
     for (package, manifest_name) in PACKAGES.into_iter().zip(manifest_names) {

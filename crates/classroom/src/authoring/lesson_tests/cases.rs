@@ -42,7 +42,7 @@ impl<'a> Case<'a> {
 #[derive(Clone, Copy)]
 pub(super) struct Cases<'a> {
     pub authored: &'a LoadedLesson,
-    /// Whether to test the coach notes and situations that come from `shared.toml`.
+    /// Whether to test the shared coach notes and situations.
     pub include_shared: bool,
 }
 
@@ -249,7 +249,7 @@ impl<'a> Cases<'a> {
     }
 
     /// Returns the line number to report if a coach note or situation fails its test, or `None` to
-    /// skip the test. `line` is `None` for items defined in `shared.toml`.
+    /// skip the test. `line` is `None` for shared items.
     fn line_to_report(self, line: Option<usize>) -> Option<usize> {
         line.or(self.include_shared.then_some(0))
     }

@@ -61,7 +61,7 @@ pub struct LessonTests<'a> {
     pub failures: Vec<TestFailure>,
     /// The number of tests run so far, including failures.
     pub test_count: usize,
-    /// Whether to also test the lesson's coach notes and situations that come from `shared.toml`.
+    /// Whether to also test the shared coach notes and situations that the lesson includes.
     /// Defaults to `false`, because their examples are written for the built-in lessons.
     pub include_shared: bool,
 }

@@ -20,7 +20,7 @@ mod quorum;
 mod template;
 mod users;
 
-use dojo_lesson::{Inline, Lesson};
+use dojo_lesson::{Inline, Lesson, loader::library::LessonKind};
 
 pub use id::{DrillId, Level};
 
@@ -41,7 +41,9 @@ const SERVERS: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
 
 /// Returns `true` if `id` names one of the built-in lessons that serve as drill templates.
 pub fn is_template(id: &str) -> bool {
-    [TEMPLATE, COVERAGE, QUORUM, ACTIVATION, CLI_ACTIVATION].contains(&id)
+    super::catalog()
+        .iter()
+        .any(|entry| entry.id == id && entry.is(LessonKind::DrillTemplate))
 }
 
 /// Generates an easy, medium, or hard drill, which the learner solves with CMU. `template` must be

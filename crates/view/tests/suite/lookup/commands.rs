@@ -79,7 +79,7 @@ fn every_command_that_a_lesson_uses_has_an_example() {
     let mut missing = BTreeSet::new();
     let mut used = BTreeSet::new();
     let lessons = course::catalog().iter().flat_map(Entry::with_unaided);
-    for lesson in lessons.filter(|it| !it.id.starts_with("drill")) {
+    for lesson in lessons.filter(|it| !course::drill::is_template(it.id)) {
         for line in typed_lines(lesson.id) {
             for words in invocations(&line) {
                 match entry(&words) {
