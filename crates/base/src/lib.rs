@@ -29,6 +29,8 @@ pub mod reason;
 pub mod replay;
 pub mod saved;
 pub mod text;
+#[doc(hidden)]
+pub mod text_file;
 pub mod versions;
 
 /// The product name, as it appears in the simulator's own notices.

@@ -7,8 +7,7 @@ use std::{
 };
 
 use dojo_base::text::Meaning;
-use dojo_classroom::results::ReplayRunner;
-use dojo_lab::lab::{LINE_MAX, Lab};
+use dojo_lab::lab::{LINE_MAX, Lab, ReplayRunner};
 use dojo_view::runbook::Values;
 use dojo_world::host::{Preset, World};
 use serde::{Deserialize, Serialize};

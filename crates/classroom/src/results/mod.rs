@@ -8,8 +8,6 @@
 //! Verification doesn't involve a server or a secret. It shows that the inputs produce the claimed
 //! outcome and that the file wasn't edited by hand, but not who typed the inputs.
 
-#[cfg(not(target_arch = "wasm32"))]
-mod blocking;
 mod checksum;
 mod claim;
 mod class;
@@ -27,8 +25,6 @@ mod transcript;
 mod verify;
 mod warning;
 
-#[cfg(not(target_arch = "wasm32"))]
-pub use blocking::{BlockingRunner, run_blocking};
 pub use checksum::with_checksum;
 pub use claim::{Claim, ClaimIds, Mistake};
 pub use class::{CheckedResult, ClassReport, CommonMistake, LearnerRow};
@@ -36,6 +32,9 @@ pub use course::{
     CourseReport, CourseResult, CourseRow, LessonGrade, MissedQuestion, Submissions,
     course_gradebook_csv,
 };
+pub use dojo_lab::lab::ReplayRunner;
+#[cfg(not(target_arch = "wasm32"))]
+pub use dojo_lab::lab::{BlockingRunner, run_blocking};
 pub use file::{AttemptEntry, DatedAttempt, ExamEnd, NAME_MAX, ParsedResult, ResultFile, VERSION};
 pub use grade::{Grade, GradeOutcome, grades};
 pub use grade_override::{GradeOverride, StoredOverride};
@@ -45,7 +44,7 @@ pub use sample::sample_class;
 pub use spreadsheet::{csv, gradebook_csv};
 pub use summary::ExerciseSummary;
 pub use transcript::{TranscriptEntry, full_transcript, input_transcript};
-pub use verify::{ReplayRunner, VERIFICATION_DISCLAIMER, Verdict, check, verify};
+pub use verify::{VERIFICATION_DISCLAIMER, Verdict, check, verify};
 #[cfg(not(target_arch = "wasm32"))]
 pub use verify::{check_blocking, verify_blocking};
 pub use warning::{Warning, WarningKind};

@@ -3,14 +3,14 @@
 
 use std::{fmt, rc::Rc};
 
-use dojo_base::{
-    crypto::{Job, JobOutput},
-    text::escape_control,
-};
-use dojo_cluster::assets::Certificates;
+#[cfg(not(target_arch = "wasm32"))]
+use dojo_base::crypto::{Job, JobOutput};
+use dojo_base::text::escape_control;
 use dojo_lab::{
-    course::{Achievement, Exercise, LESSON_FILES, Lesson},
-    lab::{Attempt, Effect, FIRST_TERMINAL, Lab, RecordedInput, RecordingEntry, Start},
+    course::{Achievement, Exercise, Lesson},
+    lab::{
+        Attempt, Effect, FIRST_TERMINAL, Lab, RecordedInput, RecordingEntry, ReplayRunner, Start,
+    },
 };
 use dojo_view::view;
 
@@ -35,33 +35,6 @@ const MAX_REPLAY_COST: usize = 30_000;
 /// The cost of creating a lab for one attempt, expressed as an equivalent number of inputs. It
 /// counts toward [`MAX_REPLAY_COST`].
 const ATTEMPT_START_COST: usize = 50;
-
-/// The services that a front end provides while an attempt's recorded inputs are replayed.
-#[allow(
-    async_fn_in_trait,
-    reason = "replays run on one thread, so the futures needn't be `Send`"
-)]
-pub trait ReplayRunner {
-    /// Returns the certificates that the simulated HSMs use.
-    fn certificates(&self) -> &Rc<Certificates>;
-
-    /// Runs a cryptographic job. Returns `None` if the cryptography module isn't available.
-    async fn run(&mut self, job: &Job) -> Option<JobOutput>;
-
-    /// Loads another version of a result's lesson. If this returns `None`, attempts at that version
-    /// earn nothing. The default finds only the lessons that are embedded in this build.
-    async fn lesson(&mut self, exercise: Exercise) -> Option<Lesson> {
-        let (_, text) = LESSON_FILES
-            .iter()
-            .find(|(file, _)| *file == exercise.entry.file)?;
-        exercise.read_embedded(text).ok()
-    }
-
-    /// Yields to the front end after each input. Returning `false` cancels the replay.
-    async fn pause(&mut self) -> bool {
-        true
-    }
-}
 
 /// The outcome of verifying a result file.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -10,6 +10,8 @@
 //! [`Attempt`], which is replayed later to verify a result.
 
 mod between_commands;
+#[cfg(not(target_arch = "wasm32"))]
+mod blocking;
 mod chunked;
 pub mod chunks;
 mod copy_mistakes;
@@ -23,6 +25,7 @@ mod input;
 mod lesson;
 mod recording;
 mod revision;
+mod runner;
 mod save;
 pub mod staging;
 mod state;
@@ -34,6 +37,8 @@ mod undo;
 
 use std::rc::Rc;
 
+#[cfg(not(target_arch = "wasm32"))]
+pub use blocking::{BlockingRunner, run_blocking};
 pub use chunked::{ChunkedSave, is_chunked, referenced_chunks};
 pub use chunks::{ChunkKey, ChunkReader, ChunkWriter};
 pub use custom_lesson::{CUSTOM_ID_PREFIX, CustomLesson, TaskOptions};
@@ -51,6 +56,7 @@ pub use edits::FILE_MAX;
 pub use failure::FailedCommand;
 pub use input::{Input, LINE_MAX, LineError};
 pub use recording::{Attempt, Outcome, RecordedInput, RecordingEntry};
+pub use runner::ReplayRunner;
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
 pub use state::Start;
 pub use task_goals::GoalResult;

@@ -1,6 +1,6 @@
 //! Recognizes the file formats that can't be rehearsed, and says how to convert them.
 
-use dojo_classroom::exchange_file;
+use dojo_base::text_file;
 
 /// Decodes a runbook that's in UTF-8, or in UTF-16 with a byte order mark.
 ///
@@ -30,8 +30,8 @@ pub fn decode(bytes: &[u8]) -> Result<String, String> {
 }
 
 fn decode_text(bytes: &[u8]) -> Result<String, String> {
-    let text = exchange_file::decode_text(bytes).map_err(|error| {
-        let is_legacy_text = bytes.len() <= exchange_file::BYTES_MAX
+    let text = text_file::decode_text(bytes).map_err(|error| {
+        let is_legacy_text = bytes.len() <= text_file::BYTES_MAX
             && !bytes.contains(&0)
             && str::from_utf8(bytes).is_err();
         if is_legacy_text {

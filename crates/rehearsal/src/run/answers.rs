@@ -1,9 +1,8 @@
 //! Answers a command's prompts, from the runbook if it says what to enter.
 
 use dojo_base::program::InputKind;
-use dojo_classroom::results::ReplayRunner;
 use dojo_cluster::secret::Secret;
-use dojo_lab::lab::{Prompt, PromptKind};
+use dojo_lab::lab::{Prompt, PromptKind, ReplayRunner};
 
 use super::{StepRun, needs};
 use crate::{

@@ -4,8 +4,7 @@ use dojo_base::{
     event::{Clue, Rejection, ToolEvent},
     reason::Reason,
 };
-use dojo_classroom::results::ReplayRunner;
-use dojo_lab::lab::{Lab, TerminalId};
+use dojo_lab::lab::{Lab, ReplayRunner, TerminalId};
 use dojo_machine::files::FileError;
 
 use super::{

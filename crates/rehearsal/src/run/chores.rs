@@ -1,12 +1,12 @@
 //! Stands in for three setup tasks that guides often leave to the console or describe in prose.
 //! Without them, nothing after cluster creation could be tested.
 
-use dojo_classroom::results::ReplayRunner;
 use dojo_cluster::{
     client::SDK_PORT,
     cloud::ClusterState,
     service::network::{INSTANCE, REGION},
 };
+use dojo_lab::lab::ReplayRunner;
 use dojo_world::host::Flavour;
 
 use super::{

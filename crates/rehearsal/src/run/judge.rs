@@ -1,9 +1,8 @@
 //! Decides whether a command succeeded, and explains why if it didn't.
 
 use dojo_base::{console::TIME_SKIPPED, event::Rejection, reason::Reason};
-use dojo_classroom::results::ReplayRunner;
 use dojo_cluster::{cmu, kmu};
-use dojo_lab::course::Scene;
+use dojo_lab::{course::Scene, lab::ReplayRunner};
 
 use super::{StepRun, blame::has_file, coach, outside};
 use crate::{

@@ -20,8 +20,7 @@ use std::{
 };
 
 use dojo_base::{event::ToolEvent, program::InputKind, text::MASK};
-use dojo_classroom::results::ReplayRunner;
-use dojo_lab::lab::{Input, Lab, LineError, TerminalId};
+use dojo_lab::lab::{Input, Lab, LineError, ReplayRunner, TerminalId};
 use dojo_world::host::Tool;
 
 pub(crate) use self::ledger::{Problem, StepRecord, Subject};

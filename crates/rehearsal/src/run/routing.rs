@@ -2,9 +2,8 @@
 
 use std::rc::Rc;
 
-use dojo_classroom::results::ReplayRunner;
 use dojo_cluster::{cloudhsm_cli, cmu, hsm::Client, kmu, service::network::REGION};
-use dojo_lab::lab::{Driver, FIRST_TERMINAL, Lab, Start, TerminalId};
+use dojo_lab::lab::{Driver, FIRST_TERMINAL, Lab, ReplayRunner, Start, TerminalId};
 use dojo_world::host::{Flavour, MachineId, Preset, Tool, World};
 
 use super::{Created, Indirect, Ledger, Need, State, StepRun};

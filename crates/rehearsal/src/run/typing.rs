@@ -7,8 +7,7 @@ use dojo_base::{
     program::{FileFailure, InputKind},
     text::{Meaning, escape_control},
 };
-use dojo_classroom::results::ReplayRunner;
-use dojo_lab::lab::{Driver, Effect, Input};
+use dojo_lab::lab::{Driver, Effect, Input, ReplayRunner};
 use dojo_world::host::Session;
 
 use super::StepRun;

@@ -1,8 +1,7 @@
 //! Waits for AWS after each command, and warns if the runbook doesn't tell its reader to.
 
-use dojo_classroom::results::ReplayRunner;
 use dojo_cluster::service::Account;
-use dojo_lab::lab::Input;
+use dojo_lab::lab::{Input, ReplayRunner};
 
 use super::{State, StepRun};
 use crate::{Step, syntax};

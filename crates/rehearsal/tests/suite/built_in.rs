@@ -1,6 +1,6 @@
 //! Rehearses the runbooks that the app offers for download.
 
-use dojo_classroom::results::run_blocking;
+use dojo_lab::lab::run_blocking;
 use dojo_rehearsal::{Action, Report, Status, Verdict};
 use dojo_test_lab::runbook::{PASSWORDS, VALUES, all_runbooks, starting_point};
 use dojo_view::runbook::Runbook;

@@ -11,8 +11,7 @@ mod starting;
 mod values;
 mod verdicts;
 
-use dojo_classroom::results::run_blocking;
-use dojo_lab::lab::{Lab, Start};
+use dojo_lab::lab::{Lab, Start, run_blocking};
 use dojo_rehearsal::{Plan, Rehearsal, Report, Status};
 use dojo_world::host::{Flavour, Preset, World};
 
