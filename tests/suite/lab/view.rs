@@ -10,7 +10,7 @@ use hsm_dojo::{
     cloudhsm_cli::{self, role_name},
     cmu,
     host::{ClientFiles, Flavour, Preset, Software},
-    hsm::{AuditLog, Hsm, UserType},
+    hsm::{AuditChunk, AuditLog, Hsm, UserType},
     hsm_text::user_type_name,
     lab::{Input, Lab, Start},
     view::{self, AuditFilter, Diagram, Login, Pulses},
@@ -324,6 +324,21 @@ fn co_and_pco_with_the_same_name_get_separate_rows() {
     let lab = builder.lab();
     assert_eq!(view::users(lab.world().cluster.current(), "").len(), 2);
     assert_user_table_matches(&lab);
+}
+
+#[test]
+fn audit_log_shows_the_records_that_remain_after_compaction() {
+    let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
+    let cluster = world.cluster.current_mut();
+    cluster.update_hsm("10.0.2.9", |hsm| {
+        hsm.log_in_elsewhere(world.clock, UserType::Co, "admin")
+            .unwrap();
+        hsm.attach_sealed(vec![AuditChunk::placeholder()]);
+    });
+
+    let logs = cluster.nodes().iter().map(|node| node.hsm().audit_log());
+    let (rows, _) = view::audit(cluster, &AuditFilter::default(), usize::MAX);
+    assert_eq!(rows.len(), logs.flat_map(AuditLog::iter).count());
 }
 
 #[test]

@@ -359,15 +359,8 @@ fn compaction_keeps_newest_records_of_very_long_log() {
             .last()
     );
 
-    let (rows, _) = dojo_view::view::audit(
-        reopened.cluster.current(),
-        &dojo_view::view::AuditFilter::default(),
-        usize::MAX,
-    );
-    assert!(
-        rows.len() >= records_kept,
-        "the remaining records should be viewable"
-    );
+    let newest = log.since(log.len() - records_kept);
+    assert_eq!(newest.count(), records_kept);
 }
 
 #[test]
