@@ -41,10 +41,8 @@ pub mod private_keys;
 pub mod settings;
 mod state;
 mod state_file;
-mod store_error;
 
-pub use error::{FileError, StateError};
+pub use error::{FileError, StateError, StoreError};
 pub use origin::Origin;
 pub use state::{SharedWorld, State};
 pub use state_file::{FileLock, ProcessSlot, StateFile};
-pub use store_error::StoreError;
