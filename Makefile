@@ -45,7 +45,8 @@ REMAP_PATHS := $(shell printf '%s\037%s' \
 .PHONY: help setup serve test lint test-e2e build single scorm pkcs11 dist quick check check-docs test-native test-web \
 	test-programs test-plain test-journey test-release test-shipped audit test-firefox test-webkit test-long test-opentofu \
 	test-java test-valgrind oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools \
-	check-compatibility save-release serve-tools compile-app compile-release compile-xtask test-runner test-development test-fast-signing
+	check-compatibility check-repository save-release serve-tools compile-app compile-release compile-xtask test-runner \
+	test-development test-fast-signing
 
 help:
 	@awk -F ':.*## ' '/^### / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
@@ -78,7 +79,7 @@ test-runner:
 	@scripts/setup wasm-bindgen-test-runner
 
 needs.lint = cargo-deny shellcheck python-linters
-lint: setup ## Check formatting, Clippy's lints, scripts, dependency licenses, and compatibility
+lint: setup ## Check formatting, Clippy's lints, scripts, docs, dependency licenses, and compatibility
 	cargo fmt --all --check
 	scripts/lint-scripts
 	cargo deny --locked --workspace check bans licenses sources
@@ -86,7 +87,7 @@ lint: setup ## Check formatting, Clippy's lints, scripts, dependency licenses, a
 	@# --all-targets omits the tests that have `test = false`.
 	cargo clippy --locked --workspace --features dojo-e2e/bench --test '*' -- -D warnings
 	cargo clippy --locked --target $(WASM) --package hsm-dojo --package dojo-worker --bins --test browser -- -D warnings
-	@$(MAKE) check-compatibility
+	@$(MAKE) check-repository check-compatibility
 
 needs.test-e2e = $(needs.test-programs) $(needs.test-release)
 test-e2e: setup ## Run the tests that need outside programs, the release build, or other browsers
@@ -153,6 +154,10 @@ RELEASED_NAMES = cargo test --quiet --locked --tests -- released_command_line re
 check-compatibility: setup ## Check the Rust API, options, and output fields against the latest release
 	$(XTASK) api
 	$(RELEASED_NAMES)
+
+# Without --package, this reuses what `cargo test` compiled.
+check-repository: setup ## Check the docs' links and tables, citations, and the project's own lint rules
+	cargo test --quiet --locked --test repository
 
 test-native: setup ## Run `cargo test`
 	cargo test --locked

@@ -21,11 +21,13 @@ mod lessons;
 mod models;
 mod native;
 mod released;
-mod repository;
 mod results;
 mod saving;
 mod serve;
 mod shell;
+// On macOS, the script would also find the browsers in /Applications.
+#[cfg(target_os = "linux")]
+mod system_packages;
 mod tools;
 
 use dojo_test_support as support;

@@ -10,3 +10,4 @@ mod replay;
 mod rewording;
 mod tampering;
 mod tickets;
+mod version_digest;

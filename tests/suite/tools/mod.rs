@@ -4,6 +4,7 @@
 //! [`transcript_files`]. The other modules each cover one feature or one kind of failure. Key
 //! management has its own tests in [`crate::keys`].
 
+mod activation_page;
 mod bad_input;
 mod cloudhsm_cli;
 mod configure;

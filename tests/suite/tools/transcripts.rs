@@ -1,8 +1,4 @@
 //! Tests CMU's exact output against the AWS activation page and the transcripts in the reference.
-//!
-//! `repository/activation_page.rs` searches this file's source for every line of the activation
-//! page. That check relies on the names of the two activation tests, the `activation` function, and
-//! the constants they use.
 
 use hsm_dojo::{
     host::{Flavour, Preset},

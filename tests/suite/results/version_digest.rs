@@ -1,15 +1,19 @@
 //! Checks that the version digest in a result file covers every file compiled into the simulator,
 //! and none of its tests.
 
-use std::fs;
+use std::{fs, path::Path};
 
 use regex_lite::Regex;
 
-use super::helpers::{has_extension, read, root};
+use crate::support::root;
 
 // This module is part of a build script, so there's no library to import it from.
 #[path = "../../../crates/classroom/source_digest.rs"]
 mod source_digest;
+
+fn is_rust(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension == "rs")
+}
 
 #[test]
 fn every_included_file_is_part_of_the_digest() {
@@ -18,7 +22,7 @@ fn every_included_file_is_part_of_the_digest() {
     let include = Regex::new(r#"include(?:_str|_bytes)?!\(\s*"([^"]+)""#).unwrap();
 
     let mut included = Vec::new();
-    for source in files.iter().filter(|path| has_extension(path, "rs")) {
+    for source in files.iter().filter(|path| is_rust(path)) {
         let text = fs::read_to_string(source).unwrap();
         // The regular expression is slow, so skip the files that can't match.
         if !["include!", "include_"]
@@ -51,8 +55,8 @@ fn a_module_is_left_out_exactly_when_it_is_test_only() {
     assert!(!files.contains(&root().join("crates/cluster/tests/suite/main.rs")));
 
     let mut test_modules = 0;
-    for parent in files.iter().filter(|path| has_extension(path, "rs")) {
-        let text = read(parent);
+    for parent in files.iter().filter(|path| is_rust(path)) {
+        let text = fs::read_to_string(parent).unwrap();
         for (previous, line) in text.lines().zip(text.lines().skip(1)) {
             let words: Vec<_> = line.split(' ').collect();
             let [.., "mod", name] = words[..] else {

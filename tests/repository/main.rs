@@ -1,13 +1,15 @@
 //! Checks on the repository itself, such as links in the docs, citations in comments, and lock
 //! files.
 
-mod activation_page;
+#![cfg(not(target_arch = "wasm32"))]
+#![allow(
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "these checks read files, unlike the simulator"
+)]
+
 mod citations;
 mod docs;
 mod helpers;
 mod inferred_messages;
-// On macOS, the script would also find the browsers in /Applications.
-#[cfg(target_os = "linux")]
-mod system_packages;
 mod tidy;
-mod version_digest;

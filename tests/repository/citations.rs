@@ -255,7 +255,7 @@ fn every_cited_section_exists() {
     let mut citation_count = 0;
     for (path, source) in files_with_comments() {
         // The examples in this file cite sections that don't exist.
-        if path.ends_with("suite/repository/citations.rs") {
+        if path.ends_with("tests/repository/citations.rs") {
             continue;
         }
 

@@ -2,10 +2,10 @@
 
 use std::fs;
 
-use super::helpers::root;
 use crate::support::{
     assert_contains, assert_not_contains,
     native::{NativeEnv, RunOutput, assert_status},
+    root,
 };
 
 const DEBIAN: &str = "ID=debian\n";
