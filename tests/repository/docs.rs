@@ -7,10 +7,7 @@ use std::{
 };
 
 use dojo_lesson::{EVENTS, FACTS, Fact, FactKind};
-use hsm_dojo::{
-    authoring::{self, LessonTests, TEMPLATE},
-    course,
-};
+use hsm_dojo::course;
 
 use super::helpers::{has_extension, read, root};
 
@@ -151,35 +148,6 @@ fn every_fact_and_event_is_listed_with_its_fields() {
         )
     });
     assert_eq!(table_rows(&text, "| Event |", 3), events.collect());
-}
-
-#[test]
-fn lesson_can_use_every_documented_shared_id() {
-    let text = read("docs/lesson-format.md");
-    let rows = text
-        .lines()
-        .skip_while(|line| !line.starts_with("| Topic | IDs |"))
-        .take_while(|line| !line.is_empty());
-    let ids: Vec<_> = rows
-        .flat_map(|row| row.split('`').skip(1).step_by(2))
-        .collect();
-    assert!(ids.len() > 30);
-
-    let shared_line = TEMPLATE
-        .lines()
-        .find(|line| line.starts_with("shared"))
-        .unwrap();
-    let lesson = authoring::load(
-        "x",
-        &TEMPLATE.replace(shared_line, &format!("shared = {ids:?}")),
-    )
-    .unwrap();
-    assert!(
-        LessonTests::new(&lesson, None, None)
-            .run_all()
-            .failures
-            .is_empty()
-    );
 }
 
 #[test]

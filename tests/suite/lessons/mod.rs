@@ -33,6 +33,7 @@ mod questions;
 mod random_input;
 mod revisions;
 mod saved_partway;
+mod shared;
 mod show_me;
 mod staging;
 mod step_questions;

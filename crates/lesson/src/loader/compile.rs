@@ -151,22 +151,37 @@ impl Source<'_> {
 
         let situation_ids = shared.situations.iter().map(|situation| &situation.id);
         let note_ids = shared.coach.iter().map(|note| &note.id);
-        let available: BTreeSet<_> = situation_ids
+        let mut available: BTreeSet<_> = situation_ids
             .chain(note_ids)
             .map(|id| id.get_ref().as_str())
             .collect();
+        for group in &shared.groups {
+            let name = group.id.get_ref();
+            for id in without_spans(&group.includes) {
+                if !available.contains(id.as_str()) {
+                    let message = format!("the group \"{name}\" includes an unknown ID, \"{id}\"");
+                    shared_file.error(group.id.span(), &message);
+                }
+            }
+            available.insert(name);
+        }
         for id in &raw.shared {
             let name = id.get_ref().as_str();
             if !available.contains(name) {
                 let message = format!(
-                    "shared: there's no built-in note or situation with the ID \"{name}\"{}",
+                    "shared: there's no built-in note, situation, or group with the ID \"{name}\"{}",
                     did_you_mean(name, available.iter().copied())
                 );
                 self.error(id.span(), &message);
             }
         }
 
-        let included = without_spans(&raw.shared);
+        let mut included = without_spans(&raw.shared);
+        for group in shared.groups.iter().rev() {
+            if included.contains(group.id.get_ref()) {
+                included.extend(without_spans(&group.includes));
+            }
+        }
         shared
             .situations
             .retain(|situation| included.contains(situation.id.get_ref()));

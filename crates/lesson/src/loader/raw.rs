@@ -100,7 +100,7 @@ pub(super) struct RawLesson {
     pub next: Option<Spanned<String>>,
     /// For a CMU lesson, the ID of the built-in lesson that does the same job with CloudHSM CLI.
     pub current_tool_version: Option<Spanned<String>>,
-    /// The IDs of built-in coach notes and situations to include.
+    /// The built-in coach notes and situations to include, by ID or by group.
     #[serde(default)]
     pub shared: Vec<Spanned<String>>,
     /// Turns on the damage check, and lists the damage that the lesson intends, such as
@@ -153,6 +153,18 @@ pub(super) struct RawShared {
     pub coach: Vec<RawNote>,
     #[serde(default)]
     pub keys: Vec<RawKey>,
+    #[serde(default)]
+    pub groups: Vec<RawGroup>,
+}
+
+/// A name for several shared notes and situations.
+#[derive(Deserialize)]
+#[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct RawGroup {
+    pub id: Spanned<String>,
+    /// The IDs of notes, situations, and earlier groups.
+    pub includes: Vec<Spanned<String>>,
 }
 
 /// A crypto officer's sample key pair, which lessons can refer to by name.
