@@ -155,7 +155,9 @@ fn a_changed_runbook_gets_a_new_version() {
             to_hex(&digest[..4])
         )
     };
-    let current: String = all_runbooks().iter().map(line).collect();
+    let mut lines: Vec<_> = all_runbooks().iter().map(line).collect();
+    lines.sort();
+    let current = lines.concat();
     assert!(
         current == include_str!("versions.txt"),
         "If a changed runbook's version has been released, increase it and update the changelog. \
