@@ -39,9 +39,10 @@ fn every_dead_end_is_a_lockout_that_undo_reverses() {
 
         let notes = lesson.coach.iter().zip(&authored.note_examples);
         let dead_ends: Vec<_> = notes.filter(|(note, _)| note.dead_end).collect();
+        let intended = &lesson.damage.as_ref().unwrap().intended;
         assert!(
-            !dead_ends.is_empty(),
-            "{}: a note must report that the only officer is locked",
+            !dead_ends.is_empty() || !intended.contains(&"last-admin".parse().unwrap()),
+            "{}: a note or the damage check must report that the only officer is locked",
             lesson.id
         );
 

@@ -52,6 +52,30 @@ fn only_a_guided_lesson_without_its_own_note_volunteers() {
 }
 
 #[test]
+fn the_catalog_explains_a_lessons_likely_errors() {
+    let sign =
+        "crypto sign ecdsa --key-filter attr.label=invoices --hash-function sha256 --data hello";
+    let share = "key share --filter attr.label=invoices --username bob --role crypto-user";
+    let create = "user create --username user1 --role crypto-user --password password1";
+    let tail = "aws logs tail {cluster}";
+    for (id, lines, advice) in [
+        ("read-logs", ["^connect", tail], "/aws/cloudhsm/"),
+        ("who-may-use-a-key", ["^before use", sign], "--data-path"),
+        ("who-may-use-a-key", ["^before use", share], "be shared"),
+        (
+            "quorum-cloudhsm-cli",
+            ["^before token", create],
+            "--approval",
+        ),
+    ] {
+        let mut terminal = Terminal::lesson(id);
+        terminal.play(&lines);
+        let diagnosis = Explainer::default().volunteer(&terminal.lab).expect(id);
+        assert!(diagnosis.cause.fix.contains(advice), "{diagnosis:?}");
+    }
+}
+
+#[test]
 fn an_exam_has_no_diagnosis() {
     let mut start = Start::lesson(Exercise::find("activate-linux").unwrap(), 1).unwrap();
     start.exam = Some(30);
