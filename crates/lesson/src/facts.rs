@@ -10,8 +10,9 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use crate::{
-    AwsFact, BackupState, ClientKind, ClusterOrigin, CmuMode, Comparison, Count, KeyPurpose,
-    Milestone, Place, PromptName, Resource, ReviewCheck, ReviewStatus, Traffic, UserKind,
+    AwsFact, BackupState, ClientKind, ClientSetting, ClusterOrigin, CmuMode, Comparison, Count,
+    KeyPurpose, Milestone, Place, PromptName, Resource, ReviewCheck, ReviewStatus, Traffic,
+    UserKind,
     events::{suggestion, unknown_field},
     parse_value,
 };
@@ -343,6 +344,14 @@ pub enum Fact {
     },
     /// If this client were started now, it could connect, log in, and use a key.
     ClientWorks(ClientKind),
+    /// The client instance has the program or library with this name.
+    Installed(String),
+    /// A setting is on for any cluster in a client's configuration.
+    Setting(ClientKind, ClientSetting),
+    /// The home directory on the learner's local computer has a file with this name.
+    LocalFile(String),
+    /// The lab's Region has a number of backups of clusters other than the original one.
+    TestBackups(Count),
 }
 
 /// The HSMs on which a fact must be true. Lesson files set this with the `on` field.
@@ -580,6 +589,18 @@ pub static FACTS: &[FactKind] = &[
     kind("client-works", &["is"], |fields| {
         Ok(Fact::ClientWorks(fields.one_of("is")?))
     }),
+    kind("installed", &["name"], |fields| {
+        Ok(Fact::Installed(fields.text("name")?))
+    }),
+    kind("setting", &["client", "is"], |fields| {
+        Ok(Fact::Setting(
+            fields.one_of("client")?,
+            fields.one_of("is")?,
+        ))
+    }),
+    kind("local-file", &["name"], |fields| {
+        Ok(Fact::LocalFile(fields.text("name")?))
+    }),
     kind("certificate-right", &[], |_| Ok(Fact::CertificateInstalled)),
     kind("trust-anchor", &["at"], |fields| {
         Ok(Fact::TrustAnchor(fields.text("at")?))
@@ -680,6 +701,9 @@ pub static FACTS: &[FactKind] = &[
                 .unwrap_or(BackupState::Ready),
             count: fields.count("count")?,
         }))
+    }),
+    kind("test-backups", &["count"], |fields| {
+        Ok(Fact::TestBackups(fields.count("count")?))
     }),
     kind("key-store", &["name", "state"], |fields| {
         Ok(Fact::Aws(AwsFact::KeyStore {

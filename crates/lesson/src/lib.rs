@@ -43,7 +43,8 @@ pub use review::{ReviewCheck, ReviewStatus};
 pub use setup::{CertificateProblem, ClusterOrigin, Milestone, Stage};
 pub use spelling::did_you_mean;
 pub use values::{
-    ClientKind, CmuMode, Comparison, KeyPurpose, Place, PromptName, UserKind, parse_value,
+    ClientKind, ClientSetting, CmuMode, Comparison, KeyPurpose, Place, PromptName, UserKind,
+    parse_value,
 };
 
 #[doc(hidden)]

@@ -84,6 +84,20 @@ pub enum KeyPurpose {
     Login,
 }
 
+/// An option in a Client SDK 5 configuration file that's off by default.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
+)]
+#[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
+#[non_exhaustive]
+pub enum ClientSetting {
+    /// Allows keys that exist on only one HSM.
+    SkipAvailabilityCheck,
+    /// Allows ECDSA with a hash function that's weaker than the key.
+    AllowWeakHashes,
+}
+
 /// The machine that a terminal's commands run on.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,

@@ -87,6 +87,22 @@ fn command_lists_every_error_and_passes_despite_warnings() {
 }
 
 #[test]
+fn fields_that_have_no_effect_load_with_a_warning() {
+    for (field, value, neighbor) in [
+        ("prerequisites", "['A cluster.']", "minutes ="),
+        ("expect", "'success'", "goal ="),
+        ("on_failure", "'Stop.'", "goal ="),
+        ("lab_only", "true", "goal ="),
+    ] {
+        let text = TEMPLATE.replacen(neighbor, &format!("{field} = {value}\n{neighbor}"), 1);
+        let (status, printed) = run_lesson_command(&text, &["check", "x.toml"]);
+        assert_eq!(status, 0, "{printed}");
+        let warning = format!("{field}: this field has no effect");
+        assert!(printed.contains(&warning), "{printed}");
+    }
+}
+
+#[test]
 fn one_sentence_fields_get_markdown_warnings_too() {
     let text = TEMPLATE
         .replacen("goal = {", "goal = { because = \"~~Not~~ yet.\",", 1)

@@ -26,6 +26,7 @@ mod hosts;
 mod library;
 mod loader_errors;
 mod lockout;
+mod milestones;
 mod playing;
 mod presentation;
 mod production_course;

@@ -54,6 +54,7 @@ impl Source<'_> {
 
     fn build(&self, raw: &RawLesson, shared_file: &Source) -> LoadedLesson {
         self.check_top_level_fields(raw);
+        self.warn_about_unused_fields(raw);
         let shared = self.load_shared(raw, shared_file);
         let step_ids: StepIds = raw.progress_ids().map(|id| id.get_ref().as_str()).collect();
 
@@ -139,6 +140,22 @@ impl Source<'_> {
             self.check_choice(view, "shows", &["audit", "picture"]);
         }
         self.check_unique(raw.progress_ids(), "steps.id");
+    }
+
+    /// Warns about fields that are accepted only so that existing files still load.
+    fn warn_about_unused_fields(&self, raw: &RawLesson) {
+        let warn = |field: &str, at: Option<&Spanned<String>>| {
+            if let Some(at) = at {
+                let message = format!("{field}: this field has no effect, so you can remove it");
+                self.warn(at.span(), &message);
+            }
+        };
+        warn("prerequisites", raw.prerequisites.first());
+        for step in &raw.steps {
+            warn("steps.expect", step.expect.as_ref());
+            warn("steps.on_failure", step.on_failure.as_ref());
+            warn("steps.lab_only", step.lab_only.then_some(&step.id));
+        }
     }
 
     /// Parses the shared file and keeps only the notes and situations that the lesson includes.

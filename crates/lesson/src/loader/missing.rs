@@ -98,6 +98,9 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
             format!("The password for `{name}` isn't enclosed in angle brackets.")
         }
         Fact::ClientWorks(client) => format!("{} can't use the cluster.", client.title()),
+        Fact::Installed(name) => format!("`{name}` isn't installed."),
+        Fact::LocalFile(name) => format!("Your local home directory doesn't have `{name}`."),
+        Fact::TestBackups(count) => format!("The number of test backups must be {count}."),
         Fact::Region(region) => format!("The cluster isn't in `{region}`."),
         Fact::CliVersion(version) => format!("CloudHSM CLI {version} isn't installed."),
         Fact::PasswordIsWellKnown { name } => format!("`{name}` has no well-known password."),
@@ -227,6 +230,7 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         | Fact::OfCluster(..)
         | Fact::FileDigest { .. }
         | Fact::PrivateKey(_)
+        | Fact::Setting(..)
         | Fact::Certificate { .. }
         | Fact::InCluster(..)
         | Fact::Review { .. }

@@ -93,7 +93,7 @@ pub(super) struct RawLesson {
     /// Offers the production readiness review during the lesson and at the end.
     #[serde(default)]
     pub review: bool,
-    /// What someone needs before they follow the steps on a real cluster, one sentence each.
+    /// Deprecated. This field has no effect.
     #[serde(default)]
     pub prerequisites: Vec<Spanned<String>>,
     /// The ID of the built-in lesson to suggest next.
@@ -337,11 +337,11 @@ pub(super) struct RawStep {
     pub explanation: Option<Spanned<String>>,
     /// A question to ask after the step is completed, before its explanation is shown.
     pub question: Option<RawStepQuestion>,
-    /// Text that the solution prints. HSM Dojo doesn't display it.
+    /// Deprecated. This field has no effect.
     pub expect: Option<Spanned<String>>,
-    /// What to do if the step fails on a real cluster, in Markdown. HSM Dojo doesn't display it.
+    /// Deprecated. This field has no effect.
     pub on_failure: Option<Spanned<String>>,
-    /// Marks a step that makes sense only in the lab. This has no effect.
+    /// Deprecated. This field has no effect.
     #[serde(default)]
     pub lab_only: bool,
     /// Extra instructions that appear only while a condition is true.

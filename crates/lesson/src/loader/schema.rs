@@ -44,6 +44,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("by", "The logged-in user who made the change."),
     ("check", "The ID of a check in the readiness review."),
     ("class", "The key class: `secret`, `public`, or `private`."),
+    ("client", "The client: `cli` or `pkcs11`."),
     (
         "cluster",
         "The cluster to check instead of the current one: `original`, `restored`, or `newest`.",

@@ -120,6 +120,10 @@ impl dojo_lesson::FactSource for Scene<'_> {
             Fact::ClientWorks(client) => registry::probe(world, cluster)
                 .iter()
                 .any(|report| report.works() && *client == report.component().into()),
+            Fact::Installed(name) => files.has_program(name),
+            Fact::Setting(client, setting) => account::is_set(world, *client, *setting),
+            Fact::LocalFile(name) => account::has_local_file(world, name),
+            Fact::TestBackups(count) => count.contains(world.test_backups().count()),
             Fact::CertificateInstalled => world.has_correct_certificate_for(cluster),
             Fact::TrustAnchor(path) => world.has_trust_anchor_for(cluster, path),
             Fact::Copied { path, directory } => files.has_copy(path, directory),

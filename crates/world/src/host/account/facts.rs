@@ -10,13 +10,12 @@ use dojo_cluster::{
         network::{DEFAULT_GROUP, RDP_PORT, REGION, SSH_PORT, Subnet},
     },
 };
-use dojo_lesson::Milestone;
+use dojo_lesson::{ClientKind, ClientSetting, Milestone};
 use dojo_machine::files::Entry;
 
 use super::ca_files::{certificates, is_ca_copied, is_certificate_copied, is_key_kept};
 use crate::host::{
-    ClientConfig, ClientEntry, ClientPaths, Flavour, MachineId, World,
-    client::install::PKCS11_LIBRARY,
+    ClientConfig, ClientEntry, ClientPaths, Flavour, World, client::install::PKCS11_LIBRARY,
 };
 
 /// Returns `true` if the cluster setup `milestone` is currently met. A milestone can become unmet
@@ -81,7 +80,9 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
         },
         Milestone::CaKeyKept => is_key_kept(world, cluster),
         Milestone::OriginalBackupDeleted => is_original_backup_deleted(world),
-        Milestone::CaCopyInPlace => is_ca_copy_in_place(world),
+        Milestone::CaCopyInPlace => {
+            has_local_file(world, "customerCA.key") && has_local_file(world, "customerCA.crt")
+        }
         Milestone::RequestSaved => identity.is_some_and(|identity| is_saved(identity.csr)),
         Milestone::RequestInPlace => identity
             .zip(cluster_file("ClusterCsr.csr"))
@@ -157,10 +158,10 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
         Milestone::Pkcs11Configured => {
             world.is_sdk_5_configured(cluster, dojo_pkcs11::config::PATH)
         }
-        Milestone::Pkcs11AvailabilityChecked => !has_entry(
+        Milestone::Pkcs11AvailabilityChecked => !is_set(
             world,
-            dojo_pkcs11::config::PATH,
-            &ClientEntry::skips_availability_check,
+            ClientKind::Pkcs11,
+            ClientSetting::SkipAvailabilityCheck,
         ),
     }
 }
@@ -205,11 +206,24 @@ fn is_original_backup_deleted(world: &World) -> bool {
     })
 }
 
-fn is_ca_copy_in_place(world: &World) -> bool {
-    let laptop = world.machine(MachineId::Laptop);
-    ["customerCA.key", "customerCA.crt"]
-        .iter()
-        .all(|name| laptop.files.find(&laptop.home.join(name), "root").is_ok())
+/// Returns `true` if the home directory on the learner's local computer has `name`.
+pub fn has_local_file(world: &World, name: &str) -> bool {
+    let laptop = &world.laptop;
+    laptop.files.find(&laptop.home.join(name), "root").is_ok()
+}
+
+/// Returns `true` if `setting` is on for any cluster in `client`'s configuration.
+pub fn is_set(world: &World, client: ClientKind, setting: ClientSetting) -> bool {
+    let path = match client {
+        ClientKind::Cli => world.instance.flavour.cli_config(),
+        ClientKind::Pkcs11 => dojo_pkcs11::config::PATH,
+        _ => return false,
+    };
+    has_entry(world, path, &|entry| match setting {
+        ClientSetting::SkipAvailabilityCheck => entry.skips_availability_check(),
+        ClientSetting::AllowWeakHashes => entry.allows_weak_hashes(),
+        _ => false,
+    })
 }
 
 fn has_key_at_home(world: &World) -> bool {

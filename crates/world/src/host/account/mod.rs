@@ -20,7 +20,7 @@ use dojo_lesson::ClusterOrigin;
 pub use self::facts::is_signed;
 pub use self::{
     ca_files::{has_certificate, has_private_key},
-    facts::{certifies_hsm_key, has_reached, is_customer_ca},
+    facts::{certifies_hsm_key, has_local_file, has_reached, is_customer_ca, is_set},
     placeholders::{placeholder_value, placeholder_value_of},
     staging::complete_stage,
 };
@@ -129,7 +129,7 @@ impl World {
 
     /// Iterates over the undeleted backups in the lab's Region that aren't the original cluster's,
     /// newest first.
-    fn test_backups(&self) -> impl Iterator<Item = &Backup> {
+    pub fn test_backups(&self) -> impl Iterator<Item = &Backup> {
         let mut records = self
             .account()
             .into_iter()
