@@ -28,7 +28,7 @@ pub trait WalkThroughTerminal {
 pub fn section(number: u8) -> String {
     let text = std::fs::read_to_string(crate::root().join("docs/reference/host.md")).unwrap();
     let (_, section) = text
-        .split_once(&format!("\n## {number}. Golden walk-through, "))
+        .split_once(&format!("\n## {number}. End-to-end walkthrough on "))
         .unwrap();
     section.split("```").nth(1).unwrap().trim().to_owned()
 }

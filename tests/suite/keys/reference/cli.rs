@@ -406,7 +406,9 @@ fn replay_replication(examples: &mut PendingExamples) {
 #[test]
 fn reference_lists_exactly_the_inferred_messages() {
     let text = reference("cloudhsm-cli-keys");
-    let (_, table) = text.split_once("The ledger of the texts").unwrap();
+    let (_, table) = text
+        .split_once("This table lists the inferred messages")
+        .unwrap();
     let documented: BTreeSet<_> = table
         .lines()
         .filter_map(|row| Some(row.strip_prefix("| `")?.split_once("` |")?.0))
