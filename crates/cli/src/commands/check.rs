@@ -112,7 +112,7 @@ pub(crate) const FORMS: &[(&str, &str)] = &[
     ),
     (
         "no-ingress SOURCE [ports PORTS] [group ID]",
-        "No rule opens any of the ports to SOURCE or to a CIDR block that contains it",
+        "None of the ports is open to all of SOURCE, by one rule or several together",
     ),
     (
         "group-attached [ID]",

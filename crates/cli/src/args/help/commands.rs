@@ -80,7 +80,7 @@ fn install_description() -> Page {
              files in 'etc'. The command never overwrites a file that it didn't create.",
         ),
         Block::text(
-            "On Linux, a 'lib' directory next to 'etc' gets a link to the PKCS #11 library, \
+            "On Linux, a 'lib' directory next to 'etc' gets a copy of the PKCS #11 library, \
              libcloudhsm_pkcs11.so, if the library was installed with hsm-dojo.",
         ),
     ]
@@ -290,10 +290,10 @@ pub(super) fn tool_description(tool: Tool) -> Page {
              state file with 'hsm-dojo init --kmu-wording late'.",
         ],
         Tool::Aws => &[
-            "HSM Dojo simulates the cloudhsmv2 commands, plus the ec2, kms, and sts commands used \
-             in the AWS guides. To start without a cluster, use the 'empty-account' preset. If you \
-             check the status of an operation that's still in progress, HSM Dojo advances the \
-             simulated clock so that you don't have to wait.",
+            "HSM Dojo simulates the cloudhsmv2 commands, plus the ec2, kms, logs, and sts \
+             commands used in the AWS guides. To start without a cluster, use the 'empty-account' \
+             preset. If you check the status of an operation that's still in progress, HSM Dojo \
+             advances the simulated clock so that you don't have to wait.",
             "The simulated AWS CLI reads the AWS_REGION, AWS_DEFAULT_REGION, and \
              AWS_DEFAULT_OUTPUT environment variables. It also uses AWS_PROFILE if the specified \
              profile exists in the state file. It never reads your access keys or the files in \
