@@ -46,7 +46,7 @@ REMAP_PATHS := $(shell printf '%s\037%s' \
 	test-programs test-plain test-journey test-release test-shipped audit test-firefox test-webkit test-long test-opentofu \
 	test-java test-valgrind oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools \
 	check-compatibility check-repository save-release serve-tools compile-app compile-release compile-xtask test-runner \
-	test-development test-fast-signing
+	test-development test-fast-signing lesson-list test-lesson
 
 help:
 	@awk -F ':.*## ' '/^### / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
@@ -158,6 +158,12 @@ check-compatibility: setup ## Check the Rust API, options, and output fields aga
 # Without --package, this reuses what `cargo test` compiled.
 check-repository: setup ## Check the docs' links and tables, citations, and the project's own lint rules
 	cargo test --quiet --locked --test repository
+
+lesson-list: setup ## Regenerate the lists in docs/lessons.md from the manifest
+	RENEW=1 cargo test --quiet --locked --test repository lesson_list::
+
+test-lesson: lesson-list ## Run the lesson tests, with the slowest limited to one lesson (ONLY=ID)
+	$(if $(ONLY),HSM_DOJO_LESSON=$(ONLY)) cargo test --locked --test suite lessons::
 
 test-native: setup ## Run `cargo test`
 	cargo test --locked

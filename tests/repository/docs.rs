@@ -7,7 +7,6 @@ use std::{
 };
 
 use dojo_lesson::{EVENTS, FACTS, Fact, FactKind};
-use hsm_dojo::course;
 
 use super::helpers::{has_extension, read, root};
 
@@ -148,16 +147,4 @@ fn every_fact_and_event_is_listed_with_its_fields() {
         )
     });
     assert_eq!(table_rows(&text, "| Event |", 3), events.collect());
-}
-
-#[test]
-fn every_lesson_is_listed() {
-    let text = read("docs/lessons.md");
-    for lesson in course::catalog() {
-        assert!(
-            text.contains(&format!("`#/lesson/{}", lesson.id)),
-            "{}",
-            lesson.id
-        );
-    }
 }

@@ -12,4 +12,5 @@ mod citations;
 mod docs;
 mod helpers;
 mod inferred_messages;
+mod lesson_list;
 mod tidy;
