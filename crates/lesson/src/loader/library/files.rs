@@ -20,10 +20,6 @@ pub(super) struct File {
 }
 
 impl Files {
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "only the build script and the tests call this"
-    )]
     pub fn read(root: &Path) -> io::Result<Self> {
         let mut files = BTreeMap::new();
         let mut directories = vec![String::new()];

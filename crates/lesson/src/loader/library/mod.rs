@@ -3,6 +3,12 @@
 //! A lesson is either one file or a directory with a file per job. A directory's files are joined
 //! into an ordinary lesson file, and errors are mapped back to the file that they came from.
 
+#![expect(
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "the ban on I/O applies to the simulator, which never reads the library"
+)]
+
 mod files;
 mod manifest;
 
