@@ -593,10 +593,12 @@ pub static FACTS: &[FactKind] = &[
         Ok(Fact::Installed(fields.text("name")?))
     }),
     kind("setting", &["client", "is"], |fields| {
-        Ok(Fact::Setting(
-            fields.one_of("client")?,
-            fields.one_of("is")?,
-        ))
+        match fields.text("client")?.parse() {
+            Ok(client @ (ClientKind::Cli | ClientKind::Pkcs11)) => {
+                Ok(Fact::Setting(client, fields.one_of("is")?))
+            }
+            _ => Err(r#"client: the value must be "cli" or "pkcs11""#.to_owned()),
+        }
     }),
     kind("local-file", &["name"], |fields| {
         Ok(Fact::LocalFile(fields.text("name")?))

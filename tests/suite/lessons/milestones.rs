@@ -79,3 +79,16 @@ fn a_setting_belongs_to_one_client() {
         assert_eq!(seen, [(false, is_set), (true, false)], "{fact:?}");
     }
 }
+
+#[test]
+fn only_client_sdk_5_has_settings() {
+    for (client, is_valid) in [("cli", true), ("pkcs11", true), ("cmu", false)] {
+        let fields = [("client", client), ("is", "allow-weak-hashes")];
+        let fields = fields.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        assert_eq!(
+            Fact::parse("setting", &fields).is_ok(),
+            is_valid,
+            "{client}"
+        );
+    }
+}
