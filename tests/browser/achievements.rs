@@ -1,6 +1,11 @@
 //! Unaided lessons, questions, and how courses report Watched, Completed, and Unaided.
 
-use hsm_dojo::{authoring::script::START_CMU, course::Achievement, saved, web::storage};
+use hsm_dojo::{
+    authoring::script::START_CMU,
+    course::{Achievement, Course},
+    saved,
+    web::storage,
+};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{
@@ -49,7 +54,8 @@ async fn a_watched_lesson_does_not_count_until_it_is_completed() {
     activate_with_show_me(&page).await;
     let page = go(page, COURSE).await;
     assert_eq!(page.text(".lesson-list .badge"), "Watched");
-    assert_contains(&page.text(".progress-row"), "0 of 11");
+    let total = Course::find("operate-with-cmu").unwrap().lessons().len();
+    assert_contains(&page.text(".progress-row"), &format!("0 of {total}"));
 
     let page = go(page, GUIDED).await;
     page.click("Skip the questions").await;

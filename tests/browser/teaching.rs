@@ -57,7 +57,12 @@ async fn course_results_fill_one_table_and_gradebook() {
         &page.text(".callout.warning"),
         "c.json: the file was edited",
     );
-    for text in ["<img src=x>0 of 11", "Unaided (unverified)", "Ann1 of 11"] {
+    let total = Course::find("operate-with-cmu").unwrap().lessons().len();
+    for text in [
+        "Unaided (unverified)",
+        &format!("<img src=x>0 of {total}"),
+        &format!("Ann1 of {total}"),
+    ] {
         assert_contains(&page.text(".course-grades"), text);
     }
     assert!(page.find("main img").is_none());

@@ -42,7 +42,9 @@ fn each_repair_drill_quotes_the_actual_output() {
     // script in that drill's own lesson file checks the message instead.
     for drill in drills.filter(|drill| drill.id != "repair-key-approval") {
         let text = support::course_file(drill.id).unwrap();
-        let (_, rest) = text.split_once("\n    $ ").unwrap();
+        let (_, rest) = text
+            .split_once("\n    $ ")
+            .expect("a scenario must show the failing `$ command`");
         let listing = rest.split("\n\n").next().unwrap();
         let (setup, example) = listing.split_once("\n    $ ").unwrap_or(("true", listing));
         let (command, quoted_output) = example.split_once('\n').unwrap();

@@ -75,7 +75,7 @@ fn only_lookups_read_the_screen() {
         assert_eq!(
             ids.join(" "),
             *allowed.get(entry.id).unwrap_or(&""),
-            "{}",
+            "{}: use a fact or a typed event instead of `printed`, or add the step to LOOKUPS",
             entry.id
         );
     }

@@ -177,12 +177,16 @@ fn five_learners_get_one_table_and_gradebook() {
 
     let gradebook = results::course_gradebook_csv(&[report]).replace('"', "");
     assert_eq!(gradebook.lines().count(), 6);
+    let total = Course::find("operate-with-cmu").unwrap().lessons().len();
+    let score = 200 / total;
     for row in [
-        "\nAnn,Operate with CMU,18,2,11,1,2,Unaided,100,Completed,100,Not started,,",
-        "\nBob,Operate with CMU,0,1,11,0,2,Completed,0,Not started,,",
-        &format!("\n'{FORMULA},Operate with CMU,0,0,11,0,0,Unaided (unverified),,"),
+        format!(
+            "\nAnn,Operate with CMU,{score},2,{total},1,2,Unaided,100,Completed,100,Not started,,"
+        ),
+        format!("\nBob,Operate with CMU,0,1,{total},0,2,Completed,0,Not started,,"),
+        format!("\n'{FORMULA},Operate with CMU,0,0,{total},0,0,Unaided (unverified),,"),
     ] {
-        assert!(gradebook.contains(row), "{row} isn't in {gradebook}");
+        assert!(gradebook.contains(&row), "{row} isn't in {gradebook}");
     }
 }
 
