@@ -133,10 +133,7 @@ mod tests {
     }
 
     fn lesson() -> Lesson {
-        course::lessons()
-            .into_iter()
-            .find(|lesson| lesson.situations.len() > 1)
-            .unwrap()
+        course::built_in("activate-cloudhsm-cli-linux").unwrap()
     }
 
     fn describe(hint: Option<Hint>) -> String {
