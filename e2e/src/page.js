@@ -92,6 +92,11 @@ const page = {
         return buttons.find(button => called(button) === name) ?? null;
     },
 
+    // Returns the element, or null if it's missing or disabled.
+    enabled(element) {
+        return element && !element.matches(':disabled') ? element : null;
+    },
+
     // The button in the same note, dialog or form as another one.
     buttonBeside(other, name) {
         const beside = page.button(other)?.closest('[role="status"], [role="alert"], dialog, form');

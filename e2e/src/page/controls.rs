@@ -47,7 +47,7 @@ impl Page {
         });
     }
 
-    /// Presses Tab until the named element has focus.
+    /// Waits for the named element to be enabled, then presses Tab until it has focus.
     ///
     /// If the element comes before the focused one, this presses Shift-Tab instead, because tabbing
     /// past the end of the page moves focus to the browser's own controls.
@@ -55,7 +55,7 @@ impl Page {
     pub fn tab_to(&self, name: &str) {
         self.wait_until_js(
             &format!("{name:?}"),
-            &format!("!!page.found({})", json!(name)),
+            &format!("!!page.enabled(page.found({}))", json!(name)),
         );
         let backward: bool = self.eval(&format!("page.isAfter({})", json!(name)));
 
@@ -139,13 +139,14 @@ impl Page {
         ));
     }
 
-    /// Waits until the JavaScript `expression` evaluates to an element, then clicks that element.
+    /// Waits until the JavaScript `expression` evaluates to an enabled element, then clicks it. The
+    /// driver would report a click on a disabled one as a success.
     ///
     /// If the click is blocked, scrolls the element to the center and retries. The driver doesn't
     /// do that itself for an element that's inside the viewport but behind a sticky bar.
     #[track_caller]
     fn click_on(&self, expression: &str) {
-        let script = script_returning(expression);
+        let script = script_returning(&format!("page.enabled({expression})"));
         let mut blocked_clicks = 0;
         self.wait_for(&format!("{expression} to be clickable"), || {
             let clicked = self.browser.with_session(async |session| {

@@ -2,7 +2,7 @@
 
 use thirtyfour::Key;
 
-use crate::page::Page;
+use crate::{page::Page, site::Fault};
 
 const KEY: &str = "hsm-dojo.1.runbook.rehearsal";
 
@@ -42,6 +42,13 @@ fn paste(page: &Page, markdown: &str) {
     );
     page.click("Rehearse pasted text");
     page.await_button("Run the rest");
+}
+
+/// Reloads the page, which then can't rerun the finished steps until the site's fault is cleared.
+fn reload_without_certificates(page: &Page) {
+    page.site().set_fault("assets.pem", Fault::Hangs);
+    page.reload();
+    page.await_text("Running…");
 }
 
 #[test]
@@ -145,4 +152,50 @@ fn an_assumption_can_be_changed_and_survives_a_reload() {
     page.click("Run the rest");
     page.await_text("0 of 1 CloudHSM command ran, and 1 failed.");
     page.assert_no_errors();
+}
+
+#[test]
+fn nothing_can_be_changed_until_the_finished_steps_have_been_rerun() {
+    let page = Page::open("#/rehearse");
+    paste(&page, "1. One\n\n       pwd\n\n2. Two\n\n       ls\n");
+    page.click("Run step");
+    page.await_text("1 ran");
+    let controls = |state| -> usize {
+        page.eval(&format!(
+            "document.querySelectorAll(
+                ':is(.rehearse-step button, #rehearse-assumptions select):{state}'
+            ).length"
+        ))
+    };
+
+    reload_without_certificates(&page);
+    assert_eq!(controls("enabled"), 0);
+    assert_ne!(controls("disabled"), 0);
+
+    page.site().clear_fault();
+    page.click("Run the rest");
+    page.await_text("2 ran");
+    assert_eq!(controls("disabled"), 0);
+}
+
+#[test]
+fn a_runbook_that_is_closed_while_it_runs_does_not_replace_the_next_one() {
+    let page = Page::open("#/rehearse");
+    paste(&page, "    echo closed-runbook");
+    reload_without_certificates(&page);
+    page.click("Close runbook");
+    page.click("Remove runbook");
+    paste(&page, "    echo next-runbook");
+    page.click("Run the rest");
+    page.await_text("Running…");
+
+    page.site().clear_fault();
+    page.wait_until("the run to finish", || !page.text().contains("Running…"));
+    // Each run polls for the certificates on its own timer, so let the closed one wake up too.
+    page.execute(
+        "return new Promise(resolve => setTimeout(resolve, 200))",
+        Vec::new(),
+    );
+    assert!(page.records()[KEY].contains("next-runbook"));
+    assert!(page.text().contains("1 ran"));
 }

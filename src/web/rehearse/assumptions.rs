@@ -38,20 +38,24 @@ pub(super) fn dialog(handle: &Handle, session: &Session) -> Html {
         choices.set_flavour(flavour);
         choices.set_preset(Preset::find(id));
     });
+    let is_busy = handle.model().is_busy();
     let actions = html! { <Button label="Done" onclick={|_| browser::close_dialog(DIALOG_ID)} /> };
     html! {
         <>
             <Button label={format!("Assumptions ({})", assumptions.len())} onclick={|_| open_dialog(DIALOG_ID)} />
             <Dialog id={DIALOG_ID} title="Assumptions" {actions}>
-                <div class="form">
+                <fieldset class="form" disabled={is_busy}>
                     <p>{ "Changing one of these starts the rehearsal over. Your edits and values stay." }</p>
+                    if is_busy {
+                        <p class="help">{ "You can change them when the steps finish running." }</p>
+                    }
                     { status(handle.model().feedback.clone()) }
                     <label class="field">
                         <span>{ "Starting preset" }</span>
                         { select("Starting preset", options, on_preset) }
                     </label>
                     <>{ for assumptions.iter().map(|assumption| field(handle, assumption)) }</>
-                </div>
+                </fieldset>
             </Dialog>
         </>
     }

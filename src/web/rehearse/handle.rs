@@ -2,7 +2,7 @@
 
 use std::{
     cell::{Ref, RefCell},
-    rc::Rc,
+    rc::{Rc, Weak},
 };
 
 use yew::{platform::spawn_local, prelude::*};
@@ -108,8 +108,9 @@ pub(super) struct Model {
     /// The index of the expanded step. It's past the end once the rehearsal is finished.
     pub selected: usize,
     pub is_editing: bool,
-    pub is_busy: bool,
     pub feedback: Option<Feedback>,
+    /// Set while steps are running. Dropping it, as closing the runbook does, cancels the run.
+    running: Option<Rc<()>>,
     /// The element to focus after the next render.
     focus: Option<String>,
     /// What this page last read or wrote, for noticing another tab's changes.
@@ -128,6 +129,12 @@ impl Model {
             stored,
             ..Self::default()
         }
+    }
+
+    /// Returns `true` while steps are running, or waiting for the certificates to download. Any
+    /// control that calls [`Handle::change`] must be unavailable then.
+    pub const fn is_busy(&self) -> bool {
+        self.running.is_some()
     }
 }
 
@@ -212,7 +219,7 @@ impl Handle {
             None => CHANGED_ELSEWHERE,
             Some(Ok(())) => CHANGE_SET_ASIDE,
             Some(Err(_)) => {
-                self.update(|model| model.is_busy = false);
+                self.update(|model| model.running = None);
                 self.show_error(NO_ROOM_FOR_COPY.to_owned());
                 return false;
             }
@@ -260,24 +267,31 @@ impl Handle {
     /// Applies `change` and then runs steps. Does nothing while steps are running.
     pub fn change(&self, run: Run, change: impl FnOnce(&mut Session) -> Result<(), String>) {
         let session = self.model().session.as_deref().cloned();
-        let Some(mut session) = session.filter(|_| !self.model().is_busy) else {
+        let Some(mut session) = session.filter(|_| !self.model().is_busy()) else {
             return;
         };
         if let Err(reason) = change(&mut session) {
             return self.show_error(format!("Nothing changed: {reason}."));
         }
         if self.publish(&session) && run != Run::Nothing {
+            let running = Rc::new(());
+            let token = Rc::downgrade(&running);
             self.update(|model| {
-                model.is_busy = true;
+                model.running = Some(running);
                 model.is_editing = false;
                 model.feedback = None;
             });
-            spawn_local(self.clone().run(session, run));
+            spawn_local(self.clone().run(session, run, token));
         }
     }
 
-    async fn run(self, mut session: Session, run: Run) {
+    async fn run(self, mut session: Session, run: Run, token: Weak<()>) {
+        // At any `await`, the user can close this runbook and start running another one.
+        let is_canceled = || token.strong_count() == 0;
         let mut runner = BrowserRunner::new().await;
+        if is_canceled() {
+            return;
+        }
         let mut shown_at = browser::micros();
         let stop = loop {
             let pending = session.rehearsal.pending_action();
@@ -289,8 +303,7 @@ impl Handle {
                 break None;
             };
             let result = session.rehearsal.advance(action, &mut runner).await;
-            // The user may have closed the runbook in the meantime.
-            if !self.model().is_busy {
+            if is_canceled() {
                 return;
             }
             let has_failed = session.current_step() < session.rehearsal.position();
@@ -314,7 +327,7 @@ impl Model {
     fn finish_run(&mut self, session: &Session, stop: Option<Stop>) {
         let rehearsal = &session.rehearsal;
         let position = rehearsal.position();
-        self.is_busy = false;
+        self.running = None;
         self.selected = if stop.is_some() {
             position
         } else {

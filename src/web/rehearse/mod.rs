@@ -52,7 +52,7 @@ fn RehearsePage() -> Html {
                     <h1>{ text_node(&session.name) }</h1>
                     { assumptions::dialog(&handle, session) }
                     { values::dialog(&handle, session) }
-                    { report::dialog(session, &report, model.is_busy) }
+                    { report::dialog(session, &report, model.is_busy()) }
                     <ConfirmButton
                         label="Close runbook"
                         variant={Variant::Quiet}
@@ -62,7 +62,7 @@ fn RehearsePage() -> Html {
                         on_confirm={move |()| on_close.close()}
                     />
                 </div>
-                { report::totals(&report, model.is_busy) }
+                { report::totals(&report, model.is_busy()) }
                 { status(model.feedback.clone()) }
             </header>
             { steps::render(&handle, session, &report) }

@@ -197,14 +197,17 @@ fn actions(handle: &Handle, session: &Session, step: &Step, result: &StepReport)
     if rehearsal.default_action().is_some() {
         buttons.push(("Run the rest", go_on(Run::UntilFailure)));
     }
+    let disabled = handle.model().is_busy();
     let buttons = buttons
         .into_iter()
         .enumerate()
         .map(|(position, (label, onclick))| {
             if position == 0 {
-                html! { <Button id={NEXT_ACTION} variant={Variant::Primary} {label} {onclick} /> }
+                html! {
+                    <Button id={NEXT_ACTION} variant={Variant::Primary} {label} {disabled} {onclick} />
+                }
             } else {
-                html! { <Button {label} {onclick} /> }
+                html! { <Button {label} {disabled} {onclick} /> }
             }
         });
     html! { <p class="row">{ for buttons }</p> }

@@ -70,7 +70,7 @@ pub(super) fn fields(
                     autocomplete="off"
                     autocapitalize="off"
                     spellcheck="false"
-                    readonly={handle.model().is_busy}
+                    readonly={handle.model().is_busy()}
                     value={session.rehearsal.value(placeholder).unwrap_or_default().to_owned()}
                     {onchange}
                 />
