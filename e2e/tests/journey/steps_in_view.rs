@@ -168,6 +168,12 @@ fn other_lessons_steps_are_in_view_on_a_laptop() {
     assert_steps_in_view(LAPTOP, |id| !is_activation(id));
 }
 
+/// This lesson signs in a second terminal, and its next step runs `exit` there.
+#[test]
+fn show_me_is_available_again_after_it_closes_its_own_terminal() {
+    assert_steps_in_view(LAPTOP, |id| id == "sign-a-release");
+}
+
 /// Types the first `count` of the reference's lines.
 fn activate(count: usize) -> Page {
     let page = open_without_delays(LAPTOP);

@@ -95,11 +95,11 @@ impl Model {
         };
         let id = current.terminal;
         let home = current.home;
-        let is_prompting = self
-            .terminals
-            .iter()
-            .any(|terminal| terminal.id == id && terminal.screen.prompt().is_some());
-        if current.line.is_some() || !is_prompting {
+        // A line such as `exit` can close the terminal, and then it never prompts again.
+        let Some(terminal) = self.terminals.iter().find(|terminal| terminal.id == id) else {
+            return self.end_demonstration(self.active_terminal);
+        };
+        if current.line.is_some() || terminal.screen.prompt().is_none() {
             return;
         }
 
