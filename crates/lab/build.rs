@@ -112,7 +112,7 @@ fn compile() -> Result<(), Box<dyn Error>> {
     fs::write(out_dir.join("catalogue.rs"), format!("&[{catalog}]\n"))?;
     fs::write(out_dir.join("placements.rs"), format!("&[{placements}]\n"))?;
     fs::write(out_dir.join("courses.rs"), format!("[{courses}]\n"))?;
-    fs::write(out_dir.join("shared.toml"), &library.shared)?;
+    fs::write(out_dir.join("shared.toml"), &library.shared.text)?;
     fs::write(out_dir.join("texts.rs"), format!("&[{includes}]\n"))?;
 
     if is_split {

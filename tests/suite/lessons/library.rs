@@ -4,7 +4,7 @@ use std::fs;
 
 use dojo_lesson::{Lesson, loader::library::Library};
 
-const MANIFEST: &str = r#"shared = ["notes"]
+const MANIFEST: &str = r#"shared = ["notes", "more"]
 [[sections]]
 id = "topic"
 kind = "standalone"
@@ -46,11 +46,14 @@ example = ["ssh"]
 /// Compiles every lesson, after passing each file's path and contents through `edit`.
 fn compile(edit: impl Fn(&str, &str) -> (String, String)) -> Result<Vec<Lesson>, String> {
     let long = format!("{HEADER}[windows]\nid = \"second-host\"\n");
-    let short = HEADER.replace("long", "short") + "intends = [\"user bob\"]\n" + STEPS;
+    let fields = "intends = [\"user bob\"]\nshared = [\"other\"]\n";
+    let short = HEADER.replace("long", "short") + fields + STEPS;
+    let other_note = NOTE.replace("note", "other");
     let root = tempfile::tempdir().unwrap();
     for (path, text) in [
         ("manifest.toml", MANIFEST),
         ("shared/notes.toml", NOTE),
+        ("shared/more.toml", &other_note),
         ("topic/short.toml", &short),
         ("topic/long/lesson.toml", &long),
         ("topic/long/steps.toml", STEPS),
@@ -106,7 +109,13 @@ fn errors_name_the_file_and_line_in_a_lessons_directory() {
     assert_error("topic/long/coaching.toml:4", "Note.", "", "coach.text");
     assert_error("topic/long/coaching.toml:1", "", "since = 2\n", "only");
     assert_error("topic/short.toml:5", "10", "true", "minutes");
+}
+
+#[test]
+fn errors_in_shared_notes_name_their_own_file_and_line() {
     assert_error("shared/notes.toml:4", "text", "txet", "txet");
+    assert_error("shared/more.toml:3", "connected", "x", "coach.when");
+    assert_error("shared/more.toml:4", "Note.", "", "included by short");
 }
 
 #[test]

@@ -48,6 +48,7 @@ impl Source<'_> {
             let problem = "one of the listed notes or situations can't be used in this lesson";
             let message = format!("shared: {problem} ({})", error.message);
             self.error(span.clone(), &message);
+            shared_file.forwarded.borrow_mut().push(error);
         }
         loaded
     }

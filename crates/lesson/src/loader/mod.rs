@@ -103,6 +103,14 @@ pub struct Report {
 }
 
 impl Report {
+    /// Returns each host's version of the lesson, or the first error.
+    fn into_versions(self) -> Result<Vec<LoadedLesson>, LessonError> {
+        match self.errors.into_vec().into_iter().next() {
+            Some(error) => Err(error),
+            None => Ok(self.versions),
+        }
+    }
+
     /// Moves the problems that `source` has collected into the report.
     fn take_problems(&mut self, source: &Source, other_host: Option<&str>) {
         for error in source.errors.take() {
@@ -164,11 +172,7 @@ pub fn load_all(
     text: &str,
     shared: (&str, &str),
 ) -> Result<Vec<LoadedLesson>, LessonError> {
-    let report = check(file, text, shared);
-    match report.errors.into_vec().into_iter().next() {
-        Some(error) => Err(error),
-        None => Ok(report.versions),
-    }
+    check(file, text, shared).into_versions()
 }
 
 /// Compiles a lesson file and collects all of its problems, such as a missing, unknown, or mistyped
@@ -178,10 +182,13 @@ pub fn load_all(
 /// `text` is the lesson's TOML source, and `file` is the name to use for it in errors. `shared` is
 /// a `(name, contents)` pair for the file that defines the shared notes and situations.
 pub fn check(file: &str, text: &str, shared: (&str, &str)) -> Report {
+    check_with(file, text, &Source::new(shared.0, shared.1))
+}
+
+fn check_with(file: &str, text: &str, shared: &Source) -> Report {
     // The TOML parser keeps Windows line endings inside multi-line strings.
     let text = text.replace("\r\n", "\n");
     let source = Source::new(file, &text);
-    let shared = Source::new(shared.0, shared.1);
     let mut report = Report::default();
 
     if let Some(tree) = source.parse() {
@@ -191,11 +198,11 @@ pub fn check(file: &str, text: &str, shared: (&str, &str)) -> Report {
             _ => hosts::described(tree.get_ref()).map(Some),
         });
         match hosts {
-            Ok(None) => report.versions.extend(compile(&source, tree, &shared)),
+            Ok(None) => report.versions.extend(compile(&source, tree, shared)),
             Ok(Some(hosts)) => {
                 for (index, host) in hosts.into_iter().enumerate() {
                     let version = resolve(&source, tree.clone(), host)
-                        .and_then(|tree| compile(&source, tree, &shared));
+                        .and_then(|tree| compile(&source, tree, shared));
                     report.versions.extend(version);
                     report.take_problems(&source, (index > 0).then_some(host));
                 }

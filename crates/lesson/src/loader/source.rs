@@ -19,6 +19,8 @@ pub(super) struct Source<'a> {
     newlines: Vec<usize>,
     pub errors: RefCell<Vec<LessonError>>,
     pub warnings: RefCell<Vec<LessonError>>,
+    /// The errors in a shared file that have been reported at a lesson's `shared` list instead.
+    pub forwarded: RefCell<Vec<LessonError>>,
 }
 
 impl<'a> Source<'a> {
@@ -29,6 +31,7 @@ impl<'a> Source<'a> {
             newlines: text.match_indices('\n').map(|(offset, _)| offset).collect(),
             errors: RefCell::default(),
             warnings: RefCell::default(),
+            forwarded: RefCell::default(),
         }
     }
 

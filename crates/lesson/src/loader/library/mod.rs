@@ -19,7 +19,7 @@ pub use self::{
     files::JoinedText,
     manifest::{LessonKind, Listing, Manifest, Section},
 };
-use super::{LessonError, LoadedLesson, raw::RawShared};
+use super::{LessonError, LoadedLesson, raw::RawShared, source::Source};
 
 /// The files in a lesson's directory that can follow `lesson.toml`, and the table that each holds.
 const PARTS: [(&str, &str); 6] = [
@@ -36,7 +36,7 @@ pub struct Library {
     /// The sections and their lessons.
     pub manifest: Manifest,
     /// The contents of the `shared` directory, as one file.
-    pub shared: String,
+    pub shared: JoinedText,
     files: Files,
 }
 
@@ -79,7 +79,7 @@ impl Library {
         }
         Ok(Self {
             manifest,
-            shared: shared.text,
+            shared,
             files,
         })
     }
@@ -114,14 +114,23 @@ impl Library {
     /// Compiles each host's version of a lesson, and sets `next` from the manifest.
     ///
     /// # Errors
-    /// Returns the first error in the lesson, or a disagreement with the manifest.
+    /// Returns the first error in the lesson or a shared note that it includes, or a disagreement
+    /// with the manifest.
     pub fn load(
         &self,
         section: &Section,
         listing: &Listing,
     ) -> Result<Vec<LoadedLesson>, LessonError> {
         let source = self.source(section, listing)?;
-        let mut versions = super::load_all(listing.name(), &source.text, ("shared", &self.shared))
+        let shared = Source::new("shared", &self.shared.text);
+        let report = super::check_with(listing.name(), &source.text, &shared);
+        // Unlike a custom lesson's author, a contributor can edit the shared files.
+        if let Some(error) = shared.forwarded.take().first() {
+            let message = format!("{} (included by {})", error.message, listing.name());
+            return Err(self.shared.error(error.line, &message));
+        }
+        let mut versions = report
+            .into_versions()
             .map_err(|error| source.error(error.line, &error.message))?;
 
         let listed: Vec<_> = listing.versions().collect();
