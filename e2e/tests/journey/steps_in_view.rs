@@ -168,7 +168,7 @@ fn other_lessons_steps_are_in_view_on_a_laptop() {
     assert_steps_in_view(LAPTOP, |id| !is_activation(id));
 }
 
-/// This lesson signs in a second terminal, and its next step runs `exit` there.
+/// In this lesson, one step opens a second terminal and the next one runs `exit` there.
 #[test]
 fn show_me_is_available_again_after_it_closes_its_own_terminal() {
     assert_steps_in_view(LAPTOP, |id| id == "sign-a-release");
