@@ -288,12 +288,14 @@ needs.picture = $(needs.build) browser
 picture: build ## Regenerate the README's animated demo
 	$(SHIPPED) --ignored readme_demo::
 
-save-release: setup ## Record the last commit's API, names, and sample results as released
+save-release: setup ## Record the last commit's API, names, and sample results and labs as released
 	@git diff --quiet HEAD || { echo 'Commit your changes first. The samples are named after the commit.' >&2; exit 1; }
 	$(XTASK) api --save
 	HSM_DOJO_SAVE_RELEASE=1 $(RELEASED_NAMES)
-	cargo test --locked --test suite -- --ignored released::record_results
-	gzip --no-name --best <target/tmp/results.jsonl >tests/samples/results/$$(git rev-parse --short=8 HEAD).jsonl.gz
+	cargo test --locked --test suite -- --ignored released::
+	for kind in results course-results partway-labs; do \
+		gzip --no-name --best <target/tmp/$$kind.jsonl >tests/samples/$$kind/$$(git rev-parse --short=8 HEAD).jsonl.gz || exit 1; \
+	done
 
 needs.renew = npm uv
 renew: setup ## Update the pinned npm and pip tools to their latest versions

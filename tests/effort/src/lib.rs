@@ -70,6 +70,17 @@ pub fn stride(quick: usize, usual: usize) -> usize {
     select(quick, usual, 1)
 }
 
+/// Returns all of `cases`, or at most `count` evenly spaced ones in a quick run. Unlike with
+/// [`stride`], a quick run doesn't get slower as cases are added.
+pub fn quick_sample<T>(
+    cases: impl IntoIterator<Item = T>,
+    count: usize,
+) -> impl Iterator<Item = T> {
+    let cases: Vec<_> = cases.into_iter().collect();
+    let step = stride(cases.len().div_ceil(count).max(1), 1);
+    cases.into_iter().step_by(step)
+}
+
 /// Returns `quick`, `usual`, or `full`, depending on `HSM_DOJO_TEST_EFFORT`.
 pub fn select<T>(quick: T, usual: T, full: T) -> T {
     match effort() {

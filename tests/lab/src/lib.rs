@@ -22,6 +22,7 @@ pub mod fuzz;
 pub mod key_tools;
 mod labs;
 pub mod learner;
+pub mod lessons;
 pub mod openssl;
 pub mod released;
 pub mod runbook;

@@ -1,6 +1,6 @@
 //! Records the sample results that [`super::results`] verifies in every later release.
 
-use std::{fs, path::Path, rc::Rc};
+use std::rc::Rc;
 
 use hsm_dojo::{
     authoring::{self, Draft, script, suggest_criteria},
@@ -11,7 +11,10 @@ use hsm_dojo::{
 };
 use serde_json::{Value, json};
 
-use super::results::{check, credit};
+use super::{
+    results::{KIND, check, credit},
+    samples,
+};
 use crate::support::{self, Terminal, learner::Learner};
 
 const EXAM_MINUTES: u32 = 30;
@@ -26,7 +29,7 @@ const TASK_SOLUTION: [&str; 5] = [
 ];
 
 #[derive(Default)]
-struct Samples(String);
+struct Samples(Vec<Value>);
 
 impl Samples {
     fn add(&mut self, case: &str, learner: &Learner) {
@@ -43,6 +46,23 @@ impl Samples {
         self.add(case, learner);
     }
 
+    /// Adds an attempt that follows the solution of lesson `id`, with `from` replaced by `to`.
+    fn add_edited(&mut self, case: &str, id: &str, from: &str, to: &str) {
+        let mut learner = Learner::start(id, 1, None);
+        let mut is_edited = false;
+        for step in lesson(&learner).steps {
+            let solution = step.solution.join("\n") + "\n";
+            is_edited |= solution.contains(from);
+            let edited = solution.replacen(from, to, 1);
+            script::attempt(&mut learner, &edited.lines().collect::<Vec<_>>()).unwrap();
+        }
+        assert!(is_edited, "the solution of {id} doesn't have {from}");
+        if !learner.lab.is_complete() {
+            learner.send(Input::Check);
+        }
+        self.add(case, &learner);
+    }
+
     fn add_exam(&mut self, learner: &Learner, timed_out: bool) {
         let mut result = learner.result("Learner");
         let seconds = if timed_out { EXAM_MINUTES * 60 } else { 600 };
@@ -56,7 +76,7 @@ impl Samples {
         assert!(checked.is_verified(), "{}: {case}", result.exercise);
         let file: Value = serde_json::from_str(&text).unwrap();
         let sample = json!({ "case": case, "credit": credit(checked), "result": file });
-        self.0 += &format!("{sample}\n");
+        self.0.push(sample);
     }
 }
 
@@ -213,6 +233,54 @@ fn add_custom_exercises(samples: &mut Samples) {
     }
 }
 
+/// Adds attempts that depart from the solution in ways that a later release might judge differently.
+fn add_detours(samples: &mut Samples) {
+    for (id, from, more) in [
+        (
+            "activate-linux",
+            "\ny\n",
+            "createUser CO deputy Maple2027y\ny",
+        ),
+        (
+            "activate-linux-unaided",
+            "\ny\n",
+            "createUser CO deputy Maple2027y\ny",
+        ),
+        (
+            "activate-cloudhsm-cli-linux-unaided",
+            "--role admin\nOwn-Passw0rd\n",
+            "user create --username deputy --role admin --password Maple2027y",
+        ),
+    ] {
+        samples.add_edited("second officer", id, from, &format!("{from}{more}\n"));
+    }
+
+    let cli_typo = "user create --username depty --role admin --password deputy-77\n\
+        user delete --username depty --role admin";
+    let cmu_typo = "createUser CO depty deputy12\ny\ndeleteUser CO depty";
+    for (id, typo, correct) in [
+        (
+            "second-admin-and-hsm",
+            cli_typo,
+            "user create --username deputy",
+        ),
+        (
+            "users-cloudhsm-cli",
+            cli_typo,
+            "user create --username deputy",
+        ),
+        ("second-officer", cmu_typo, "createUser CO {@deputy}"),
+    ] {
+        samples.add_edited("corrected typo", id, correct, &format!("{typo}\n{correct}"));
+    }
+
+    for id in ["mutual-tls", "mutual-tls-unaided"] {
+        samples.add_edited("30-day client certificate", id, "-req -days 1826", "-req");
+    }
+    let case = "30-day cluster certificate";
+    samples.add_edited(case, "repair-stale-csr", "-req -days 3652", "-req");
+}
+
 #[test]
 #[ignore = "`make save-release` runs it"]
 fn record() {
@@ -222,6 +290,6 @@ fn record() {
     add_drills(&mut samples);
     add_exams(&mut samples);
     add_custom_exercises(&mut samples);
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("results.jsonl");
-    fs::write(path, samples.0).unwrap();
+    add_detours(&mut samples);
+    samples::write(KIND, &samples.0);
 }

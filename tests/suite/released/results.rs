@@ -1,25 +1,17 @@
 //! Checks that results from earlier releases are still verified and earn the same credit.
 //!
-//! Each file in `tests/samples/results/` is named after the commit that recorded it. A line has a
-//! `case` that says what the learner did, the `credit` that the release gave, and the `result`.
+//! A sample has a `case` that says what the learner did, the `credit` that the release gave, and the
+//! `result`.
 
-use std::{collections::BTreeSet, fs, io};
-
-use flate2::read::GzDecoder;
 use hsm_dojo::results::{self, CheckedResult, ResultFile};
 use serde_json::{Value, json};
 
-use crate::support::{self, effort, root};
+use crate::support::{self, effort};
+
+pub const KIND: &str = "results";
 
 pub fn samples() -> Vec<Value> {
-    let files = fs::read_dir(root().join("tests/samples/results")).unwrap();
-    let files: BTreeSet<_> = files.map(|entry| entry.unwrap().path()).collect();
-    let mut samples = Vec::new();
-    for file in files {
-        let text = io::read_to_string(GzDecoder::new(fs::File::open(file).unwrap())).unwrap();
-        samples.extend(text.lines().map(|line| line.parse::<Value>().unwrap()));
-    }
-    samples
+    super::samples::read(KIND)
 }
 
 pub fn check(text: &str) -> CheckedResult {
@@ -37,18 +29,21 @@ pub fn credit(checked: CheckedResult) -> Value {
     })
 }
 
+fn exercise(sample: &Value) -> &str {
+    sample["result"]["exercise"].as_str().unwrap()
+}
+
 /// Verifies every other sample, starting at `first`, so that two tests can share the work. A quick
 /// run keeps the activation lessons and a few of the rest.
 fn assert_same_credit(first: usize) {
-    let samples = samples();
-    assert!(!samples.is_empty());
+    let (activations, others): (Vec<_>, Vec<_>) = (samples().into_iter().skip(first).step_by(2))
+        .partition(|sample| exercise(sample).starts_with("activate-"));
     let mut problems = Vec::new();
-    for (index, sample) in samples.iter().skip(first).step_by(2).enumerate() {
-        let exercise = sample["result"]["exercise"].as_str().unwrap();
-        if index % effort::stride(10, 1) != 0 && !exercise.starts_with("activate-") {
-            continue;
-        }
-
+    for sample in activations
+        .into_iter()
+        .chain(effort::quick_sample(others, 8))
+    {
+        let exercise = exercise(&sample);
         let name = format!("{exercise} ({})", sample["case"]);
         let checked = check(&sample["result"].to_string());
         if !checked.is_verified() {
