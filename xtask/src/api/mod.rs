@@ -70,7 +70,6 @@ fn document_targets() -> anyhow::Result<[Workspace; 2]> {
 }
 
 fn check_workspaces(workspaces: &[Workspace; 2]) -> anyhow::Result<()> {
-    let changelog = fs_err::read_to_string("CHANGELOG.md")?;
     let shared = read_snapshot(SHARED_FILE)?;
     let mut releases = Vec::new();
     for (_, file) in TARGETS {
@@ -80,9 +79,8 @@ fn check_workspaces(workspaces: &[Workspace; 2]) -> anyhow::Result<()> {
 
     let mut problems = Vec::new();
     for (workspace, released) in workspaces.iter().zip(&releases) {
-        rules::check_stable_list(released)?;
         let current = describe::api(&Exports::find(workspace, released), &names);
-        problems.extend(rules::problems(released, &current, &names, &changelog));
+        problems.extend(rules::problems(released, &current));
     }
     problems.sort();
     problems.dedup();

@@ -14,7 +14,13 @@ const INNER: &str = "
         #[derive(Clone, Debug)]
         pub enum Preset { Single, Custom { hsms: u8 } }
         impl Preset { pub const ALL: [u8; 2] = [0; 2]; }
-        pub enum Fact { Active }
+        pub enum Fact { Active, #[non_exhaustive] Logged { user: u8 } }
+        #[non_exhaustive]
+        pub enum Clue { Missing { file: u8 } }
+        #[non_exhaustive]
+        pub struct Grade { pub points: u8 }
+        pub static COURSES: [u8; 5] = [0; 5];
+        pub const NAMES: &[&str] = &[\"cli\"];
         pub struct World { pub clock: u64 }
         pub struct Lab { pub seed: u64, state: u8 }
         impl Lab { pub fn apply(&mut self, line: &str) -> Vec<World> { Vec::new() } }
@@ -84,7 +90,7 @@ fn release() -> Snapshot {
 }
 
 /// Applies `(from, to)` replacements to [`INNER`] and returns the problems that result.
-fn problems(released: &Snapshot, edits: &[(&str, &str)], changelog: &str) -> Vec<String> {
+fn problems(released: &Snapshot, edits: &[(&str, &str)]) -> Vec<String> {
     let mut source = INNER.to_owned();
     for (from, to) in edits {
         assert!(source.contains(from), "{from}");
@@ -93,14 +99,12 @@ fn problems(released: &Snapshot, edits: &[(&str, &str)], changelog: &str) -> Vec
     let workspace = document(&source);
     let names = ShortNames::new(released.type_paths());
     let current = describe::api(&Exports::find(&workspace, released), &names);
-    rules::problems(released, &current, &names, changelog)
+    rules::problems(released, &current)
 }
 
 #[test]
-fn breaking_changes_are_reported_even_if_the_changelog_names_them() {
+fn breaking_changes_are_reported() {
     let released = release();
-    let changelog = "# Changelog\n## Unreleased\n### Changes to the Rust API\n\
-        `Preset`, `World`, `Lab`, `Driver`, `Fact`";
     for (from, to, expected) in [
         ("line: &str", "line: String", "Lab changed `fn apply("),
         ("&mut self", "self", "Lab changed `fn apply("),
@@ -126,18 +130,35 @@ fn breaking_changes_are_reported_even_if_the_changelog_names_them() {
             "lost `impl Sync`",
         ),
         (
-            "{ Active }",
-            "{ Active(u8) }",
+            "{ Active,",
+            "{ Active(u8),",
             "Fact changed `variant Active`",
         ),
         ("Single,", "Single, Pair,", "but gained `variant Pair`"),
         ("hsms: u8", "hsms: u8, a: u8", "gained `field Custom.a: u8`"),
-        ("2] = [0; 2]", "3] = [0; 3]", "gained `const ALL: [u8; 3]`"),
+        ("2] = [0; 2]", "3] = [0; 3]", "to `const ALL: [u8; 3]`"),
+        ("5] = [0; 5]", "6] = [0; 6]", "to `static: [u8; 6]`"),
+        ("Active,", "Active, Paused { hsms: u8 },", "Fact is closed"),
+        (
+            "Active,",
+            "Active, #[doc(hidden)] Paused,",
+            "Fact is closed",
+        ),
+        (
+            "file: u8",
+            "file: u8, a: u8",
+            "Clue is closed, but gained `field Missing.a: u8`",
+        ),
+        (
+            "{ Missing",
+            "{ #[non_exhaustive] Missing",
+            "Clue changed `variant Missing {}`",
+        ),
         ("2] = [0; 2]", "1] = [0; 1]", "changed `const ALL: [u8; 2]`"),
         (
             "clock: u64",
             "clock: u64, pub a: u8",
-            "World is a stable type",
+            "World is closed, but gained `field a: u8`",
         ),
         (
             "clock: u64",
@@ -155,7 +176,7 @@ fn breaking_changes_are_reported_even_if_the_changelog_names_them() {
             "Driver now requires pause",
         ),
     ] {
-        let problems = problems(&released, &[(from, to)], changelog);
+        let problems = problems(&released, &[(from, to)]);
         assert_eq!(problems.len(), 1, "{to}: {problems:?}");
         assert!(problems[0].contains(expected), "{to}: {problems:?}");
     }
@@ -164,7 +185,14 @@ fn breaking_changes_are_reported_even_if_the_changelog_names_them() {
 #[test]
 fn compatible_changes_pass() {
     let released = release();
-    let cases: [&[_]; 4] = [
+    let cases: [&[_]; 5] = [
+        // Each of these has room to grow.
+        &[
+            ("{ Missing", "{ Locked { tries: u8 }, Missing"),
+            ("user: u8", "user: u8, role: u8"),
+            ("points: u8", "points: u8, pub total: u8"),
+            ("\"cli\"", "\"cli\", \"cmu\""),
+        ],
         &[
             ("line: &str", "text: &str"),
             ("pub fn apply", "pub const fn apply"),
@@ -185,7 +213,7 @@ fn compatible_changes_pass() {
         ],
     ];
     for edits in cases {
-        assert_eq!(problems(&released, edits, ""), [""; 0], "{edits:?}");
+        assert_eq!(problems(&released, edits), [""; 0], "{edits:?}");
     }
 }
 
@@ -195,26 +223,7 @@ fn a_different_type_with_the_same_name_is_a_change() {
         ("Vec<World>", "Vec<machine::World>"),
         ("// END", "pub mod machine { pub struct World; }"),
     ];
-    let problems = problems(&release(), &edits, "");
+    let problems = problems(&release(), &edits);
     assert_eq!(problems.len(), 1, "{problems:?}");
     assert!(problems[0].contains("Vec<hsm_dojo::host::machine::World>"));
-}
-
-#[test]
-fn other_types_can_grow_if_the_unreleased_changes_name_them() {
-    let released = release();
-    for (release, heading, text, count) in [
-        ("Unreleased", "Changes to the Rust API", "`Fact::Paused`", 0),
-        ("Unreleased", "Changes to the Rust API", "`Facts`, Fact", 1),
-        ("Unreleased", "Fixed", "`Fact`", 1),
-        ("2027-01-02", "Changes to the Rust API", "`Fact`", 1),
-    ] {
-        let changelog = &format!("# Changelog\n## {release}\n### {heading}\n{text}");
-        let problems = problems(
-            &released,
-            &[("{ Active }", "{ Active, Paused }")],
-            changelog,
-        );
-        assert_eq!(problems.len(), count, "{changelog}: {problems:?}");
-    }
 }
