@@ -141,7 +141,7 @@ dist: scorm $(if $(LINUX),pkcs11) ## Build and smoke-test the release archives, 
 
 ### Partial test runs
 
-quick: setup ## Check formatting, then run Clippy and `cargo test` with fewer random cases
+quick: setup ## Check formatting, then run Clippy and `cargo test` with fewer cases
 	cargo fmt --all --check
 	cargo clippy --locked --all-targets -- -D warnings
 	HSM_DOJO_TEST_EFFORT=quick cargo test --locked
@@ -269,6 +269,7 @@ fuzz: setup ## Fuzz command lines, saved state, key files, and runbooks for FUZZ
 	done
 
 needs.mutants = cargo-mutants
+mutants: export HSM_DOJO_LESSON ?= all
 mutants: setup ## Run mutation tests on changes since MUTANTS_BASE, or on MUTANTS_SAMPLE mutants
 	@scripts/mutants
 

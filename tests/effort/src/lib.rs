@@ -17,6 +17,9 @@ use proptest::{prelude::ProptestConfig, test_runner::RngSeed};
 /// The factor by which a quick run reduces the number of test cases.
 const QUICK_DIVISOR: u32 = 25;
 
+/// The smallest factor between a normal run and a quick one, for tests that a normal run already samples.
+const QUICK_DIVISOR_MIN: u32 = 4;
+
 #[derive(Clone, Copy, PartialEq)]
 enum Effort {
     Quick,
@@ -40,7 +43,10 @@ pub fn cases(all: u32) -> u32 {
 
 /// Returns how many cases a slow test should try: `usual` in a normal run and `all` in a full run.
 pub fn slow_cases(usual: u32, all: u32) -> u32 {
-    select(all.div_ceil(QUICK_DIVISOR), usual, all)
+    let quick = all
+        .div_ceil(QUICK_DIVISOR)
+        .min(usual.div_ceil(QUICK_DIVISOR_MIN));
+    select(quick, usual, all)
 }
 
 /// Configures a property test with `all` cases, or fewer in a quick run. Failures aren't saved to

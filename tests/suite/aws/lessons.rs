@@ -1,6 +1,6 @@
 //! Runs the cluster setup and repair lessons against the simulated service.
 
-use crate::support::{self, Terminal, aws_shell::Shell};
+use crate::support::{self, Terminal, aws_shell::Shell, lessons};
 
 #[test]
 fn reloading_after_each_line_does_not_affect_cluster_setup() {
@@ -33,8 +33,8 @@ fn reloading_after_each_line_does_not_affect_cluster_setup() {
 
 #[test]
 fn each_repair_drill_quotes_the_actual_output() {
-    let drills = hsm_dojo::course::catalog()
-        .iter()
+    let drills = lessons::selected()
+        .into_iter()
         .filter(|entry| entry.is_repair_drill());
     assert_ne!(drills.clone().count(), 0);
 

@@ -3,13 +3,13 @@
 use dojo_lesson::loader::library::{LessonKind, Listing};
 use hsm_dojo::course::{self, Course, Exercise};
 
-use super::common::{authored_lessons, load_lesson, selected_lessons};
-use crate::support::LIBRARY;
+use super::common::{authored, load_lessons};
+use crate::support::{LIBRARY, lessons};
 
 /// Asserts that a lesson has exactly the `expected` steps, each given as `(id, is_optional)`.
 #[track_caller]
 fn assert_steps(id: &str, expected: &[(&str, bool)]) {
-    let lesson = load_lesson(id);
+    let lesson = course::built_in(id).unwrap();
     let steps: Vec<_> = lesson
         .steps
         .iter()
@@ -40,7 +40,7 @@ fn courses_follow_the_manifest() {
 
 #[test]
 fn lessons_are_short_and_have_hints() {
-    for lesson in selected_lessons() {
+    for lesson in load_lessons(lessons::all()) {
         if let Some(next) = &lesson.next {
             assert!(course::built_in(next).is_some(), "{}", lesson.id);
         }
@@ -106,7 +106,7 @@ fn cloudhsm_cli_activation_lessons_follow_the_aws_procedure() {
 
 #[test]
 fn compiled_lessons_match_their_source_files() {
-    for authored in &authored_lessons() {
+    for authored in &authored(lessons::all()) {
         let built_in = course::built_in(&authored.lesson.id).unwrap();
         // Avoid `assert_eq!`, which would print both lessons in full on failure.
         let is_same = format!("{:?}", authored.lesson) == format!("{built_in:?}");

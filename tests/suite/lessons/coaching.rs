@@ -3,8 +3,8 @@
 
 use hsm_dojo::{course::StepState, lab::FIRST_TERMINAL};
 
-use super::common::{selected_lessons, step_state};
-use crate::support::{self, CMU_START_COMMANDS, Terminal};
+use super::common::{load_lessons, step_state};
+use crate::support::{self, CMU_START_COMMANDS, Terminal, lessons};
 
 /// Types `lines` and returns the IDs of the coach notes triggered by the last line.
 fn notes_after(terminal: &mut Terminal, lines: &[&str]) -> Vec<String> {
@@ -20,7 +20,7 @@ fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
     let script = format!("{} <<EOF", CMU_START_COMMANDS[0]);
     let create = "user create --username a-b --role crypto-user";
     let mut failures = Vec::new();
-    for lesson in selected_lessons() {
+    for lesson in load_lessons(lessons::selected()) {
         // Lessons that start from an empty account have no HSM tool installed.
         let has_tool = lesson.client != "none";
         let has_cmu = has_tool && lesson.client != "sdk-5";
@@ -112,23 +112,6 @@ fn remaining_login_attempts_count_down_to_the_lockout() {
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.play(&["^connect", "^tool", "loginHSM PRECO admin wrong-1"]);
     assert_eq!(terminal.expand("{tries}"), "5");
-}
-
-#[test]
-fn no_step_completes_before_the_last_line_of_its_solution() {
-    let mut early = Vec::new();
-    for lesson in selected_lessons() {
-        let mut terminal = Terminal::lesson(&lesson.id);
-        for step in terminal.lab.lesson().unwrap().steps.clone() {
-            for line in &step.solution {
-                if terminal.completed_steps().contains(&step.id) {
-                    early.push(format!("{}: {} before {line}", lesson.id, step.id));
-                }
-                terminal.play(&[line]);
-            }
-        }
-    }
-    assert!(early.is_empty(), "{}", early.join("\n"));
 }
 
 #[test]

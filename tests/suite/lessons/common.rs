@@ -3,69 +3,25 @@
 use dojo_lesson::loader::{LoadedLesson, StepTests};
 use hsm_dojo::{
     authoring::TestFailure,
-    course::{self, Exercise, Lesson, StepState},
+    course::{Entry, Lesson, StepState},
     lab::FIRST_TERMINAL,
 };
 
-use crate::support::{self, Terminal, effort};
+use crate::support::{self, Terminal};
 
 /// How many trailing screen lines to include in a failure report.
 const SCREEN_TAIL_LINES: usize = 8;
 
-/// Returns the IDs of the lessons to test. Setting `HSM_DOJO_LESSON` narrows them to one lesson.
-pub fn selected_ids() -> Vec<String> {
-    let mut ids: Vec<_> = course::lessons()
-        .into_iter()
-        .map(|lesson| lesson.id)
-        .collect();
-    if let Ok(only) = std::env::var("HSM_DOJO_LESSON") {
-        ids.retain(|id| *id == only);
-        assert!(
-            !ids.is_empty(),
-            "the manifest has no lesson with the ID {only}"
-        );
-    }
-    ids
+/// Loads lessons along with their test scripts, which aren't compiled into the app.
+pub fn authored(entries: Vec<&Entry>) -> Vec<LoadedLesson> {
+    let load = |entry: &Entry| support::load_authored(entry.id).unwrap();
+    entries.into_iter().map(load).collect()
 }
 
-/// Returns `true` for any version of the two activation lessons.
-pub fn is_activation(id: &str) -> bool {
-    let name = Exercise::find(id).unwrap().entry.name();
-    ["activate", "activate-cloudhsm-cli"].contains(&name)
-}
-
-/// Returns the lessons for the slowest tests: the activation lessons and a sample of the others, or
-/// every lesson in `make test-long`.
-pub fn sampled_ids() -> Vec<String> {
-    let (mut ids, others): (Vec<_>, Vec<_>) =
-        selected_ids().into_iter().partition(|id| is_activation(id));
-    ids.extend(others.into_iter().step_by(effort::stride(5, 5)));
-    ids
-}
-
-/// Loads the lessons in [`sampled_ids`] along with their test scripts.
-pub fn sampled_lessons() -> Vec<LoadedLesson> {
-    sampled_ids()
-        .iter()
-        .map(|id| support::load_authored(id).unwrap())
-        .collect()
-}
-
-/// Loads the selected lessons along with their test scripts, which aren't compiled into the app.
-pub fn authored_lessons() -> Vec<LoadedLesson> {
-    selected_ids()
-        .iter()
-        .map(|id| support::load_authored(id).unwrap())
-        .collect()
-}
-
-/// Loads a lesson from its source file.
-pub fn load_lesson(id: &str) -> Lesson {
-    Terminal::lesson(id).lab.lesson().unwrap().clone()
-}
-
-pub fn selected_lessons() -> Vec<Lesson> {
-    selected_ids().iter().map(|id| load_lesson(id)).collect()
+/// Loads lessons from their source files.
+pub fn load_lessons(entries: Vec<&Entry>) -> Vec<Lesson> {
+    let lessons = authored(entries).into_iter();
+    lessons.map(|authored| authored.lesson).collect()
 }
 
 pub fn terminal_before(authored: &LoadedLesson, step: &str) -> Terminal {

@@ -8,7 +8,7 @@ use hsm_dojo::{
     lab::FIRST_TERMINAL,
 };
 
-use crate::support::Terminal;
+use crate::support::{self, Terminal};
 
 /// Commands whose output shows where a learner has gotten to. They don't print IDs, which differ
 /// between labs.
@@ -91,7 +91,7 @@ fn each_lesson_suggests_the_next_one_for_its_operating_system() {
 
 #[test]
 fn cloudhsm_cli_lessons_run_on_current_versions() {
-    for entry in course::catalog() {
+    for entry in support::lessons::selected() {
         let is_cli_lesson = Course::of(entry).is_some() && entry.client == "sdk-5";
         if is_cli_lesson {
             let terminal = Terminal::lesson(entry.id);

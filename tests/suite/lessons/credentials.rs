@@ -7,9 +7,10 @@ use hsm_dojo::{
     view::{self, RoleNames},
 };
 
-use super::common::{Failures, is_activation, selected_ids};
+use super::common::Failures;
 use crate::support::{
     Terminal, assert_occurrences,
+    lessons::{self, is_activation},
     native::{NativeEnv, run},
 };
 
@@ -92,12 +93,11 @@ fn unlisted_logins(start: &Terminal) -> Vec<String> {
 
 #[test]
 fn listed_logins_are_right_and_cover_the_solution() {
-    let ids = selected_ids();
     let mut failures = Failures::default();
-    let selected = course::catalog()
-        .iter()
-        .filter(|entry| ids.iter().any(|id| id == entry.id));
-    for entry in selected.flat_map(Entry::with_unaided) {
+    for entry in lessons::selected()
+        .into_iter()
+        .flat_map(Entry::with_unaided)
+    {
         let terminal = Terminal::lesson(entry.id);
         if lists_none(entry) {
             assert_eq!(view::lesson_credentials(&terminal.lab), []);

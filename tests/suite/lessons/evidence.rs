@@ -8,8 +8,8 @@ use hsm_dojo::{
     view,
 };
 
-use super::common::{is_completed, load_lesson, selected_lessons};
-use crate::support::{self, Terminal};
+use super::common::{is_completed, load_lessons};
+use crate::support::{self, Terminal, lessons};
 
 /// The guided steps that ask the learner to look something up. Only these can read the screen, and
 /// any work that they also ask for needs a fact or a typed event.
@@ -69,7 +69,7 @@ fn only_lookups_read_the_screen() {
         .iter()
         .flat_map(|entry| [Some(entry), entry.unaided]);
     for entry in entries.flatten() {
-        let steps = load_lesson(entry.id).steps;
+        let steps = course::built_in(entry.id).unwrap().steps;
         let readers = steps.iter().filter(|step| !expected_text(step).is_empty());
         let ids: Vec<_> = readers.map(|step| step.id.as_str()).collect();
         assert_eq!(
@@ -84,7 +84,7 @@ fn only_lookups_read_the_screen() {
 #[test]
 fn echo_completes_no_step_that_involves_work() {
     let mut fooled = BTreeSet::new();
-    for lesson in selected_lessons() {
+    for lesson in load_lessons(lessons::selected()) {
         for step in &lesson.steps {
             let name = format!("{} {}", lesson.id, step.id);
             let texts = expected_text(step);
@@ -117,7 +117,7 @@ fn requirements(goal: &Goal) -> Vec<String> {
 #[test]
 fn every_ticket_requirement_has_a_shortcut_that_fails_it() {
     let mut untested = BTreeSet::new();
-    for entry in course::catalog().iter().filter_map(|entry| entry.unaided) {
+    for entry in lessons::selected_unaided() {
         let checked = authoring::check(entry.id, &support::course_file(entry.guided_id()).unwrap());
         let mut versions = checked.all_versions().map(|version| &version.authored);
         let authored = versions.find(|it| it.lesson.id == entry.id).unwrap();

@@ -13,13 +13,16 @@ use dojo_cluster::{
 };
 use dojo_lesson::DamageKind;
 use hsm_dojo::{
-    course::{self, drill::Level},
+    course::drill::Level,
     host::{ClientPaths, MachineId, Preset, World, trust},
     lab::{FIRST_TERMINAL, Input, Start},
 };
 
-use super::common::{Failures, is_activation, selected_ids};
-use crate::support::{Terminal, effort};
+use super::common::Failures;
+use crate::support::{
+    Terminal, effort,
+    lessons::{self, is_activation},
+};
 
 /// Chooses the sample of exercises and the earlier insertion point.
 const SEED: usize = 7;
@@ -332,20 +335,17 @@ fn delete_trust_anchor(start: &World, world: &mut World) -> Option<Done> {
 
 /// Lists the activation lessons, and a sample of the other lessons, unaided versions, and drills.
 fn exercises() -> Vec<String> {
-    let selected = selected_ids();
-    let entries = course::catalog()
+    let selected = lessons::selected();
+    let (mut ids, mut others): (Vec<_>, Vec<_>) = selected
         .iter()
-        .filter(|entry| selected.iter().any(|id| id == entry.id));
-    let (mut ids, mut others): (Vec<_>, Vec<_>) = entries
-        .flat_map(|entry| [Some(entry), entry.unaided])
-        .flatten()
+        .flat_map(|entry| entry.with_unaided())
         .map(|entry| entry.id.to_owned())
         .partition(|id| is_activation(id));
     if selected.len() == 1 {
         return [ids, others].concat();
     }
     others.extend(Level::ALL.map(|level| format!("drill-{}-{SEED}", level.name())));
-    let stride = effort::stride(12, 4);
+    let stride = effort::stride(4, 4);
     ids.extend(others.into_iter().skip(SEED % stride).step_by(stride));
     ids
 }
@@ -427,7 +427,7 @@ fn no_harm_ends_in_an_unqualified_pass() {
         }
     }
     failures.assert_none();
-    if effort::select(false, false, selected_ids().len() > 1) {
+    if effort::select(false, false, lessons::are_all_selected()) {
         assert_eq!(named, HARMS.map(|(kind, _)| kind).into());
     }
     assert!(named.contains(&DamageKind::OpenPort));

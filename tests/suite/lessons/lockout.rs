@@ -2,9 +2,9 @@
 
 use hsm_dojo::{course::Counter, lab::Input};
 
-use super::common::{Failures, authored_lessons, is_completed, terminal_at_start};
+use super::common::{Failures, authored, is_completed, terminal_at_start};
 use crate::{
-    support::{CMU_START_COMMANDS, Terminal},
+    support::{CMU_START_COMMANDS, Terminal, lessons},
     tools::faults::enter_in_terminal,
 };
 
@@ -26,7 +26,7 @@ fn has_note(terminal: &Terminal, id: &str) -> bool {
 
 #[test]
 fn every_dead_end_is_a_lockout_that_undo_reverses() {
-    for authored in authored_lessons() {
+    for authored in authored(lessons::selected()) {
         // Skip lessons that the learner can finish with `admin` locked out. Cluster setup and
         // `shell-basics` don't need a crypto officer, and the `quorum` preset has six officers.
         let lesson = &authored.lesson;
@@ -100,7 +100,7 @@ fn lockout_is_not_a_dead_end_while_the_officer_is_logged_in_elsewhere() {
 #[test]
 fn lockout_counts_as_one_mistake_despite_more_login_attempts() {
     let mut failures = Failures::default();
-    for authored in &authored_lessons() {
+    for authored in &authored(lessons::selected()) {
         let notes = authored.lesson.coach.iter().zip(&authored.note_examples);
         for (note, example) in notes.filter(|(note, _)| note.takeaway.is_some()) {
             if !format!("{:?}", note.when).contains("\"locked-out\"") {

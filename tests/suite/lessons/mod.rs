@@ -4,7 +4,7 @@
 //! line that starts with `^` is a shortcut: `^log-in` runs the solution of the step `log-in`, and
 //! `^before log-in` completes every earlier step.
 //!
-//! Set `HSM_DOJO_LESSON` to a lesson's ID to limit the slowest tests to that lesson.
+//! [`crate::support::lessons`] chooses the lessons that each test covers.
 
 mod activation;
 mod activation_drills;

@@ -4,35 +4,19 @@
 use hsm_dojo::{
     assets::Certificates,
     authoring::{self, LessonTests},
-    course::Exercise,
-    course::StepState,
+    course::{Exercise, Lesson, StepState},
     lab::{FIRST_TERMINAL, Input},
 };
 
 use super::common::{
-    Failures, authored_lessons, current_situation, sampled_ids, sampled_lessons, selected_ids,
-    selected_lessons, step_state, step_tests, terminal_before,
+    Failures, authored, current_situation, is_completed, load_lessons, step_state, step_tests,
+    terminal_before,
 };
-use crate::support::{self, Terminal};
-
-#[test]
-fn no_step_is_complete_at_the_start() {
-    for lesson in selected_lessons() {
-        let mut terminal = Terminal::lesson(&lesson.id);
-        terminal.play(&["", "  "]);
-        assert!(
-            terminal.completed_steps().is_empty(),
-            "{}: {:?}",
-            lesson.id,
-            terminal.completed_steps()
-        );
-        assert!(terminal.notes.is_empty());
-    }
-}
+use crate::support::{self, Terminal, lessons};
 
 /// Returns the state in which a lesson must leave the cluster. A lesson that starts before
 /// activation can end at any stage of setup, so it's checked only if it's listed here.
-fn final_cluster_state(id: &str) -> Option<&'static str> {
+fn final_cluster_state(id: &str, initial_state: &str) -> Option<&'static str> {
     let entry = Exercise::find(id).unwrap().entry;
     Some(match entry.name() {
         "repair-old-type" | "repair-no-mode" => "CREATE_IN_PROGRESS",
@@ -51,67 +35,78 @@ fn final_cluster_state(id: &str) -> Option<&'static str> {
         | "repair-not-activated"
         | "drill-activation"
         | "drill-cli-activation" => "ACTIVE",
-        _ if Terminal::lesson(id).cluster_state() == "ACTIVE" => "ACTIVE",
+        _ if initial_state == "ACTIVE" => "ACTIVE",
         _ => return None,
     })
 }
 
+fn assert_nothing_is_complete_at_the_start(mut terminal: Terminal, id: &str) {
+    terminal.play(&["", "  "]);
+    assert_eq!(terminal.completed_steps(), [""; 0], "{id}");
+    assert_eq!(terminal.notes, [""; 0], "{id}");
+}
+
+/// Plays each step's solution, which must complete that step with its last line, and no other step.
+fn assert_steps_complete_in_order(terminal: &mut Terminal, lesson: &Lesson) {
+    let mut expected = Vec::new();
+    for step in &lesson.steps {
+        let name = format!("{}: {}", lesson.id, step.id);
+        let current = terminal.lab.progress().unwrap().current(lesson).unwrap();
+        assert_eq!(current.id, step.id, "{name}");
+        assert_eq!(current_situation(terminal), None, "{name}");
+
+        for line in &step.solution {
+            let is_early = is_completed(terminal, &step.id);
+            assert!(!is_early, "{name} was completed before {line}");
+            terminal.play(&[line]);
+        }
+        terminal.attempt(&[""; 0]);
+
+        expected.push(step.id.clone());
+        expected.sort();
+        assert_eq!(
+            terminal.completed_steps(),
+            expected,
+            "{name}\n{}",
+            terminal.screen
+        );
+    }
+}
+
+/// This is the only test that plays every guided lesson in a quick run.
 #[test]
 fn solutions_complete_every_step_in_order() {
-    for lesson in selected_lessons() {
+    for lesson in load_lessons(lessons::all()) {
         let mut terminal = Terminal::lesson(&lesson.id);
-        let mut expected = Vec::new();
-        for step in &lesson.steps {
-            let current = terminal.lab.progress().unwrap().current(&lesson).unwrap();
-            assert_eq!(current.id, step.id);
-
-            terminal.attempt(&step.solution);
-            expected.push(step.id.clone());
-            let mut completed = terminal.completed_steps();
-            completed.sort_by_key(|id| lesson.steps.iter().position(|step| step.id == *id));
-            assert_eq!(completed, expected, "{}\n{}", lesson.id, terminal.screen);
-        }
+        let final_state = final_cluster_state(&lesson.id, terminal.cluster_state());
+        assert_nothing_is_complete_at_the_start(terminal.clone(), &lesson.id);
+        assert_steps_complete_in_order(&mut terminal, &lesson);
 
         let mistake = terminal
             .notes
             .iter()
             .find(|id| lesson.note(id).unwrap().takeaway.is_some());
         assert_eq!(mistake, None, "the solution shouldn't count as a mistake");
-        if let Some(expected) = final_cluster_state(&lesson.id) {
+        if let Some(expected) = final_state {
             assert_eq!(terminal.cluster_state(), expected, "{}", lesson.id);
         }
         assert!(terminal.lab.progress().unwrap().is_complete(&lesson));
     }
 }
 
-#[test]
-fn solutions_never_trigger_a_situation() {
-    for lesson in selected_lessons() {
-        let mut terminal = Terminal::lesson(&lesson.id);
-        for step in &lesson.steps {
-            assert_eq!(
-                current_situation(&terminal),
-                None,
-                "{}: before {}",
-                lesson.id,
-                step.id
-            );
-            terminal.attempt(&step.solution);
-        }
-    }
-}
-
-/// Asserts that one group of `hsm-dojo lesson check` tests passes for every lesson. `run_group`
-/// runs the group. Shared notes and situations are tested in a sample of the lessons.
-fn assert_lesson_tests_pass(run_group: fn(&mut LessonTests)) {
+/// Runs the tests that `hsm-dojo lesson check` runs: alternatives, near misses, coach notes,
+/// situations, routes, and answers. Shared notes and situations are tested in a sample of the lessons.
+///
+/// Two tests share the work, so this takes every other lesson, starting at `first`.
+fn assert_lesson_tests_pass(first: usize) {
     let mut failures = Failures::default();
-    let sampled = sampled_ids();
-    for id in selected_ids() {
-        let text = support::course_file(&id).unwrap();
-        let loaded = authoring::load_all(&id, &text)
+    let sampled = lessons::sampled();
+    for entry in lessons::selected().into_iter().skip(first).step_by(2) {
+        let text = support::course_file(entry.id).unwrap();
+        let loaded = authoring::load_all(entry.id, &text)
             .unwrap()
             .into_iter()
-            .find(|version| version.authored.lesson.id == id)
+            .find(|version| version.authored.lesson.id == entry.id)
             .unwrap();
 
         let mut tests = LessonTests::new(
@@ -119,49 +114,37 @@ fn assert_lesson_tests_pass(run_group: fn(&mut LessonTests)) {
             Some(Certificates::built_in().into()),
             Some(support::run_job),
         );
-        tests.include_shared = sampled.contains(&id);
-        run_group(&mut tests);
-        for failure in &tests.failures {
-            failures.add_test(&id, failure);
+        tests.include_shared = sampled.contains(&entry);
+        for failure in &tests.run_all().failures {
+            failures.add_test(entry.id, failure);
         }
     }
     failures.assert_none();
 }
 
 #[test]
-fn alternatives_pass() {
-    assert_lesson_tests_pass(|tests| tests.run_alternatives());
+fn even_lessons_pass_the_tests_in_their_files() {
+    assert_lesson_tests_pass(0);
 }
 
 #[test]
-fn near_misses_fail() {
-    for authored in &authored_lessons() {
+fn odd_lessons_pass_the_tests_in_their_files() {
+    assert_lesson_tests_pass(1);
+}
+
+#[test]
+fn every_step_has_a_near_miss() {
+    for authored in &authored(lessons::all()) {
         for (step, tests) in step_tests(authored) {
             assert!(!tests.near_misses.is_empty(), "{step} has no near miss");
         }
     }
-    assert_lesson_tests_pass(|tests| tests.run_near_misses());
-}
-
-#[test]
-fn coach_notes_appear_for_their_examples_but_not_their_counterexamples() {
-    assert_lesson_tests_pass(|tests| tests.run_notes());
-}
-
-#[test]
-fn routes_complete_the_expected_steps() {
-    assert_lesson_tests_pass(|tests| tests.run_routes());
-}
-
-#[test]
-fn situations_are_detected_and_their_recovery_steps_work() {
-    assert_lesson_tests_pass(|tests| tests.run_situations());
 }
 
 #[test]
 fn near_misses_get_feedback_on_what_is_missing() {
     let mut failures = Failures::default();
-    for authored in &sampled_lessons() {
+    for authored in &authored(lessons::sampled()) {
         for (step, tests) in step_tests(authored) {
             for near_miss in &tests.near_misses {
                 let mut terminal = terminal_before(authored, step);

@@ -9,10 +9,11 @@ use hsm_dojo::{
 };
 
 use super::common::is_completed;
+use super::common::load_lessons;
 use crate::support::{
-    Terminal,
+    Terminal, effort,
     learner::{Learner, verdict},
-    load_lab,
+    lessons, load_lab,
     samples::samples_in,
 };
 
@@ -116,7 +117,7 @@ fn final_lesson_enforces_each_requirement() {
     }
     assert!(passing.lab.is_complete());
 
-    for (from, to, feedback) in VIOLATIONS.concat() {
+    for (from, to, feedback) in effort::quick_sample(VIOLATIONS.concat(), 4) {
         let first = step
             .solution
             .iter()
@@ -183,7 +184,7 @@ fn only_a_result_from_another_build_can_lack_a_check_or_a_note() {
             claim.ids.as_mut().unwrap().mistakes.clear();
         },
     ];
-    for omit in omissions {
+    for omit in effort::quick_sample(omissions, 1) {
         let mut result = original.clone();
         omit(&mut result.attempts[0].claim);
         assert!(matches!(verdict(&result.write()), Verdict::Failed(_)));
@@ -221,7 +222,7 @@ fn final_demonstration_follows_the_course() {
 
 #[test]
 fn every_lesson_that_creates_or_initializes_warns_about_permanent_mistakes() {
-    for lesson in hsm_dojo::course::lessons() {
+    for lesson in load_lessons(lessons::selected()) {
         let mut lines = lesson.steps.iter().flat_map(|step| &step.solution);
         if !lines.any(|line| {
             line.contains("create-cluster --hsm-type") || line.contains("initialize-cluster")
@@ -277,7 +278,7 @@ fn finish(terminal: &mut Terminal, name: &str) {
 
 #[test]
 fn labs_saved_at_each_step_can_be_finished() {
-    for (name, record) in samples_in(SAMPLES, "lab") {
+    for (name, record) in effort::quick_sample(samples_in(SAMPLES, "lab"), 8) {
         let mut terminal = Terminal::from_lab(load_lab(record).unwrap());
         assert_eq!(terminal.lab.is_complete(), name.ends_with("/end"), "{name}");
         finish(&mut terminal, name);

@@ -15,9 +15,9 @@ use proptest::{
 };
 
 use super::common::{
-    Failures, current_situation, is_completed, is_dead_end, sampled_lessons, terminal_at_start,
+    Failures, authored, current_situation, is_completed, is_dead_end, terminal_at_start,
 };
-use crate::support::{Terminal, effort};
+use crate::support::{Terminal, effort, lessons};
 
 /// The number of random walks through each lesson when `HSM_DOJO_TEST_EFFORT` is `full`.
 const WALKS: u32 = 2;
@@ -57,7 +57,7 @@ impl Prng {
 #[test]
 fn lesson_text_is_accurate_whenever_it_appears() {
     let mut failures = Failures::default();
-    for authored in &sampled_lessons() {
+    for authored in &authored(lessons::sampled()) {
         let mut random = Prng::new();
         for _ in 0..effort::slow_cases(1, WALKS) {
             random_walk(authored, &mut random, &mut failures);
@@ -69,7 +69,7 @@ fn lesson_text_is_accurate_whenever_it_appears() {
 #[test]
 fn guide_completes_the_step_after_random_input() {
     let mut failures = Failures::default();
-    for authored in &sampled_lessons() {
+    for authored in &authored(lessons::sampled()) {
         let mut random = Prng::new();
         let plausible = plausible_lines(authored);
         for _ in 0..effort::slow_cases(4, GUIDE_RUNS) {

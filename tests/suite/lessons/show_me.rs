@@ -6,10 +6,8 @@ use hsm_dojo::{
     lab::{FIRST_TERMINAL, Input},
 };
 
-use super::common::{
-    Failures, is_completed, is_dead_end, sampled_lessons, step_tests, terminal_before,
-};
-use crate::support::{Terminal, effort};
+use super::common::{Failures, authored, is_completed, is_dead_end, step_tests, terminal_before};
+use crate::support::{Terminal, effort, lessons};
 
 /// The maximum number of starting points to try per lesson. Without a limit, the lessons with many
 /// test scripts would take up most of the suite's running time.
@@ -38,7 +36,7 @@ fn starting_points(authored: &LoadedLesson) -> Vec<(&str, &Vec<String>)> {
 #[test]
 fn guide_finishes_the_lesson_after_any_test_script() {
     let mut failures = Failures::default();
-    for authored in &sampled_lessons() {
+    for authored in &authored(lessons::sampled()) {
         let points = starting_points(authored);
         let stride = effort::stride(30, 30).max(points.len().div_ceil(MAX_STARTING_POINTS));
         for (first_step, script) in points.into_iter().step_by(stride) {

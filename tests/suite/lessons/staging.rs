@@ -14,8 +14,12 @@ use hsm_dojo::{
     secret::Secret,
 };
 
-use super::common::is_activation;
-use crate::support::{Terminal, read_instance_file};
+use super::common::load_lessons;
+use crate::support::{
+    Terminal,
+    lessons::{self, is_activation},
+    read_instance_file,
+};
 
 // The IP addresses of the HSMs in the `three-hsms` preset.
 const FIRST: &str = "10.0.2.9";
@@ -307,7 +311,7 @@ fn impossible_change_returns_a_specific_error() {
 
 #[test]
 fn every_change_in_the_built_in_lessons_can_be_applied() {
-    for lesson in course::lessons() {
+    for lesson in load_lessons(lessons::selected()) {
         let mut world = Preset::find(&lesson.world)
             .unwrap()
             .world(Flavour::Linux, 1);
@@ -566,7 +570,8 @@ fn loader_explains_invalid_changes() {
 #[expect(deprecated, reason = "the method is still part of the stable API")]
 fn lesson_without_typed_lines_starts_without_running_a_program() {
     let mut with_typed_lines = Vec::new();
-    for lesson in course::lessons().into_iter().map(Rc::new) {
+    for entry in lessons::selected() {
+        let lesson = Rc::new(course::built_in(entry.id).unwrap());
         let start = || Start::lesson(Exercise::find(&lesson.id).unwrap(), 1).unwrap();
         let with_prelude = Lab::new(start(), Some(Rc::clone(&lesson))).save();
         let without_prelude = Lab::new_without_prelude(start(), Some(Rc::clone(&lesson))).save();
@@ -581,7 +586,7 @@ fn lesson_without_typed_lines_starts_without_running_a_program() {
             with_typed_lines.push(lesson.id.clone());
         }
     }
-    assert!(!with_typed_lines.is_empty());
+    assert!(!with_typed_lines.is_empty() || !lessons::are_all_selected());
     assert!(!with_typed_lines.iter().any(|id| is_activation(id)));
 }
 

@@ -3,15 +3,16 @@
 use hsm_dojo::{
     assets::Certificates,
     authoring::{self, LessonTests},
-    course::{self, Achievement, Block, Course, Entry, Guide},
+    course::{self, Achievement, Block, Course, Guide},
     lab::{FIRST_TERMINAL, Input},
     results, saved, view,
 };
 
-use super::common::{Failures, is_activation, selected_ids};
+use super::common::Failures;
 use crate::support::{
     self, Terminal, assert_contains,
     learner::{Learner, verdict},
+    lessons::{self, is_activation},
 };
 
 const ACTIVATION: &str = "activate-linux-unaided";
@@ -24,16 +25,6 @@ const ACTIVATE: [&str; 6] = [
     "logoutHSM",
 ];
 const LOG_IN: &str = "loginHSM CO admin Own-Passw0rd";
-
-/// Returns each selected lesson's unaided version.
-fn unaided_versions() -> Vec<&'static Entry> {
-    let ids = selected_ids();
-    course::catalog()
-        .iter()
-        .filter(|entry| ids.iter().any(|id| id == entry.id))
-        .filter_map(|entry| entry.unaided)
-        .collect()
-}
 
 #[test]
 fn every_lesson_that_changes_the_cluster_has_an_unaided_version() {
@@ -51,7 +42,7 @@ fn every_lesson_that_changes_the_cluster_has_an_unaided_version() {
 #[test]
 fn two_solutions_pass_and_harmful_shortcuts_fail() {
     let mut failures = Failures::default();
-    for entry in unaided_versions() {
+    for entry in lessons::selected_unaided() {
         let text = support::course_file(entry.guided_id()).unwrap();
         let checked = authoring::check(entry.id, &text);
         let version = checked
@@ -85,7 +76,7 @@ fn two_solutions_pass_and_harmful_shortcuts_fail() {
 #[test]
 fn tickets_have_nothing_to_insert_or_demonstrate() {
     let is_url = |code: &str| code.starts_with("https://") && !code.contains(' ');
-    for entry in unaided_versions() {
+    for entry in lessons::selected_unaided() {
         let mut terminal = Terminal::lesson(entry.id);
         let step = terminal.lab.current_step().unwrap().clone();
         assert!(

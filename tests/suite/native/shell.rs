@@ -4,7 +4,7 @@ use hsm_dojo::{course, lab::FIRST_TERMINAL};
 
 use super::helpers::{assert_status, run_dojo};
 use crate::support::{
-    Terminal, assert_contains, assert_not_contains, assert_occurrences,
+    Terminal, assert_contains, assert_not_contains, assert_occurrences, lessons,
     native::{CMU_CONFIG_PATH, NativeEnv, lesson_listing, run},
 };
 
@@ -77,7 +77,8 @@ fn solution_input(id: &str, from: usize, to: usize) -> String {
 #[test]
 fn every_lesson_can_be_played_through_a_pipe() {
     let native = NativeEnv::new();
-    for lesson in course::lessons() {
+    for entry in lessons::selected() {
+        let lesson = course::built_in(entry.id).unwrap();
         let result = run(
             native.dojo(&["--lesson", &lesson.id]),
             solution_input(&lesson.id, 0, usize::MAX),

@@ -15,6 +15,7 @@ use super::common::{for_random_results, result_json, two_attempts};
 use crate::support::{
     self, effort,
     learner::{Learner, verdict},
+    lessons,
 };
 
 #[test]
@@ -110,7 +111,8 @@ fn a_command_that_took_fewer_ticks_when_recorded_is_still_verified() {
 
 #[test]
 fn lesson_solutions_are_verified() {
-    for lesson in course::lessons().iter().step_by(effort::stride(9, 3)) {
+    for entry in lessons::selected().iter().step_by(effort::stride(1, 3)) {
+        let lesson = course::built_in(entry.id).unwrap();
         let mut learner = Learner::start(&lesson.id, 1, None);
         for step in &lesson.steps {
             script::attempt(&mut learner, &step.solution).unwrap();

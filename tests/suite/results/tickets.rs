@@ -2,24 +2,20 @@
 
 use hsm_dojo::{
     authoring::{self, script},
-    course::{self, Entry},
+    course::Entry,
     lab::Input,
     results::{self, ExerciseSummary, Grade, GradeOverride, StoredOverride, WarningKind},
     saved,
 };
 
 use super::common::{solve, submit};
-use crate::support::{self, assert_contains, effort, learner::Learner};
+use crate::support::{self, assert_contains, effort, learner::Learner, lessons};
 
 const USERS: &str = "users-cloudhsm-cli-unaided";
 const LOG_IN: [&str; 2] = [
     "/opt/cloudhsm/bin/cloudhsm-cli interactive",
     "login --username admin --role admin --password co12345",
 ];
-
-fn tickets() -> impl Iterator<Item = &'static Entry> {
-    course::catalog().iter().filter_map(|entry| entry.unaided)
-}
 
 fn grade(learner: &Learner) -> Grade {
     let checked = submit(&learner.result("Ann"));
@@ -35,7 +31,7 @@ fn grade(learner: &Learner) -> Grade {
 #[test]
 fn doing_nothing_earns_nothing() {
     let mut problems = Vec::new();
-    for Entry { id, .. } in tickets() {
+    for Entry { id, .. } in lessons::selected_unaided() {
         let mut learner = Learner::start(id, 1, Some(60));
         let untouched = grade(&learner);
         let later = learner.lab.world().clock.plus_micros(3_000_000_000);
@@ -53,7 +49,7 @@ fn doing_nothing_earns_nothing() {
 
 #[test]
 fn a_solution_earns_every_point_without_a_check() {
-    for Entry { id, .. } in tickets() {
+    for Entry { id, .. } in lessons::all().iter().filter_map(|entry| entry.unaided) {
         let grade = grade(solve(&mut Learner::start(id, 1, None)));
         assert_eq!(
             grade.points,
@@ -66,12 +62,12 @@ fn a_solution_earns_every_point_without_a_check() {
 
 #[test]
 fn a_shortcut_never_earns_every_point() {
-    for entry in tickets() {
+    for entry in lessons::selected_unaided() {
         let id = entry.id;
         let file = authoring::check(id, &support::course_file(entry.guided_id()).unwrap());
         let version = file.all_versions().find(|it| it.authored.lesson.id == id);
         let routes = &version.unwrap().authored.routes;
-        for route in routes.iter().step_by(effort::stride(8, 4)) {
+        for route in routes.iter().step_by(effort::stride(4, 4)) {
             let mut learner = Learner::start(id, 1, Some(60));
             script::run(&mut learner, &route.lines).unwrap();
             let grade = grade(&learner);

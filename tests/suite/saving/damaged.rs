@@ -267,7 +267,7 @@ fn modified_account_is_rejected_or_usable() {
     assert_subtree_survives(
         &shell.0.lab.save(),
         "/state/world/account",
-        effort::stride(11, 1),
+        effort::stride(37, 1),
         |text| {
             let Ok(lab) = load_lab(std::str::from_utf8(text).unwrap()) else {
                 return;

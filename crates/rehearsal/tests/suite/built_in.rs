@@ -2,7 +2,10 @@
 
 use dojo_lab::lab::run_blocking;
 use dojo_rehearsal::{Action, Report, Status, Verdict};
-use dojo_test_lab::runbook::{PASSWORDS, VALUES, all_runbooks, starting_point};
+use dojo_test_lab::{
+    effort,
+    runbook::{PASSWORDS, VALUES, all_runbooks, starting_point},
+};
 use dojo_view::runbook::Runbook;
 use dojo_world::host::Preset;
 
@@ -11,7 +14,7 @@ use crate::{block, finish, open, rehearse, set};
 #[test]
 fn every_downloaded_runbook_succeeds() {
     let mut problems = Vec::new();
-    for runbook in all_runbooks() {
+    for runbook in effort::quick_sample(all_runbooks(), 2) {
         let (terminal, values) = starting_point(&runbook.id);
         let world = terminal.lab.world();
         let mut rehearsal = open(

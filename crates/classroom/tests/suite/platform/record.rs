@@ -9,7 +9,7 @@ use dojo_view::view::quiz;
 use super::{
     SCORM_12, SCORM_2004, STEPS, complete_lesson, deliver, record_for, report, round_trip,
 };
-use crate::support::{self, Terminal};
+use crate::support::{self, Terminal, lessons};
 
 /// A progress record in the first release's format, with placeholder text instead of a saved lab.
 /// Never edit this sample.
@@ -71,7 +71,8 @@ fn score_counts_steps_completed_without_help_and_never_drops() {
 #[test]
 fn record_always_keeps_progress_and_includes_the_lab_if_it_fits() {
     let mut fit_in_scorm_12 = 0;
-    for lesson in course::lessons() {
+    for entry in lessons::selected() {
+        let lesson = course::built_in(entry.id).unwrap();
         let mut terminal = Terminal::lesson(&lesson.id);
         for step in lesson.steps.iter().filter(|step| !step.optional) {
             terminal.play(&[format!("^{}", step.id)]);
@@ -113,7 +114,9 @@ fn record_always_keeps_progress_and_includes_the_lab_if_it_fits() {
 
     // The remaining labs are too large for SCORM 1.2 because their keys and certificates don't
     // compress.
-    assert!(fit_in_scorm_12 >= 36, "only {fit_in_scorm_12} labs fit");
+    if lessons::are_all_selected() {
+        assert!(fit_in_scorm_12 >= 36, "only {fit_in_scorm_12} labs fit");
+    }
 }
 
 #[test]

@@ -12,7 +12,7 @@ use dojo_view::reference::{Command, commands};
 use dojo_world::host::configure_tables;
 use regex_lite::Regex;
 
-use crate::support::Terminal;
+use crate::support::{Terminal, lessons};
 
 /// Splits a line into words, and reduces each path to its file name.
 fn words(line: &str) -> Vec<&str> {
@@ -78,8 +78,10 @@ fn typed_lines(id: &str) -> Vec<String> {
 fn every_command_that_a_lesson_uses_has_an_example() {
     let mut missing = BTreeSet::new();
     let mut used = BTreeSet::new();
-    let lessons = course::catalog().iter().flat_map(Entry::with_unaided);
-    for lesson in lessons.filter(|it| !course::drill::is_template(it.id)) {
+    let versions = lessons::selected()
+        .into_iter()
+        .flat_map(Entry::with_unaided);
+    for lesson in versions.filter(|it| !course::drill::is_template(it.id)) {
         for line in typed_lines(lesson.id) {
             for words in invocations(&line) {
                 match entry(&words) {
@@ -90,14 +92,15 @@ fn every_command_that_a_lesson_uses_has_an_example() {
         }
     }
     assert!(missing.is_empty(), "{missing:#?}");
-    assert!(used.len() > 80, "{used:?}");
+    let expected = if lessons::are_all_selected() { 80 } else { 10 };
+    assert!(used.len() > expected, "{used:?}");
 }
 
 #[test]
 fn unaided_solutions_need_only_the_reference_and_the_ticket() {
     let mut missing = BTreeSet::new();
     let mut checked = BTreeSet::new();
-    for lesson in course::catalog().iter().filter_map(|it| it.unaided) {
+    for lesson in lessons::selected_unaided() {
         let Lesson { text, steps, .. } = course::built_in(lesson.id).unwrap();
         let ticket = format!("{text:?} {:?}", steps[0].text);
         for line in typed_lines(lesson.id) {
@@ -118,7 +121,9 @@ fn unaided_solutions_need_only_the_reference_and_the_ticket() {
         }
     }
     assert!(missing.is_empty(), "{missing:#?}");
-    assert!(checked.contains("--client-key-hsm-tls-file"), "{checked:?}");
+    if lessons::are_all_selected() {
+        assert!(checked.contains("--client-key-hsm-tls-file"), "{checked:?}");
+    }
 }
 
 #[test]
