@@ -172,7 +172,7 @@ needs.test-web = browser wasm-bindgen-test-runner
 test-web: setup ## Test the web app's components in headless Chromium (filter with ONLY=NAME)
 	cargo test --locked --package hsm-dojo --target $(WASM) --test browser $(ONLY)
 
-needs.test-programs = $(needs.test-web) openssl expect pexpect jq aws-clients $(if $(LINUX),opensc libp11 python-pkcs11)
+needs.test-programs = curl openssl expect pexpect jq aws-clients $(if $(LINUX),opensc libp11 python-pkcs11)
 test-programs: setup ## Test against real OpenSSL, jq, expect, boto3, and PKCS #11 clients (ONLY=NAME)
 	$(E2E) $(ONLY)
 

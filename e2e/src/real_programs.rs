@@ -11,7 +11,8 @@ use dojo_test_support::native::set_environment;
 
 /// The real programs that tests depend on. Each entry pairs the program's name in `scripts/setup`
 /// with a command that succeeds if it's installed.
-const DEPENDENCIES: [(&str, &[&str]); 8] = [
+const DEPENDENCIES: [(&str, &[&str]); 9] = [
+    ("curl", &["curl", "--version"]),
     ("expect", &["expect", "-nN", "-c", "exit"]),
     ("java", &["java", "--version"]),
     ("jq", &["jq", "--version"]),

@@ -46,6 +46,7 @@ mod shell {
 }
 mod tooling {
     mod browser_runner;
+    mod download_tool;
     #[cfg(target_os = "linux")]
     mod shared_builds;
 }
