@@ -3,7 +3,12 @@
 # `needs.TARGET` lists the tools that a target and its prerequisites use. The `setup` target installs them before
 # anything is built, so every missing system package is reported at once.
 
+ifdef HSM_DOJO_STEP_TIMES
+SHELL := scripts/time-step
+.SHELLFLAGS = --target=$@
+else
 SHELL := bash
+endif
 WASM := wasm32-unknown-unknown
 LINUX := $(filter Linux,$(shell uname))
 export PATH := $(CURDIR)/.tools/bin:$(CURDIR)/.tools/node_modules/.bin:$(PATH)
@@ -46,7 +51,10 @@ REMAP_PATHS := $(shell printf '%s\037%s' \
 	test-programs test-plain test-journey test-release test-shipped audit test-firefox test-webkit test-long test-opentofu \
 	test-java test-valgrind oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools \
 	check-compatibility check-repository save-release serve-tools compile-app compile-release compile-xtask test-runner \
-	test-development test-fast-signing lesson-list test-lesson
+	test-development test-fast-signing lesson-list test-lesson ci-tools background-lint check-release test-browser-runner
+
+LIST_TARGETS = awk -F ':.*\#\# ' '/^\#\#\# / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
+	/^[a-z0-9-]+:.*\#\# / { printf "  make %-19s %s\n", $$1, $$2 }'
 
 help:
 	@awk -F ':.*## ' '/^### / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
@@ -72,11 +80,18 @@ compile-app:
 needs.test = browser
 test: export HSM_DOJO_TEST_EFFORT ?= $(if $(CI),usual,quick)
 test: setup ## Run `cargo test`, then the web app's tests in headless Chromium
-	@$(MAKE) $(TOGETHER) test-runner test-native
-	@$(MAKE) test-web
+	@$(MAKE) $(TOGETHER) test-runner test-native $(DURING_NATIVE_TESTS)
+	@$(MAKE) $(TOGETHER) test-web $(DURING_WEB_TESTS)
 
 test-runner:
 	@scripts/setup wasm-bindgen-test-runner
+
+# .ci/run adds these two to `make test`. The first leaves wasm-bindgen to test-runner, which is compiling it.
+ci-tools:
+	@scripts/setup $(filter-out wasm-bindgen%,$(needs.lint) $(needs.test-e2e))
+
+background-lint:
+	@nice -n 19 $(MAKE) IN_PARALLEL= lint
 
 needs.lint = cargo-deny shellcheck python-linters
 lint: setup ## Check formatting, Clippy's lints, scripts, docs, dependency licenses, and compatibility
@@ -217,17 +232,24 @@ endif
 
 ### Occasional checks
 
-LONG_TESTS = check-docs test-native test-programs test-opentofu $(if $(LINUX),test-java test-valgrind) test-shipped audit \
-	test-firefox test-webkit
+LONG_TESTS = check-docs check-release test-native test-programs test-browser-runner test-opentofu \
+	$(if $(LINUX),test-java test-valgrind) test-shipped audit test-firefox test-webkit
 needs.test-long = $(foreach target,$(LONG_TESTS),$(needs.$(target)))
 test-long: export HSM_DOJO_TEST_EFFORT := full
 test-long: SLOW = 1
-test-long: $(LONG_TESTS) ## Run every random case, journey, and theme audit, and the next four targets
+test-long: $(LONG_TESTS) ## Run every random case, journey, and theme audit, and the next six targets
 	cargo test --locked --test suite -- --ignored serve::protocol::
 
 check-docs: setup ## Build the API docs, and fail on any warning
 	RUSTDOCFLAGS='-D warnings' cargo doc --locked --no-deps
 	RUSTDOCFLAGS='-D warnings' cargo doc --locked --package hsm-dojo --target $(WASM) --lib --no-deps
+
+check-release: setup ## Check that the whole workspace compiles with the release profile
+	cargo check --locked --release --workspace
+
+needs.test-browser-runner = $(needs.test-web)
+test-browser-runner: setup ## Check that a failed browser test doesn't affect the others
+	$(E2E) --test programs -- --ignored tooling::browser_runner::
 
 # In CI, a missing micromamba is an error instead of a reason to skip the test.
 ifneq ($(CI)$(shell type -P micromamba || true),)

@@ -33,6 +33,11 @@ jobs:
       - name: Install Rust
         run: scripts/setup rust
 
+      - name: Cache the compiled dependencies
+        uses: Swatinem/rust-cache@779680da715d629ac1d338a641029a2f4372abb5 # v2.8.2
+        with:
+          save-if: ${{ github.ref == 'refs/heads/main' }}
+
       - name: Test
         run: cargo test --locked --no-fail-fast
 
@@ -41,6 +46,7 @@ jobs:
     env:
       # Firefox refuses a home folder that belongs to another user, as the default one does in a container.
       HOME: /root
+      HSM_DOJO_NO_GITHUB_DOWNLOADS: "1"
       WEEKLY: ${{ github.ref_type != 'tag' && (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') }}
     container:
       image: debian:trixie
@@ -68,6 +74,18 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
+
+      - name: Install Rust
+        run: scripts/setup rust
+
+      # A release must not depend on a cache, and the weekly run checks that setup works from scratch.
+      - name: Cache the tools and the compiled dependencies
+        if: github.ref_type != 'tag' && env.WEEKLY == 'false'
+        uses: Swatinem/rust-cache@779680da715d629ac1d338a641029a2f4372abb5 # v2.8.2
+        with:
+          key: ${{ hashFiles('scripts/setup', 'scripts/tools/*') }}
+          cache-directories: .tools
+          save-if: ${{ github.ref == 'refs/heads/main' }}
 
       - name: Test
         if: env.WEEKLY == 'false'
@@ -107,7 +125,7 @@ jobs:
           if-no-files-found: error
 
   page:
-    needs: check
+    needs: [cargo-test, check]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-latest
     permissions:
@@ -122,7 +140,7 @@ jobs:
         uses: actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0
 
   release:
-    needs: check
+    needs: [cargo-test, check]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-latest
     permissions:

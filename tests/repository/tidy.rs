@@ -96,3 +96,33 @@ fn every_locked_npm_package_has_a_hash_and_no_url() {
         .collect();
     assert_no_problems(&problems);
 }
+
+/// After an upgrade without new pins, everyone would silently go back to compiling wasm-bindgen.
+#[test]
+fn the_pinned_wasm_bindgen_archives_match_the_lock_file() {
+    let lock = read("Cargo.lock");
+    let pins = read("scripts/tools/archives.tsv");
+    let versions: Vec<_> = pins
+        .lines()
+        .filter_map(|line| line.strip_prefix("wasm-bindgen-cli\t")?.split('\t').next())
+        .collect();
+    assert!(!versions.is_empty());
+    for version in versions {
+        let package = format!("name = \"wasm-bindgen\"\nversion = \"{version}\"\n");
+        assert!(
+            lock.contains(&package),
+            "scripts/tools/archives.tsv pins wasm-bindgen {version}, which isn't in Cargo.lock"
+        );
+    }
+}
+
+/// The PKCS #11 library refuses to compile with `panic = "abort"`, but CI doesn't build it with
+/// either of these profiles.
+#[test]
+fn native_release_profiles_unwind() {
+    let manifest: toml::Table = read("Cargo.toml").parse().unwrap();
+    for name in ["release", "pkcs11"] {
+        let setting = manifest["profile"][name].get("panic");
+        assert_eq!(setting, None, "[profile.{name}]");
+    }
+}

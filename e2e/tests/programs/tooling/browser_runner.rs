@@ -5,6 +5,7 @@ use std::process::Command;
 use crate::support::{assert_contains, native::run, root};
 
 #[test]
+#[ignore = "starts the test runner three times; run by make test-long"]
 fn a_failed_browser_test_does_not_affect_the_others() {
     let mut cargo = Command::new(env!("CARGO"));
     cargo
