@@ -58,6 +58,26 @@ fn native_builds_share_artifacts_with_cargo_test() {
 }
 
 #[test]
+fn a_single_crate_shares_artifacts_with_cargo_test() {
+    let tested = packages("");
+    for name in [
+        "machine",
+        "cluster",
+        "pkcs11",
+        "world",
+        "store",
+        "pkcs11-host",
+    ] {
+        let own = packages(&format!("--package=dojo-{name}"));
+        let different: Vec<_> = own.difference(&tested).collect();
+        assert!(
+            different.is_empty(),
+            "dojo-{name} needs more features in crates/features/Cargo.toml: {different:#?}"
+        );
+    }
+}
+
+#[test]
 fn end_to_end_tests_share_the_simulator_with_cargo_test() {
     // Only dojo-cli uses these. Compiling it twice is better than adding an HTTP client to it.
     let http_client = ["hyper", "hyper-util", "percent-encoding"];
