@@ -474,6 +474,11 @@ impl ClusterRecord {
         self.source_backup.is_some()
     }
 
+    /// Returns `true` once the cluster's first HSM has its [`Identity`].
+    pub const fn has_identity(&self) -> bool {
+        self.identity.is_some()
+    }
+
     /// Returns the CSR and certificates of the cluster's first HSM, or `None` until that HSM is
     /// ready. The API includes them only while the cluster is `UNINITIALIZED`.
     pub fn identity(&self) -> Option<Identity> {

@@ -7,6 +7,7 @@ use std::{borrow::Cow, fmt};
 
 use dojo_base::saved;
 use dojo_lesson::loader::library::LessonKind;
+use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
 use super::{
@@ -120,8 +121,9 @@ impl Entry {
     /// # Errors
     /// Fails if `text` isn't a lesson.
     pub fn read_trusted(text: &str) -> Result<Lesson, LessonMismatch> {
-        // Saved labs read lessons this way too, so the web app needs only one deserializer for them.
-        saved::read(text).map_err(|_| LessonMismatch)
+        // `saved::read` would add the code that locates an error to the web app's first download.
+        let json = saved::parse(text).map_err(|_| LessonMismatch)?;
+        Lesson::deserialize(&json).map_err(|_| LessonMismatch)
     }
 }
 

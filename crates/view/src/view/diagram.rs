@@ -275,7 +275,7 @@ fn milestones(
 ) -> Vec<(&'static str, bool)> {
     let state = cluster.state();
     let is_claimed = state.is_claimed();
-    let has_first_hsm = record.is_some_and(|record| record.identity().is_some());
+    let has_first_hsm = record.is_some_and(ClusterRecord::has_identity);
     let is_initialized = matches!(state, ClusterState::Initialized | ClusterState::Active);
     let milestone =
         |action, result, is_reached| (if is_reached { result } else { action }, is_reached);

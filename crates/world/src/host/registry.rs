@@ -5,7 +5,13 @@
 //! builds. To prevent that, the web app tries each input on a copy of the lab inside [`if_loaded`].
 //! It keeps the copy only if every program the input needed was available.
 
-use dojo_cluster::cloud::Cluster;
+use dojo_cluster::{
+    cloud::Cluster,
+    service::{
+        ClusterRecord,
+        identity::{self, Identity},
+    },
+};
 use dojo_lesson::Stage;
 use dojo_machine::ProgramCode;
 
@@ -60,12 +66,39 @@ pub(crate) fn compare(worlds: Comparison, depth: Depth) -> Vec<Damage> {
     lookup::comparison().map_or_else(Vec::new, |code| code(worlds, depth))
 }
 
-type StagingCode = fn(&mut World, Stage) -> Option<()>;
+/// The AWS API and the certificates that it hands out, which load together.
+#[derive(Clone, Copy)]
+struct StagingCode {
+    complete_stage: fn(&mut World, Stage) -> Option<()>,
+    identity: fn(&ClusterRecord) -> Option<Identity>,
+    pem: fn(&str) -> &'static str,
+}
+
+const STAGING_CODE: StagingCode = StagingCode {
+    complete_stage: super::account::complete_stage,
+    identity: ClusterRecord::identity,
+    pem: identity::pem,
+};
 
 /// Completes a stage of cluster setup for a lesson. Returns `None` if the stage fails or its code
 /// hasn't loaded, which [`if_loaded`] treats like a missing program.
 pub fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
-    lookup::staging()?(world, stage)
+    (lookup::staging()?.complete_stage)(world, stage)
+}
+
+/// Like [`ClusterRecord::identity`], but doesn't pull the certificates into the caller's chunk. Only
+/// the AWS API assigns an identity, so they've loaded by the time a cluster has one.
+pub(super) fn identity_of(record: &ClusterRecord) -> Option<Identity> {
+    if !record.has_identity() {
+        return None;
+    }
+    (lookup::staging()?.identity)(record)
+}
+
+/// Like [`identity::pem`], but returns `None` if the certificates haven't loaded, which [`if_loaded`]
+/// treats like a missing program.
+pub(super) fn identity_pem(name: &str) -> Option<&'static str> {
+    lookup::staging().map(|code| (code.pem)(name))
 }
 
 fn run_review(check: ReviewCheck, world: &World, cluster: &Cluster) -> ReviewStatus {
@@ -82,16 +115,19 @@ mod lookup {
 
     use crate::host::{DEFERRED_TOOL_CODE, TOOL_CODE};
 
-    static GROUPS: [&[ProgramCode]; 5] = [
-        TOOL_CODE,
-        DEFERRED_TOOL_CODE,
-        LINUX_CODE,
-        WINDOWS_CODE,
-        OTHER_CODE,
-    ];
+    // As a static, this would make an optimized build compile every program's generic code again.
+    fn groups() -> [&'static [ProgramCode]; 5] {
+        [
+            TOOL_CODE,
+            DEFERRED_TOOL_CODE,
+            LINUX_CODE,
+            WINDOWS_CODE,
+            OTHER_CODE,
+        ]
+    }
 
     pub fn code(id: &str) -> Option<&'static ProgramCode> {
-        ProgramCode::find(&GROUPS, id)
+        ProgramCode::find(&groups(), id)
     }
 
     /// Does nothing, because this build includes every group of programs.
@@ -111,8 +147,8 @@ mod lookup {
     /// Does nothing, because this build includes the damage comparison.
     pub fn register_comparison() {}
 
-    pub fn staging() -> Option<super::StagingCode> {
-        Some(crate::host::account::complete_stage)
+    pub(super) fn staging() -> Option<super::StagingCode> {
+        Some(super::STAGING_CODE)
     }
 
     /// Does nothing, because this build includes the AWS API.
@@ -120,7 +156,7 @@ mod lookup {
 
     /// Returns the total number of program groups, since this build includes them all.
     pub fn loaded_groups() -> usize {
-        GROUPS.len()
+        groups().len()
     }
 
     /// Runs `simulate` and returns its result. This build includes every program, so the result is
@@ -179,13 +215,13 @@ mod lookup {
         COMPARISON.set(Some(super::run_comparison));
     }
 
-    pub fn staging() -> Option<super::StagingCode> {
+    pub(super) fn staging() -> Option<super::StagingCode> {
         count_miss(STAGING.get())
     }
 
     /// Makes the newly downloaded AWS API available for setting up lessons.
     pub fn register_staging() {
-        STAGING.set(Some(crate::host::account::complete_stage));
+        STAGING.set(Some(super::STAGING_CODE));
     }
 
     /// Returns how many groups of programs have been registered so far.

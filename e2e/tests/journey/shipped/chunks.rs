@@ -3,7 +3,10 @@
 //! Input that needs a chunk waits in a queue until the chunk has loaded. If a chunk fails to load,
 //! the app reports that and offers to try again.
 
+use std::fs;
+
 use dojo_e2e::download;
+use hsm_dojo::service::identity;
 use thirtyfour::Key;
 
 use crate::{
@@ -20,7 +23,7 @@ const REST_CHUNK: &str = "-later-rest-";
 const LOAD_ERROR: &str = "Couldn't load this part of HSM Dojo";
 
 // Download limits in KB, with Brotli. They catch mistakes such as adding a large dependency
-// to the initial download. Raise them if a feature or a simpler design needs more room.
+// to the initial download. Put a new page or program in a later chunk instead of raising them.
 const FIRST_PROMPT_KB_MAX: f64 = 712.0;
 const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_095.0;
 
@@ -103,6 +106,21 @@ fn download_size_stays_within_limits() {
             );
         }
     }
+}
+
+#[test]
+fn the_hsm_identity_certificates_load_with_the_aws_api() {
+    let certificate = identity::pem("aws root");
+    assert!(!certificate.is_empty());
+    let files: Vec<_> = fs::read_dir(dist_dir())
+        .unwrap()
+        .map(|entry| entry.unwrap().path())
+        .filter(|path| path.extension().is_some_and(|it| it == "wasm"))
+        .filter(|path| String::from_utf8_lossy(&fs::read(path).unwrap()).contains(certificate))
+        .map(|path| path.display().to_string())
+        .collect();
+    assert_eq!(files.len(), 1, "{files:?}");
+    assert!(files[0].contains("-later-setup-"), "{files:?}");
 }
 
 #[test]

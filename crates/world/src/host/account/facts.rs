@@ -5,7 +5,7 @@ use dojo_cluster::{
     cloud::{Cluster, ClusterState},
     hsm::{Hsm, first_certificate},
     service::{
-        ClusterRecord, HsmPhase, KeyStore,
+        HsmPhase, KeyStore,
         identity::Identity,
         network::{DEFAULT_GROUP, RDP_PORT, REGION, SSH_PORT, Subnet},
     },
@@ -16,6 +16,7 @@ use dojo_machine::files::Entry;
 use super::ca_files::{certificates, is_ca_copied, is_certificate_copied, is_key_kept};
 use crate::host::{
     ClientConfig, ClientEntry, ClientPaths, Flavour, World, client::install::PKCS11_LIBRARY,
+    registry,
 };
 
 /// Returns `true` if the cluster setup `milestone` is currently met. A milestone can become unmet
@@ -26,7 +27,7 @@ use crate::host::{
 )]
 pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bool {
     let record = world.record_of(cluster);
-    let identity = record.and_then(ClusterRecord::identity);
+    let identity = record.and_then(registry::identity_of);
     let key_store = world.newest_key_store();
 
     let slots = record.map_or(&[][..], |record| &record.pending_hsms);
@@ -171,7 +172,7 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
 pub fn is_signed(world: &World, cluster: &Cluster) -> bool {
     world
         .record_of(cluster)
-        .and_then(ClusterRecord::identity)
+        .and_then(registry::identity_of)
         .is_some_and(|identity| home_files(world).any(|file| certifies_hsm_key(file, identity)))
 }
 

@@ -13,7 +13,7 @@ use dojo_base::clock::Era;
 use dojo_cluster::{
     cloud::{Cluster, ClusterState},
     hsm::{Client, Hsm},
-    service::{Account, Backup, ClusterRecord, KeyStore, identity, network::REGION},
+    service::{Account, Backup, ClusterRecord, KeyStore, network::REGION},
 };
 use dojo_lesson::ClusterOrigin;
 
@@ -24,7 +24,7 @@ pub use self::{
     placeholders::{placeholder_value, placeholder_value_of},
     staging::complete_stage,
 };
-use super::World;
+use super::{World, registry};
 
 /// The root certificates that AWS's guide tells users to download, as `(file stem, asset name)`
 /// pairs. Pass the asset name to `identity::pem` to get the certificate.
@@ -39,7 +39,7 @@ pub(super) fn root_certificate(file: &str) -> Option<&'static str> {
     let (_, name) = ROOTS
         .iter()
         .find(|(stem, _)| file.strip_suffix(".crt") == Some(stem))?;
-    Some(identity::pem(name))
+    registry::identity_pem(name)
 }
 
 /// Returns the cluster with the given `origin`, or `None` if the account has no such cluster.
