@@ -1,4 +1,4 @@
-# Run `make help` to list the targets.
+# Run `make help` to list the everyday targets, or `make help-all` for the rest.
 #
 # `needs.TARGET` lists the tools that a target and its prerequisites use. The `setup` target installs them before
 # anything is built, so every missing system package is reported at once.
@@ -47,7 +47,7 @@ REMAP_PATHS := $(shell printf '%s\037%s' \
 	'--remap-path-prefix=$(or $(CARGO_HOME),$(HOME)/.cargo)/registry/src=' '--remap-path-prefix=$(CURDIR)=')
 
 .DEFAULT_GOAL := help
-.PHONY: help setup serve test lint test-e2e build single scorm pkcs11 dist quick check check-docs test-native test-web \
+.PHONY: help help-all setup serve test lint test-e2e build single scorm pkcs11 dist quick check check-docs test-native test-web \
 	test-programs test-plain test-journey test-release test-shipped audit test-firefox test-webkit test-long test-opentofu \
 	test-java test-valgrind oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools \
 	check-compatibility check-repository save-release serve-tools compile-app compile-release compile-xtask test-runner \
@@ -57,8 +57,11 @@ LIST_TARGETS = awk -F ':.*\#\# ' '/^\#\#\# / { printf "%s%s\n", gap, substr($$0,
 	/^[a-z0-9-]+:.*\#\# / { printf "  make %-19s %s\n", $$1, $$2 }'
 
 help:
-	@awk -F ':.*## ' '/^### / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
-		/^[a-z0-9-]+:.*## / { printf "  make %-19s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@sed '/^### Packaging/,$$d' Makefile | $(LIST_TARGETS)
+	@printf '\nRun `make help-all` for packaging, partial test runs, occasional checks, and maintenance.\n'
+
+help-all:
+	@$(LIST_TARGETS) Makefile
 
 setup:
 	@scripts/setup rust $(foreach goal,$(MAKECMDGOALS),$(needs.$(goal)))
