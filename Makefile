@@ -186,9 +186,11 @@ test-lesson: lesson-list ## Run the lesson tests, with the slowest limited to on
 test-native: setup ## Run `cargo test`
 	cargo test --locked
 
+# The browser can't read the effort, so a quick run skips the test that completes every lesson.
+SKIPPED_WEB_TESTS = $(if $(filter quick,$(HSM_DOJO_TEST_EFFORT)),-- --skip full_storage::every_lesson_fits)
 needs.test-web = browser wasm-bindgen-test-runner
 test-web: setup ## Test the web app's components in headless Chromium (filter with ONLY=NAME)
-	cargo test --locked --package hsm-dojo --target $(WASM) --test browser $(ONLY)
+	cargo test --locked --package hsm-dojo --target $(WASM) --test browser $(ONLY) $(SKIPPED_WEB_TESTS)
 
 needs.test-programs = curl openssl expect pexpect jq aws-clients $(if $(LINUX),opensc libp11 python-pkcs11)
 test-programs: setup ## Test against real OpenSSL, jq, expect, boto3, and PKCS #11 clients (ONLY=NAME)
@@ -294,7 +296,6 @@ fuzz: setup ## Fuzz command lines, saved state, key files, and runbooks for FUZZ
 	done
 
 needs.mutants = cargo-mutants
-mutants: export HSM_DOJO_LESSON ?= all
 mutants: setup ## Run mutation tests on changes since MUTANTS_BASE, or on MUTANTS_SAMPLE mutants
 	@scripts/mutants
 

@@ -33,6 +33,14 @@ jobs:
       - name: Install Rust
         run: scripts/setup rust
 
+      # Setup falls back to compiling, so nothing else would notice a wrong hash or URL.
+      - name: Check the pinned tool archives
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: |
+          pinned() { awk -v crate="$1" '$1 == crate { print $2; exit }' scripts/tools/archives.tsv; }
+          scripts/download-tool trunk "$(pinned trunk)" trunk
+          scripts/download-tool wasm-bindgen-cli "$(pinned wasm-bindgen-cli)" wasm-bindgen wasm-bindgen-test-runner
+
       - name: Cache the compiled dependencies
         uses: Swatinem/rust-cache@779680da715d629ac1d338a641029a2f4372abb5 # v2.8.2
         with:

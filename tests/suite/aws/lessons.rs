@@ -36,7 +36,9 @@ fn each_repair_drill_quotes_the_actual_output() {
     let drills = lessons::selected()
         .into_iter()
         .filter(|entry| entry.is_repair_drill());
-    assert_ne!(drills.clone().count(), 0);
+    if lessons::are_all_selected() {
+        assert_ne!(drills.clone().count(), 0);
+    }
 
     // Skip `repair-key-approval`, because reproducing its error message takes two terminals. A test
     // script in that drill's own lesson file checks the message instead.

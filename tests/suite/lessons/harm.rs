@@ -346,7 +346,8 @@ fn exercises() -> Vec<String> {
     }
     others.extend(Level::ALL.map(|level| format!("drill-{}-{SEED}", level.name())));
     let stride = effort::stride(4, 4);
-    ids.extend(others.into_iter().skip(SEED % stride).step_by(stride));
+    let others = others.into_iter().skip(SEED % stride).step_by(stride);
+    ids.extend(effort::quick_sample(others, 4));
     ids
 }
 

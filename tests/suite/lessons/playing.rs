@@ -73,7 +73,7 @@ fn assert_steps_complete_in_order(terminal: &mut Terminal, lesson: &Lesson) {
     }
 }
 
-/// This is the only test that plays every guided lesson in a quick run.
+/// This should stay the only test that plays every guided lesson in a quick run.
 #[test]
 fn solutions_complete_every_step_in_order() {
     for lesson in load_lessons(lessons::all()) {

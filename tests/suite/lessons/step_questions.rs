@@ -5,7 +5,7 @@ use hsm_dojo::{
     view::quiz::{self, QuestionKind},
 };
 
-use crate::support::{Terminal, assert_contains, assert_not_contains, learner::Learner};
+use crate::support::{Terminal, assert_contains, assert_not_contains, effort, learner::Learner};
 
 #[test]
 fn answers_are_in_the_output_but_not_in_the_guidance() {
@@ -13,7 +13,7 @@ fn answers_are_in_the_output_but_not_in_the_guidance() {
         .iter()
         .find(|it| it.id == "run-a-cluster")
         .unwrap();
-    for entry in course.lessons() {
+    for entry in effort::quick_sample(course.lessons(), 2) {
         let lesson = course::built_in(entry.linux.id).unwrap();
         let last = lesson
             .steps

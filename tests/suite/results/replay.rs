@@ -111,7 +111,8 @@ fn a_command_that_took_fewer_ticks_when_recorded_is_still_verified() {
 
 #[test]
 fn lesson_solutions_are_verified() {
-    for entry in lessons::selected().iter().step_by(effort::stride(1, 3)) {
+    let entries = lessons::selected().into_iter();
+    for entry in effort::quick_sample(entries.step_by(effort::stride(1, 3)), 8) {
         let lesson = course::built_in(entry.id).unwrap();
         let mut learner = Learner::start(&lesson.id, 1, None);
         for step in &lesson.steps {

@@ -67,7 +67,7 @@ fn a_shortcut_never_earns_every_point() {
         let file = authoring::check(id, &support::course_file(entry.guided_id()).unwrap());
         let version = file.all_versions().find(|it| it.authored.lesson.id == id);
         let routes = &version.unwrap().authored.routes;
-        for route in routes.iter().step_by(effort::stride(4, 4)) {
+        for route in routes.iter().step_by(effort::stride(8, 4)) {
             let mut learner = Learner::start(id, 1, Some(60));
             script::run(&mut learner, &route.lines).unwrap();
             let grade = grade(&learner);
