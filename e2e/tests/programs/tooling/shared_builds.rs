@@ -59,21 +59,25 @@ fn native_builds_share_artifacts_with_cargo_test() {
 
 #[test]
 fn a_single_crate_shares_artifacts_with_cargo_test() {
-    let tested = packages("");
-    for name in [
+    let names = [
         "machine",
         "cluster",
         "pkcs11",
         "world",
         "store",
         "pkcs11-host",
-    ] {
-        let own = packages(&format!("--package=dojo-{name}"));
-        let different: Vec<_> = own.difference(&tested).collect();
-        assert!(
-            different.is_empty(),
-            "dojo-{name} needs more features in crates/features/Cargo.toml: {different:#?}"
-        );
+    ];
+    // In the full list, a build script's copy of a package can hide a difference in the other copy.
+    for edges in ["", "--edges=no-build,no-proc-macro"] {
+        let tested = packages(edges);
+        for name in names {
+            let own = packages(&format!("--package=dojo-{name} {edges}"));
+            let different: Vec<_> = own.difference(&tested).collect();
+            assert!(
+                different.is_empty(),
+                "dojo-{name} needs more features in crates/features/Cargo.toml: {different:#?}"
+            );
+        }
     }
 }
 
