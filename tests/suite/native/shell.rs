@@ -4,7 +4,8 @@ use hsm_dojo::{course, lab::FIRST_TERMINAL};
 
 use super::helpers::{assert_status, run_dojo};
 use crate::support::{
-    Terminal, assert_contains, assert_not_contains, assert_occurrences, lessons,
+    CMU_START_COMMANDS, Terminal, assert_contains, assert_not_contains, assert_occurrences,
+    lessons,
     native::{CMU_CONFIG_PATH, NativeEnv, lesson_listing, run},
 };
 
@@ -299,7 +300,12 @@ fn step_and_sheet_commands_repeat_the_instructions() {
 #[test]
 fn automation_lesson_here_document_prints_the_documented_output() {
     let native = NativeEnv::new();
-    let script = lesson_listing("automation", "/opt/cloudhsm/bin/cloudhsm_mgmt_util") + "\n";
+    let session = lesson_listing("automation", &format!("{} <<", CMU_START_COMMANDS[0]));
+    let script = format!(
+        "{}\n{}\n",
+        session.replace("{password admin co12345}", "co12345"),
+        lesson_listing("automation", "echo $?\ngrep")
+    );
     for created in ["3", "0"] {
         let result = run(
             native.dojo(&["--preset", "three-hsms", "--state", "lab"]),
@@ -307,7 +313,7 @@ fn automation_lesson_here_document_prints_the_documented_output() {
         );
         assert_contains(
             &result.stdout,
-            &format!("$ status 0, created on {created}\n"),
+            &format!("$ 0\n[ec2-user@ip-10-0-0-10 ~]$ {created}\n"),
         );
     }
 }

@@ -257,11 +257,15 @@ impl PipedProcess {
     }
 }
 
-/// Finds the code block that contains `start` in a lesson's introduction. Returns the text from
+/// Finds the code block that contains `start` in a lesson's steps. Returns the text from
 /// `start` to the end of the block.
 pub fn lesson_listing(lesson: &str, start: &str) -> String {
-    let text = course::built_in(lesson).unwrap().text;
-    let listing = text.0.iter().find_map(|block| match block {
+    let steps = course::built_in(lesson).unwrap().steps;
+    let mut blocks = steps
+        .iter()
+        .flat_map(|step| step.explanation.iter().chain([&step.text]))
+        .flat_map(|text| &text.0);
+    let listing = blocks.find_map(|block| match block {
         course::Block::Code(code) => code.find(start).map(|offset| &code[offset..]),
         _ => None,
     });
