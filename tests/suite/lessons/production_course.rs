@@ -161,7 +161,7 @@ fn final_result_has_the_review_from_the_moment_of_completion() {
 }
 
 #[test]
-fn only_a_result_from_another_build_can_lack_a_check_or_a_note() {
+fn only_a_result_from_another_build_can_differ_in_its_review_or_lack_a_note() {
     let mut learner = Learner::start(FINAL, 1, None);
     learner.play(&[
         "^before road",
@@ -171,7 +171,12 @@ fn only_a_result_from_another_build_can_lack_a_check_or_a_note() {
         "^road",
     ]);
     let original = learner.result("Learner");
-    let omissions: [fn(&mut Claim); 4] = [
+    let omissions: [fn(&mut Claim); 5] = [
+        |claim| {
+            _ = claim
+                .review
+                .insert("mutual-tls".into(), ReviewStatus::Passed)
+        },
         |claim| claim.review.retain(|id, _| id != "backups"),
         |claim| claim.review.clear(),
         |claim| {
@@ -191,15 +196,6 @@ fn only_a_result_from_another_build_can_lack_a_check_or_a_note() {
         result.attempts[0].version = "0.1.0+older".into();
         assert!(matches!(verdict(&result.write()), Verdict::Verified(_)));
     }
-
-    let mut result = original;
-    let attempt = &mut result.attempts[0];
-    attempt.version = "0.1.0+older".into();
-    attempt
-        .claim
-        .review
-        .insert("mutual-tls".into(), ReviewStatus::Passed);
-    assert!(matches!(verdict(&result.write()), Verdict::OtherVersion(_)));
 }
 
 #[test]

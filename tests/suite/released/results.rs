@@ -63,12 +63,13 @@ fn assert_same_credit(first: usize) {
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
-/// Compares credit for a ticket, which some releases graded as a single point.
+/// Compares credit for a ticket, which some releases graded as a single point or more strictly.
 fn keeps_percentage(old: &Value, new: &Value) -> bool {
     let points = |credit: &Value| credit["points"].as_u64().unwrap();
     let total = |credit: &Value| credit["goals"][1].as_u64().unwrap();
-    old["result"] == new["result"]
-        && old["achievement"] == new["achievement"]
+    let is_same = old["result"] == new["result"] && old["achievement"] == new["achievement"];
+    let now_passes = old["achievement"].is_null() && !new["achievement"].is_null();
+    (is_same || now_passes)
         && total(new) > 0
         && points(new) * total(old) >= points(old) * total(new)
 }

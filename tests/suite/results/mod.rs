@@ -6,6 +6,7 @@ mod course;
 mod exams;
 mod grading;
 mod lesson_record;
+mod other_builds;
 mod replay;
 mod rewording;
 mod tampering;

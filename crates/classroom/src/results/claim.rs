@@ -1,6 +1,6 @@
 //! The outcome that a result file reports for one attempt.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, iter};
 
 use dojo_lab::{
     course::{Achievement, Counter, Lesson, Step, Tally},
@@ -205,9 +205,10 @@ impl Claim {
     }
 
     /// Like [`Self::contradiction`], for a claim that another build recorded. That build may have
-    /// had other review checks and coach notes, so only those that both evidently know are compared.
+    /// had other review checks, other coach notes, and stricter goals. The review isn't compared,
+    /// notes are compared only if both builds evidently know them, and the replay can do better.
     ///
-    /// Leaving one out gains nothing, because a verified claim is replaced with the replayed one.
+    /// Exploiting that gains nothing, because a verified claim is replaced with the replayed one.
     pub(super) fn contradiction_across_builds(
         &self,
         replayed: &Self,
@@ -215,14 +216,8 @@ impl Claim {
     ) -> Option<String> {
         let mut claimed = self.clone();
         let mut replayed = replayed.clone();
-
-        // A check that was skipped made no claim, and this build may be able to run it.
-        claimed
-            .review
-            .retain(|_, status| *status != ReviewStatus::NotApplicable);
-        replayed
-            .review
-            .retain(|id, _| claimed.review.contains_key(id));
+        claimed.review.clear();
+        replayed.review.clear();
 
         if let (Some(claimed_ids), Some(replayed_ids)) = (&mut claimed.ids, &mut replayed.ids) {
             let known = &mut claimed_ids.mistakes;
@@ -231,7 +226,34 @@ impl Claim {
             claimed.mistakes.clear();
             replayed.mistakes.clear();
         }
+        if replayed.improves_on(&claimed) {
+            return None;
+        }
         claimed.contradiction(&replayed)
+    }
+
+    /// Returns `true` if this replay keeps everything that `claimed` earned, and either earns more or
+    /// completes the lesson sooner.
+    fn improves_on(&self, claimed: &Self) -> bool {
+        let goals = || claimed.goals.iter().zip(&self.goals);
+        // A ticket's goals are listed only by replay.
+        let keeps_goals = claimed.goals.is_empty()
+            || (claimed.goals.len() == self.goals.len()
+                && goals().all(|(before, now)| now.met || !before.met));
+        let keeps_credit = self.steps == claimed.steps
+            && self.reached >= claimed.reached
+            && self.complete >= claimed.complete
+            && self.achievement >= claimed.achievement
+            && keeps_goals;
+
+        // The counts stop at completion, so accepting the work sooner can only lower them.
+        let counts = |claim: &Self| [claim.seconds, claim.commands, claim.hints, claim.undone];
+        let took_no_more = iter::zip(counts(self), counts(claimed)).all(|(now, was)| now <= was);
+        let is_better = self.reached > claimed.reached
+            || goals().any(|(before, now)| now.met && !before.met)
+            || (self.complete
+                && (counts(self) != counts(claimed) || self.checked_early < claimed.checked_early));
+        keeps_credit && took_no_more && is_better
     }
 
     /// Returns the name and value of each field that doesn't depend on the lesson's wording.

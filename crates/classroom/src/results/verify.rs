@@ -214,17 +214,18 @@ async fn replay_attempts(
         };
         match replayed {
             Ok((lab, claim)) => {
-                if is_graded && !claim.complete {
-                    verdict = Verdict::Verified(unmet_goals(&lab, &claim));
-                }
-                if is_graded {
-                    *graded_lab = Some(lab);
-                }
                 if let Some(earned) = claim.achievement {
                     result.confirmed.push((entry.start.clone(), earned));
                 }
                 result.attempts[index].claim = claim;
                 result.replayed.push(index);
+                // An attempt that now replays as complete can take over as the graded one.
+                if result.graded_index() == Some(index) {
+                    let claim = &result.attempts[index].claim;
+                    let unmet = (!claim.complete).then(|| unmet_goals(&lab, claim));
+                    verdict = Verdict::Verified(unmet.unwrap_or_default());
+                    *graded_lab = Some(lab);
+                }
             }
             Err(ReplayError::NotReplayed(reason)) => {
                 return Verdict::NotReplayed(format!("attempt {number} {reason}"));

@@ -1,0 +1,121 @@
+//! Checks which differences between a result and its replay are excused when another build recorded
+//! it.
+
+use std::rc::Rc;
+
+use hsm_dojo::{
+    course::{self, Achievement, Exercise, Fact, Goal},
+    lab::{Input, Lab, Start},
+    results::{self, Claim, ResultFile, Verdict},
+};
+
+use crate::support::{
+    self,
+    learner::{Learner, verdict},
+};
+
+const TICKET: &str = "activate-linux-unaided";
+
+const WITH_SECOND_OFFICER: [&str; 9] = [
+    "^connect",
+    "^start",
+    "loginHSM PRECO admin password",
+    "changePswd PRECO admin Own-Passw0rd",
+    "y",
+    "createUser CO deputy Other-Passw0rd",
+    "y",
+    "logoutHSM",
+    "loginHSM CO admin Own-Passw0rd",
+];
+
+/// Starts the ticket as a build would that rejects a second officer.
+fn strict_learner() -> Learner {
+    let mut lesson = course::built_in(TICKET).unwrap();
+    let no_others = Goal::Fact(Fact::NoOtherUsers(vec!["admin".to_owned()]));
+    let no_others = Goal::WithMessage(Box::new(no_others), vec![course::Inline::Text("No".into())]);
+    lesson.steps[0].goal = Goal::AllOf(vec![lesson.steps[0].goal.clone(), no_others]);
+    let start = Start::lesson(Exercise::find(TICKET).unwrap(), 1).unwrap();
+    let mut learner = Learner::new(Lab::new(start, Some(Rc::new(lesson))));
+    learner.play(&WITH_SECOND_OFFICER).play(&["quit"]);
+    learner.send(Input::Check);
+    assert!(!learner.lab.is_complete());
+    learner
+}
+
+fn from_older_build(mut result: ResultFile) -> String {
+    for attempt in &mut result.attempts {
+        attempt.version = "0.1.0+older".into();
+    }
+    result.write()
+}
+
+/// Returns the claim that's graded after verification.
+fn verified_claim(text: &str) -> Claim {
+    let parsed = ResultFile::read(text).unwrap();
+    let checked = results::check_blocking(String::new(), parsed, support::run_job);
+    assert_eq!(checked.verdict, Verdict::Verified(Vec::new()));
+    checked.result.graded().unwrap().claim.clone()
+}
+
+#[test]
+fn work_that_now_passes_earns_its_credit() {
+    let result = strict_learner().result("Ann");
+    assert!(matches!(verdict(&result.write()), Verdict::Failed(_)));
+    let claim = verified_claim(&from_older_build(result));
+    assert_eq!(claim.achievement, Some(Achievement::Unaided));
+}
+
+#[test]
+fn work_that_now_passes_sooner_is_verified() {
+    let mut learner = strict_learner();
+    learner.send(Input::Hint);
+    learner.play(&[
+        "^start",
+        "loginHSM CO admin Own-Passw0rd",
+        "deleteUser CO deputy",
+        "quit",
+    ]);
+    learner.send(Input::Check);
+    let result = learner.result("Ann");
+    let recorded = result.attempts[0].claim.clone();
+    assert_eq!(recorded.achievement, Some(Achievement::Completed));
+
+    let claim = verified_claim(&from_older_build(result));
+    assert_eq!(claim.achievement, Some(Achievement::Unaided));
+    assert!(claim.commands < recorded.commands);
+}
+
+#[test]
+fn an_earlier_attempt_that_now_passes_becomes_the_graded_one() {
+    let mut learner = strict_learner();
+    learner.send(Input::Reset).play(&["^connect", "ls"]);
+    let result = learner.result("Ann");
+    assert_eq!(result.graded_index(), Some(1));
+    assert!(verified_claim(&from_older_build(result)).complete);
+}
+
+#[test]
+fn a_claim_to_more_than_the_replay_earns_is_not_verified() {
+    let mut unfinished = Learner::start(TICKET, 1, None);
+    unfinished.play(&WITH_SECOND_OFFICER);
+    let mut result = unfinished.result("Ann");
+    result.attempts[0].claim.complete = true;
+    result.attempts[0].claim.reached = 1;
+    let verdict_of = |result| verdict(&from_older_build(result));
+    assert!(matches!(verdict_of(result), Verdict::OtherVersion(_)));
+
+    let mut helped = unfinished;
+    helped.send(Input::Hint).play(&["quit"]).send(Input::Check);
+    let exaggerations: [fn(&mut Claim); 3] = [
+        |claim| claim.achievement = Some(Achievement::Unaided),
+        |claim| claim.hints = 0,
+        |claim| claim.seconds -= 1,
+    ];
+    for exaggerate in exaggerations {
+        let mut result = helped.result("Ann");
+        // On its own, this would look like a replay that finishes sooner.
+        result.attempts[0].claim.commands += 1;
+        exaggerate(&mut result.attempts[0].claim);
+        assert!(matches!(verdict_of(result), Verdict::OtherVersion(_)));
+    }
+}
