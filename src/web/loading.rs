@@ -12,7 +12,7 @@ use super::{
     storage,
     ui::Button,
 };
-use crate::{course::Lesson, host::Flavour};
+use crate::{course::Lesson, host::Flavour, lab::needs_cluster_setup};
 
 #[doc(hidden)]
 pub use crate::web::deprecated::loading::*;
@@ -95,7 +95,7 @@ pub fn blocking_chunk(route: &Route, needs_rest: bool, lesson: Option<&Lesson>) 
         (Route::TaskEditor(_) | Route::Instructors(_) | Route::Rehearse, _) => Chunk::Teaching,
         _ if needs_rest => Chunk::Rest,
         (_, Some(lesson)) if lesson.has_typed_lines() || lesson.uses_review() => Chunk::Rest,
-        (_, Some(lesson)) if lesson.stages_setup() => Chunk::Setup,
+        (_, Some(lesson)) if needs_cluster_setup(lesson) => Chunk::Setup,
         (Route::Lab(LabAddress::Lesson { exercise, .. }), _) if exercise.is_drill() => Chunk::Setup,
         _ => return None,
     };

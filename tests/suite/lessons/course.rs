@@ -10,12 +10,12 @@ use hsm_dojo::{
 
 use crate::support::{self, Terminal};
 
-/// Commands whose output shows where a learner has gotten to. They don't print IDs, which differ
-/// between labs.
-const PROBES: [&str; 7] = [
+/// Commands whose output shows where a learner has gotten to.
+const PROBES: [&str; 9] = [
     "grep PRETTY_NAME /etc/os-release",
     "aws cloudhsmv2 describe-clusters --output text --query \
-     \"Clusters[?State!='DELETED'].[State,HsmType,Mode,Hsms[].[AvailabilityZone,EniIp,State]]\"",
+     \"Clusters[?State!='DELETED'].[ClusterId,SecurityGroup,State,HsmType,Mode,\
+     Hsms[].[HsmId,AvailabilityZone,EniIp,State]]\"",
     "aws ec2 describe-instances --query 'length(Reservations[].Instances[].SecurityGroups[])'",
     "aws cloudhsmv2 describe-backups --region us-east-1 --query 'length(Backups)'",
     "ls /opt/cloudhsm/bin /opt/cloudhsm/etc",
@@ -23,6 +23,8 @@ const PROBES: [&str; 7] = [
     "/opt/cloudhsm/bin/cloudhsm-cli user list | \
      jq '.data.users[] | select(.username != \"restore_test\")'",
     "ls customerCA.*t customerCA.key",
+    "cat plan.txt",
+    "sha256sum hsm.crt aws.crt maker.crt *.csr",
 ];
 
 fn lessons(flavour: Flavour) -> Vec<&'static Entry> {
@@ -32,6 +34,13 @@ fn lessons(flavour: Flavour) -> Vec<&'static Entry> {
         Flavour::Windows => lesson.windows,
     };
     lessons.iter().filter_map(version).collect()
+}
+
+/// Leaves out the last lesson, which starts over in an empty account and has no instructions.
+pub(super) fn guided_lessons(flavour: Flavour) -> Vec<&'static Entry> {
+    let mut lessons = lessons(flavour);
+    lessons.retain(|entry| entry.id != "the-whole-road");
+    lessons
 }
 
 fn output(terminal: &mut Terminal, command: &str) -> String {
@@ -45,17 +54,13 @@ fn state(mut terminal: Terminal) -> (Vec<String>, BTreeSet<String>) {
     // Leave CloudHSM CLI if it's running.
     terminal.play(&["^C"]);
     let probed = PROBES.map(|probe| output(&mut terminal, probe)).into();
-    let id = terminal.expand("{cluster}");
-    let listing = output(&mut terminal, "ls -1").replace(&id, "CLUSTER");
+    let listing = output(&mut terminal, "ls -1");
     (probed, listing.lines().map(str::to_owned).collect())
 }
 
 #[test]
 fn each_lesson_starts_where_the_previous_solution_ends() {
-    // The last lesson starts over, in an account with no leftover backups or client software.
-    let lessons = lessons(Flavour::Linux);
-    let (_, lessons) = lessons.split_last().unwrap();
-    for pair in lessons.windows(2) {
+    for pair in guided_lessons(Flavour::Linux).windows(2) {
         let mut previous = Terminal::lesson(pair[0].id);
         for step in course::built_in(pair[0].id).unwrap().steps {
             previous.attempt(&step.solution);
@@ -69,14 +74,8 @@ fn each_lesson_starts_where_the_previous_solution_ends() {
             assert_eq!(end, start, "from {} to {}", pair[0].id, pair[1].id);
         }
         // A lesson can leave working files behind, but the next one can't expect new ones.
-        let restored = [
-            "CLUSTER_ClusterCsr.csr",
-            "CLUSTER_CustomerHsmCertificate.crt",
-            "roots",
-        ];
-        for file in start_files.difference(&end_files) {
-            assert!(restored.contains(&file.as_str()), "{}: {file}", pair[1].id);
-        }
+        let new: Vec<_> = start_files.difference(&end_files).collect();
+        assert!(new.is_empty(), "{}: {new:?}", pair[1].id);
     }
 }
 

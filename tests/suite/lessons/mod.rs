@@ -38,6 +38,7 @@ mod shared;
 mod show_me;
 mod staging;
 mod step_questions;
+mod story;
 mod tally;
 mod texts;
 mod unaided;

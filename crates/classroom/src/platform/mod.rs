@@ -8,6 +8,7 @@
 //!
 //! This module does no I/O. The code that connects to a platform is in `src/web/platform/`.
 
+mod abbreviation;
 pub mod cmi5;
 mod interaction;
 pub mod packing;

@@ -12,7 +12,7 @@ use dojo_lab::{
 use dojo_view::view::quiz::Question;
 use serde::{Deserialize, Serialize};
 
-use super::{Interaction, packing};
+use super::{Interaction, abbreviation, packing};
 
 const FORMAT: u32 = 1;
 
@@ -283,12 +283,12 @@ pub fn write(record: &Record, lab: &str, max_chars: usize) -> String {
         ..record.clone()
     });
     // Compact JSON never contains a newline, so it's safe to use a newline as the separator.
-    let with_lab = pack(&format!("{record_json}\n{lab}"));
-    if with_lab.len() <= max_chars {
-        with_lab
-    } else {
-        pack(&record_json)
-    }
+    let with_lab = |lab: &str| {
+        Some(pack(&format!("{record_json}\n{lab}"))).filter(|text| text.len() <= max_chars)
+    };
+    with_lab(lab)
+        .or_else(|| with_lab(&abbreviation::abbreviate(lab)))
+        .unwrap_or_else(|| pack(&record_json))
 }
 
 /// Decodes data retrieved from a platform into the record and, if present, the saved lab.
@@ -301,7 +301,10 @@ pub fn read(encoded: &str) -> Result<(Record, Option<String>), String> {
     let bytes = BASE64.decode(encoded.trim()).map_err(|_| corrupted())?;
     let text = packing::unpack(&bytes).ok_or_else(corrupted)?;
     let (record_json, lab) = match text.split_once('\n') {
-        Some((record_json, lab)) => (record_json, Some(lab.to_owned())),
+        Some((record_json, lab)) => {
+            let lab = abbreviation::expand(lab).ok_or_else(corrupted)?;
+            (record_json, Some(lab))
+        }
         None => (text.as_str(), None),
     };
 

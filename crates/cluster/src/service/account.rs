@@ -73,6 +73,9 @@ pub struct Account {
     /// How many resource IDs have been generated. Each new ID is derived from this counter.
     #[serde(rename = "named")]
     pub(super) ids_issued: u32,
+    /// Replaces the lab's salt in those IDs and in the IDs of clusters' security groups.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) id_salt: Option<Salt>,
     /// The index at which to start searching for an unused [`Identity`] (a pregenerated CSR and
     /// certificates) for the next cluster.
     pub(super) next_identity: usize,
@@ -261,6 +264,7 @@ impl Account {
             api_faults: Vec::new(),
             log_archive: Rc::default(),
             ids_issued: 0,
+            id_salt: None,
             next_identity: 0,
         }
     }
@@ -364,7 +368,7 @@ impl Account {
         salt: &Salt,
     ) -> ClusterRecord {
         ClusterRecord {
-            security_group: derived_id("sg", cluster.id(), salt),
+            security_group: derived_id("sg", cluster.id(), self.id_salt(salt)),
             cluster,
             pending_hsms: Vec::new(),
             hsm_type: self.hsm_type().to_owned(),
@@ -385,10 +389,21 @@ impl Account {
         }
     }
 
+    /// Makes new clusters, HSMs, and backups get the same IDs in every lab that passes this `salt`.
+    /// Call it before creating any.
+    #[doc(hidden)]
+    pub fn derive_ids_from(&mut self, salt: Salt) {
+        self.id_salt = Some(salt);
+    }
+
+    fn id_salt<'a>(&'a self, lab_salt: &'a Salt) -> &'a Salt {
+        self.id_salt.as_ref().unwrap_or(lab_salt)
+    }
+
     /// Generates a resource ID, such as `cluster-igklspoyj5v` (`docs/reference/lifecycle.md` §2.1).
     pub(super) fn new_id(&mut self, kind: &str, salt: &Salt) -> String {
         self.ids_issued = self.ids_issued.wrapping_add(1);
-        numbered_id(kind, self.ids_issued, salt)
+        numbered_id(kind, self.ids_issued, self.id_salt(salt))
     }
 
     /// Returns `true` if `id` is or could have been the ID of one of the account's clusters,
@@ -397,23 +412,25 @@ impl Account {
     pub fn may_have_had(&self, id: &str, salt: &Salt) -> bool {
         const SEARCHED_IDS_MAX: u32 = 100_000;
 
+        let id_salt = self.id_salt(salt);
         let issued =
-            |kind| (1..=self.ids_issued).map(move |number| numbered_id(kind, number, salt));
+            |kind| (1..=self.ids_issued).map(move |number| numbered_id(kind, number, id_salt));
         let has_group = |id: &str| self.groups.iter().any(|group| group.id == id);
         if self.ids_issued > SEARCHED_IDS_MAX {
             return true;
         }
         if id.starts_with("sg-") {
-            let vpcs = issued("vpc")
+            let mut vpcs = issued("vpc")
                 .chain(regions().map(str::to_owned))
                 .map(|owner| derived_id("vpc", &owner, salt));
-            let mut owners = vpcs.chain(issued("cluster"));
-            return has_group(id) || owners.any(|owner| derived_id("sg", &owner, salt) == id);
+            return has_group(id)
+                || vpcs.any(|vpc| derived_id("sg", &vpc, salt) == id)
+                || issued("cluster").any(|cluster| derived_id("sg", &cluster, id_salt) == id);
         }
         // A preset's cluster has a fixed ID, but its security group outlives it.
         self.live_record(id).is_some()
             || self.deleted_cluster_ids().any(|other| other == id)
-            || has_group(&derived_id("sg", id, salt))
+            || has_group(&derived_id("sg", id, id_salt))
             || issued("cluster")
                 .chain(issued("backup"))
                 .any(|other| other == id)

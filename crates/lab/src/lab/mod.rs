@@ -29,6 +29,7 @@ mod runner;
 mod save;
 pub mod staging;
 mod state;
+mod story;
 mod task_goals;
 mod terminals;
 mod ticket_goals;
@@ -59,6 +60,7 @@ pub use recording::{Attempt, Outcome, RecordedInput, RecordingEntry};
 pub use runner::ReplayRunner;
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
 pub use state::Start;
+pub use story::needs_cluster_setup;
 pub use task_goals::GoalResult;
 pub use task_goals::UNMET_PREFIX;
 

@@ -53,6 +53,11 @@ pub(super) fn apply_due(
     }
 }
 
+/// Applies the lesson's scripted changes that no step triggers.
+pub(super) fn apply_at_start(lesson: &Lesson, revision: Option<u32>, world: &mut World) {
+    apply_due(lesson, revision, |after| after.is_none(), |_| false, world);
+}
+
 /// Clears each of the lesson's scripted faults whose `until` step has been completed.
 pub(super) fn clear_step_faults(
     lesson: &Lesson,

@@ -11,7 +11,7 @@ use dojo_cluster::hsm::Client;
 use dojo_world::host::{Flavour, MachineId, Preset, Session, Software, World};
 use serde::{Deserialize, Serialize};
 
-use super::{FIRST_TERMINAL, TerminalId, damage::Ledger, revision, staging};
+use super::{FIRST_TERMINAL, TerminalId, damage::Ledger, revision, staging, story::Chapter};
 use crate::course::{Exercise, Lesson, Progress, Scene};
 
 /// The parameters that determine a lab's starting state. Equal values produce identical labs.
@@ -101,13 +101,10 @@ impl Start {
             world.set_start_time(time);
         }
         if let Some(lesson) = lesson {
-            staging::apply_due(
-                lesson,
-                revision,
-                |after| after.is_none(),
-                |_| false,
-                &mut world,
-            );
+            match Chapter::at_revision(lesson, revision) {
+                Some(chapter) => chapter.stage(lesson, revision, &mut world),
+                None => staging::apply_at_start(lesson, revision, &mut world),
+            }
         }
 
         let machine = if self.lesson.is_some() {

@@ -1,6 +1,7 @@
 //! Tests for the learner's progress record in the LMS: scoring, size limits, and merging with the
 //! browser's copy.
 
+use dojo_base::crypto::Fingerprint;
 use dojo_base::saved;
 use dojo_classroom::platform::{self, Record, ResumeFrom, Standard};
 use dojo_lab::course;
@@ -117,6 +118,24 @@ fn record_always_keeps_progress_and_includes_the_lab_if_it_fits() {
     if lessons::are_all_selected() {
         assert!(fit_in_scorm_12 >= 36, "only {fit_in_scorm_12} labs fit");
     }
+}
+
+#[test]
+fn a_lab_that_was_stored_with_abbreviated_certificates_is_restored_exactly() {
+    let sample = include_str!("../../../../../tests/samples/platform_abbreviated_1.txt");
+    let saved_lab = platform::read(sample).unwrap().1.unwrap();
+    assert_eq!(
+        Fingerprint::of(saved_lab.as_bytes()).as_str(),
+        "7abde02ff16cbff45167b2197c9f4d7f774cdea0cd32ed35d9a3f8be39c38ea9"
+    );
+    assert!(support::load_lab(&saved_lab).unwrap().is_complete());
+}
+
+#[test]
+fn abbreviations_cannot_expand_past_the_size_limit() {
+    let bomb = "\u{1}signed\u{1}".repeat(saved::BYTES_MAX / 1_000);
+    let text = platform::write(&Record::new(7), &bomb, usize::MAX);
+    assert_eq!(platform::read(&text).unwrap_err(), "the data is corrupted");
 }
 
 #[test]

@@ -4,6 +4,7 @@
 
 mod ca_files;
 mod facts;
+mod kept_files;
 mod placeholders;
 mod staging;
 
@@ -21,6 +22,7 @@ pub use self::facts::is_signed;
 pub use self::{
     ca_files::{has_certificate, has_private_key},
     facts::{certifies_hsm_key, has_local_file, has_reached, is_customer_ca, is_set},
+    kept_files::{save_identity_certificates, save_offline_ca},
     placeholders::{placeholder_value, placeholder_value_of},
     staging::complete_stage,
 };
