@@ -4,8 +4,8 @@ use hsm_dojo::web::browser;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{
-    TestPage, all_records, assert_contains, focused_id, set_field, wait_for_render, wait_for_text,
-    wait_until,
+    CMU, TestPage, all_records, assert_contains, focused_id, set_field, wait_for_lab,
+    wait_for_render, wait_for_text, wait_until,
 };
 
 const FIELD: &str = "#reference-query";
@@ -59,4 +59,28 @@ async fn practice_links_to_the_explanation() {
     wait_for_render().await;
     let link = page.get(".reference-cards a").get_attribute("href");
     assert_eq!(link.unwrap(), "#/reference/error/user-missing");
+}
+
+async fn visit_reference_and_return(page: &TestPage) {
+    let lab = browser::hash();
+    browser::navigate("#/reference");
+    wait_until("the Reference", || page.find(FIELD).is_some()).await;
+    browser::navigate(&lab);
+    wait_for_lab(page).await;
+}
+
+#[wasm_bindgen_test]
+async fn a_visit_keeps_a_half_typed_command_but_not_a_hidden_password() {
+    let page = TestPage::fresh("#/lesson/activate-linux").await;
+    page.click("Connect to the client instance").await;
+    page.submit(CMU).await;
+    page.set_input("loginHSM PRECO half-typed");
+    visit_reference_and_return(&page).await;
+    assert_eq!(page.input().value(), "loginHSM PRECO half-typed");
+    assert!(!format!("{:?}", all_records()).contains("half-typed"));
+
+    page.submit("loginHSM PRECO admin -hpswd").await;
+    page.set_input("passw");
+    visit_reference_and_return(&page).await;
+    assert_eq!(page.input().value(), "");
 }

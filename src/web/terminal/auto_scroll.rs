@@ -10,8 +10,12 @@ use gloo::events::EventListener;
 use web_sys::Element;
 use yew::prelude::*;
 
+use crate::web::browser;
+
 /// How far from the bottom, in CSS pixels, the learner can scroll before auto-scrolling pauses.
 const PAUSE_DISTANCE: i32 = 120;
+
+const VISIBLE_SCROLLER: &str = ".terminal:not([hidden]) .scroller";
 
 /// The state and callbacks that `use_auto_scroll` returns for a terminal to use in its markup.
 pub struct AutoScroll {
@@ -131,5 +135,22 @@ pub fn use_auto_scroll(lines_entered: u64) -> AutoScroll {
         is_scrolled_up: *is_scrolled_up,
         on_scroll,
         jump_to_latest,
+    }
+}
+
+/// Scrolls the visible terminal back to its latest command if that command's output doesn't fit.
+pub(crate) fn show_latest_output() {
+    let scroller = browser::select_all(VISIBLE_SCROLLER).pop();
+    let block = browser::select_all(&format!("{VISIBLE_SCROLLER} .block")).pop();
+    if let Some((scroller, block)) = scroller.zip(block) {
+        let top = |element: &Element| element.get_bounding_client_rect().top();
+        scroller.scroll_by_with_x_and_y(0.0, top(&block) - top(&scroller));
+    }
+}
+
+/// Scrolls the visible terminal to its prompt, which resumes auto-scrolling.
+pub(crate) fn show_prompt() {
+    if let Some(scroller) = browser::select_all(VISIBLE_SCROLLER).pop() {
+        scroller.set_scroll_top(i32::MAX);
     }
 }

@@ -22,6 +22,8 @@ mod plain_text;
 mod prompt_line;
 mod toolbar;
 mod touch;
+mod unsent;
 
+pub(super) use auto_scroll::{show_latest_output, show_prompt};
 pub(super) use find::search_bar;
 pub use pane::terminals;

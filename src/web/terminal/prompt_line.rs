@@ -12,6 +12,7 @@ use super::{
     history_search::{HistorySearch, SEARCH_PROMPT, search_status},
     line_keys::{on_key_down, submit_if_single_key},
     names::accessible_name,
+    unsent::use_unsent_line,
 };
 use crate::{
     lab::PromptKind,
@@ -44,6 +45,7 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
     let kind = prompt.map(|prompt| prompt.kind);
     let is_masked = kind == Some(PromptKind::Hidden);
     use_input_effects(handle, &input, is_masked, !hidden);
+    use_unsent_line(handle, &input);
 
     let prompt_text = if search.is_some() {
         SEARCH_PROMPT.to_owned()
