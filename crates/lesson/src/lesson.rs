@@ -61,8 +61,8 @@ pub struct Lesson {
     pub changes: Vec<Change>,
     /// The introduction, which comes before the first step.
     pub text: Document,
-    /// The view that a front end should open next to the terminal: `audit` (the audit log) or
-    /// `picture` (the cluster diagram).
+    /// The view that a front end should open next to the terminal: `audit` (the audit log),
+    /// `picture` (the cluster diagram), or `trust` (the chain of trust).
     #[serde(rename = "shows")]
     pub featured_view: Option<String>,
     /// What was wrong with the cluster at the start of a drill, one sentence per problem. These are

@@ -105,11 +105,13 @@ fn machine(class: &'static str, icon: Icon, title: &'static str, card: &MachineC
 
 pub(super) fn cluster_link(link: Link, cluster: Option<&ClusterSummary>, pulses: &Pulses) -> Html {
     let is_stranded = cluster.is_some_and(|cluster| cluster.client_gaps.is_stranded);
+    let is_in_use = cluster.is_some_and(|cluster| cluster.is_in_use);
     let (class, icon, label) = match link {
         Link::Idle if is_stranded => ("blocked", Tone::Danger.icon(), "No listed HSM is up"),
         Link::Idle => ("idle", None, "Idle"),
         Link::Connected => ("connected", Tone::Success.icon(), "Connected"),
-        Link::Blocked => ("blocked", Tone::Danger.icon(), "Blocked by security group"),
+        Link::Blocked if is_in_use => ("blocked", Tone::Danger.icon(), "Blocked by security group"),
+        Link::Blocked => ("closed", None, "No access"),
     };
     let has_failure = pulses.list.iter().any(|pulse| !pulse.succeeded);
     // Each batch of events gets a new key, which recreates the element so that it animates once.

@@ -27,13 +27,35 @@ pub(crate) fn account_diagram(lab: &Lab, pulses: &Pulses) -> Html {
     if others.is_empty() && home.clusters.len() <= 1 {
         return html! { <ClusterDiagram {diagram} region={home.clone()} pulses={pulses.clone()} /> };
     }
+    let (empty, others): (Vec<_>, Vec<_>) = others.iter().partition(|it| it.clusters.is_empty());
+    let is_pair = others.is_empty() && home.clusters.len() == 2;
+    let class = classes!("diagram", "regions", is_pair.then_some("side-by-side"));
     html! {
-        <div class="diagram regions" role="group" aria-label="Cluster diagram" tabindex="0">
+        <div {class} role="group" aria-label="Cluster diagram" tabindex="0">
             { region(home, Some(instance(&diagram.instance))) }
             if !others.is_empty() {
                 <div class="other-regions">{ for others.iter().map(|it| region(it, None)) }</div>
             }
+            { for empty.into_iter().map(backups_only) }
         </div>
+    }
+}
+
+/// Renders a Region that has backups but no cluster, which needs only one line.
+fn backups_only(region: &RegionCard) -> Html {
+    html! {
+        <div class="region backups-only" role="group" aria-label={safe_text(&region.name)}>
+            { region_title(region) }
+        </div>
+    }
+}
+
+fn region_title(region: &RegionCard) -> Html {
+    html! {
+        <p class="cluster-title">
+            <strong>{ safe_text(&region.name) }</strong>
+            <span>{ region.backups.as_deref().unwrap_or("No backups") }</span>
+        </p>
     }
 }
 
@@ -41,10 +63,7 @@ fn region(region: &RegionCard, client: Option<Html>) -> Html {
     let class = classes!("region", client.is_some().then_some("has-client"));
     html! {
         <div {class} role="group" aria-label={safe_text(&region.name)}>
-            <p class="cluster-title">
-                <strong>{ safe_text(&region.name) }</strong>
-                <span>{ region.backups.as_deref().unwrap_or("No backups") }</span>
-            </p>
+            { region_title(region) }
             <div class="region-clusters">
                 if region.clusters.is_empty() {
                     <p class="placeholder">{ "No cluster" }</p>

@@ -1,6 +1,7 @@
 //! The production readiness review, which appears in the Review tab and in a dialog at the end of a
 //! lesson.
 
+use dojo_cluster::cloud::ClusterState;
 use yew::prelude::*;
 
 use crate::{
@@ -25,9 +26,17 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     vec![report(&Review::of(handle.model().lab().world()))]
 }
 
-/// Renders the review's conclusion, with a button that opens the whole review in a dialog.
+/// Renders the review's conclusion, with a button that opens the whole review in a dialog. A cluster
+/// that isn't active yet gets one only if something is wrong that later lessons can't fix.
 pub fn summary(handle: &LabHandle) -> Html {
-    let review = Review::of(handle.model().lab().world());
+    let world = handle.model().lab().world();
+    let review = Review::of(world);
+    let mut findings = review.findings.iter().map(|(_, finding)| finding);
+    if world.cluster.current().state() != ClusterState::Active
+        && !findings.any(|finding| finding.is_problem() && finding.needs_new_cluster)
+    {
+        return Html::default();
+    }
     let close = button(
         "Close",
         Callback::from(|_| browser::close_dialog(DIALOG_ID)),

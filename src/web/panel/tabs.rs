@@ -72,7 +72,7 @@ fn available_tabs(handle: &LabHandle) -> Vec<PanelTab> {
     let is_available = |tab: &PanelTab| match tab {
         PanelTab::Faults => lab.allows_faults(),
         PanelTab::Review => lab.offers_review(),
-        PanelTab::Trust => lab.start().preset.needs_setup() && !lab.is_exam() && !lab.is_unaided(),
+        PanelTab::Trust => PanelTab::offers_trust(lab),
         PanelTab::Keys => {
             *tab == selected
                 || lab.start().preset.is_for_key_management()

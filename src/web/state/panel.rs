@@ -50,6 +50,7 @@ impl PanelTab {
         };
         let tab = match lesson.featured_view.as_deref() {
             Some("audit") => Self::Audit,
+            Some("trust") if Self::offers_trust(lab) => Self::Trust,
             Some(_) => Self::Diagram,
             None if lab.start().preset.is_for_key_management() => Self::Keys,
             None if lesson.id == SHELL_BASICS => Self::Files,
@@ -60,6 +61,11 @@ impl PanelTab {
         } else {
             tab
         }
+    }
+
+    /// Returns `true` if `lab` starts before its cluster is active and allows guidance.
+    pub(crate) fn offers_trust(lab: &Lab) -> bool {
+        lab.start().preset.needs_setup() && !lab.is_exam() && !lab.is_unaided()
     }
 
     /// Returns the name that lessons use for the tab, such as `picture` for the diagram.

@@ -138,7 +138,7 @@ impl Source<'_> {
         self.check_choice(&raw.host, "host", &hosts::HOSTS);
         self.check_choice(&raw.client, "client", &["sdk-3", "sdk-5", "both", "none"]);
         if let Some(view) = &raw.shows {
-            self.check_choice(view, "shows", &["audit", "picture"]);
+            self.check_choice(view, "shows", &["audit", "picture", "trust"]);
         }
         self.check_unique(raw.progress_ids(), "steps.id");
     }

@@ -74,8 +74,8 @@ pub(super) struct RawLesson {
     pub changes: Vec<Spanned<RawChange>>,
     /// The introduction, in Markdown.
     pub text: Spanned<String>,
-    /// The tab that the cluster panel opens on: `audit` (the audit log) or `picture` (the cluster
-    /// diagram).
+    /// The tab that the cluster panel opens on: `audit` (the audit log), `picture` (the cluster
+    /// diagram), or `trust` (the chain of trust).
     pub shows: Option<Spanned<String>>,
     /// What was wrong with the cluster, one sentence per problem. Shown when the lesson is
     /// complete.

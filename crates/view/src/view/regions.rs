@@ -49,6 +49,9 @@ pub struct ClusterSummary {
     pub state: ClusterState,
     /// The state of the connection from the client instance.
     pub link: Link,
+    /// Whether a client is configured with one of the cluster's HSMs. Until then, a blocked link is
+    /// only work that the learner hasn't reached.
+    pub is_in_use: bool,
     /// A count such as `5 users, 6 keys`, or `None` if the cluster has no running HSMs.
     pub contents: Option<String>,
     /// Whether mutual TLS is enforced or optional, or `None` if it has no trust anchors.
@@ -142,6 +145,10 @@ fn summarize(lab: &Lab, cluster: &Cluster, record: Option<&ClusterRecord>) -> Cl
     ClusterSummary {
         state: cluster.state(),
         link: link_to(cluster, &card),
+        is_in_use: configured_clients(lab.world(), cluster)
+            .iter()
+            .flat_map(|(_, addresses)| addresses)
+            .any(|address| cluster.hsm_at(address).is_some()),
         card,
         contents: users.zip(keys).map(|(users, keys)| {
             format!("{}, {}", pluralize(users, "user"), pluralize(keys, "key"))
@@ -155,9 +162,9 @@ fn summarize(lab: &Lab, cluster: &Cluster, record: Option<&ClusterRecord>) -> Cl
     }
 }
 
-/// Ignores any client that isn't configured for `cluster`, unless none of them is.
-fn client_gaps(world: &World, cluster: &Cluster) -> ClientGaps {
-    let clients: Vec<_> = CLIENTS
+/// Returns the name of each client that's configured for `cluster`, with the IP addresses it lists.
+fn configured_clients(world: &World, cluster: &Cluster) -> Vec<(&'static str, Vec<String>)> {
+    CLIENTS
         .into_iter()
         .filter_map(|(component, name)| {
             let config = ClientConfig::read(&world.instance, component);
@@ -165,8 +172,12 @@ fn client_gaps(world: &World, cluster: &Cluster) -> ClientGaps {
             let addresses: Vec<_> = servers.iter().map(|it| it.hostname.clone()).collect();
             (!addresses.is_empty()).then_some((name, addresses))
         })
-        .collect();
+        .collect()
+}
 
+/// Ignores any client that isn't configured for `cluster`, unless none of them is.
+fn client_gaps(world: &World, cluster: &Cluster) -> ClientGaps {
+    let clients = configured_clients(world, cluster);
     let mut gaps = ClientGaps::default();
     for node in cluster.nodes() {
         let missing: Vec<_> = clients
