@@ -160,7 +160,10 @@ async fn a_missed_question_is_listed_but_does_not_change_the_result() {
     assert!(!answer(&page, right % 3 + 1).await);
     assert!(answer(&page, right).await);
     let page = go(page, SUMMARY).await;
-    assert_contains(&page.text(".standings li"), "Retry 1 missed question");
+    assert_contains(
+        &page.text(".standings li:has(.badge)"),
+        "Retry 1 missed question",
+    );
     assert_eq!(page.text(".standings .badge"), "Completed");
 
     let page = go(page, GUIDED).await;

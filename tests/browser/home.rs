@@ -236,3 +236,32 @@ async fn drill_number_selects_fixed_drills() {
         assert_eq!(drills()[0], format!("#/lesson/drill-{level}-7"));
     }
 }
+
+#[wasm_bindgen_test]
+async fn finishing_the_build_course_leads_to_the_runbook_and_the_next_course() {
+    let completed = |id: &str, number: usize| {
+        let result =
+            format!(r#"{{"number":{number},"millis":1,"commands":1,"hints":0,"shown":false}}"#);
+        format!(r#""{id}":{{"complete":true,"done":["a"],"result":{result}}}"#)
+    };
+    let finished = [
+        completed("activate-linux", 1),
+        completed("the-whole-road", 2),
+    ]
+    .join(",");
+    for (more, expected) in [
+        (
+            "",
+            &["#/runbook/build-a-cluster", "#/course/run-a-cluster"][..],
+        ),
+        (
+            r#","hsm-failure":{"complete":false,"done":["a"]}"#,
+            &["#/lesson/hsm-failure"],
+        ),
+    ] {
+        let progress = format!(r#"{{"format":1,"lessons":{{{finished}{more}}}}}"#);
+        let page = TestPage::with_record("#/", storage::PROGRESS_KEY, &progress).await;
+        assert_eq!(links(&page.get(".continue-card"), "a"), expected);
+        page.close().await;
+    }
+}

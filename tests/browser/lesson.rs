@@ -3,7 +3,9 @@
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::support::{CMU, TestPage, assert_contains, focused_id, wait_for_render, wait_until};
+use crate::support::{
+    CMU, TestPage, assert_contains, focused_id, set_field, wait_for_render, wait_until,
+};
 
 const CONNECT: &str = "Connect to the client instance";
 
@@ -333,6 +335,7 @@ async fn show_me_leaves_unknown_password_to_learner() {
         "no demonstration has chosen a password"
     );
 
+    page.click("Test your new password").await;
     page.click("Show me").await;
     wait_until("the learner's turn", || page.notes().contains("Your turn")).await;
     wait_for_render().await;
@@ -398,14 +401,23 @@ async fn insert_puts_command_in_terminal_and_selects_placeholder() {
 
 #[wasm_bindgen_test]
 async fn block_of_several_lines_is_inserted_one_line_at_a_time() {
-    let page = TestPage::fresh("#/lesson/automation").await;
+    let page = TestPage::fresh("#/lesson/verify-identity").await;
     page.click(CONNECT).await;
-    let code = page.text(".overview pre");
+    for field in ["Hsm", "AwsHardware", "ManufacturerHardware"] {
+        page.submit(&format!(
+            "aws cloudhsmv2 describe-clusters --output text \
+             --query Clusters[].Certificates.{field}Certificate > {field}.crt"
+        ))
+        .await;
+    }
+    wait_until("the next step", || page.step_state("fetch") == "done").await;
+    let code = page.text(".current-step pre");
     let lines: Vec<_> = code.lines().collect();
     assert!(lines.len() > 2, "{code}");
     let output = page.output();
 
-    page.click_element(".overview [aria-label^='Insert']").await;
+    page.click_element(".current-step [aria-label^='Insert']")
+        .await;
     assert_eq!(page.input().value(), lines[0]);
     assert_eq!(page.output(), output, "inserting shouldn't run anything");
 
@@ -605,6 +617,8 @@ async fn focus_stays_in_lesson_when_button_disappears() {
         "quit",
     ])
     .await;
+    page.click("Test your new password").await;
+    assert_eq!(focused_id(), "current-step-title");
     page.click("Skip").await;
     assert_eq!(
         focused_id(),
@@ -631,15 +645,7 @@ async fn completion_is_announced_once_and_shown_above_terminal() {
     page.submit_all(&lines).await;
     let announcement = page.take_announcements("An optional step remains").await;
     assert_eq!(announcement.matches("Lesson complete").count(), 1);
-    assert!(
-        page.text(".step-banner")
-            .starts_with("Lesson complete. Step 7 of 8"),
-        "{}",
-        page.text(".step-banner")
-    );
-
-    page.click("Skip").await;
-    page.take_announcements("Check your understanding").await;
+    assert_contains(&announcement, "Check your understanding");
     assert!(
         page.text(".step-banner").starts_with("Lesson complete"),
         "{}",
@@ -788,4 +794,46 @@ async fn step_completed_early_still_shows_instructions() {
     })
     .await;
     assert_contains(&page.text(".completed-early"), "loginHSM CO admin");
+}
+
+#[wasm_bindgen_test]
+async fn following_the_aws_page_shows_the_ending_and_offers_the_password_test() {
+    let page = TestPage::fresh("#/lesson/activate-linux").await;
+    page.click(CONNECT).await;
+    assert!(page.find(".step-result").is_none());
+    page.submit_all(&[
+        CMU,
+        "listUsers",
+        "loginHSM PRECO admin password",
+        "changePswd PRECO admin new-one-1",
+        "y",
+        "listUsers",
+        "quit",
+    ])
+    .await;
+    assert_eq!(page.text(".step-position"), "Complete");
+    assert!(page.find(".current-step").is_none());
+    assert_contains(&page.text(".lesson-summary"), "Check your understanding");
+
+    page.click("Test your new password").await;
+    assert_contains(&page.text(".current-step"), "loginHSM CO admin");
+    page.submit_all(&[CMU, "loginHSM CO admin new-one-1"]).await;
+    assert_contains(&page.text(".step-result"), "Done: Test your new password");
+    assert!(page.find(".offered-step, .current-step").is_none());
+}
+
+#[wasm_bindgen_test]
+async fn right_answer_shows_the_explanation_before_the_next_step() {
+    let page = TestPage::fresh("#/lesson/plan-cluster").await;
+    page.click(CONNECT).await;
+    page.submit("aws sts get-caller-identity").await;
+    for (answer, is_explained) in [("123", false), ("111122223333", true)] {
+        set_field(&page, ".step-question input", answer);
+        wait_for_render().await;
+        page.click("Check answer").await;
+        let feedback = page.text(".quiz-feedback");
+        assert_eq!(feedback.contains("IAM has no effect"), is_explained);
+    }
+    page.click("Continue").await;
+    assert_eq!(focused_id(), "current-step-title");
 }

@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// A 1366x768 screen, less the browser's toolbars.
-const LAPTOP: (u32, u32) = (1366, 641);
+pub const LAPTOP: (u32, u32) = (1366, 641);
 const TABLET: (u32, u32) = (768, 1024);
 const PHONE: (u32, u32) = (360, 740);
 
@@ -26,7 +26,7 @@ const HIDDEN_PARTS: &str = "(async () => {
     });
 })()";
 
-fn open_without_delays((width, height): (u32, u32)) -> Page {
+pub fn open_without_delays((width, height): (u32, u32)) -> Page {
     let page = Page::open("#/");
     page.resize(width, height);
     page.put_record(
@@ -187,10 +187,11 @@ fn activate(count: usize) -> Page {
 }
 
 #[test]
-fn completed_lesson_shows_its_optional_step_and_that_there_is_more() {
+fn following_the_aws_page_ends_with_the_password_test_on_offer() {
     let page = activate(7);
-    page.await_text("Lesson complete. An optional step remains.");
-    assert_eq!(page.eval::<Vec<String>>(HIDDEN_PARTS), [""; 0]);
+    page.await_in_view(".lesson-summary > h2, .offered-step, .question-text");
+    page.click("Test your new password");
+    page.await_in_view(".current-step :is(h2, .code-block)");
 
     page.await_text("More below");
     page.click("All steps");

@@ -137,7 +137,8 @@ pub fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
         return Html::default();
     }
 
-    let (position, title) = match handle.model().current_step() {
+    let is_ending = view::offered_step(handle.model().lab()).is_some();
+    let (position, title) = match handle.model().current_step().filter(|_| !is_ending) {
         Some(step) => (progress_label(handle), step.title.as_str()),
         None => (
             view::completion_heading(handle.model().lab()).to_owned(),

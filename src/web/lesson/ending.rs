@@ -109,7 +109,7 @@ fn Ending(EndingProps { handle }: &EndingProps) -> Html {
                     key={&*question.id}
                     question={question.clone()}
                     {on_first_try}
-                    on_next={go_to(&round.questions, round.position + 1)}
+                    on_next={go_to(&round.questions, round.position + 1).reform(|_| ())}
                     skip_label="Skip the questions"
                     on_skip={go_to(&[], 0)}
                 />

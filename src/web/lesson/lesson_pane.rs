@@ -4,12 +4,11 @@
 use yew::prelude::*;
 
 use super::{
-    current_step::current_step,
-    damage::damage_report,
+    current_work::current_work,
     hints::on_hint,
     more_below::MoreBelow,
     overview::{logins, overview},
-    steps::{STEP_LIST_ID, last_step_result, step_list, steps_completed_early},
+    steps::{STEP_LIST_ID, step_list},
     undo_controls::undo_controls,
 };
 use crate::{
@@ -18,7 +17,7 @@ use crate::{
     view,
     web::{
         addresses::{self, LabAddress},
-        browser, deferred,
+        browser,
         elements::safe_text,
         state::LabHandle,
         ui::{Button, Icon, ProgressBar, Variant},
@@ -102,7 +101,9 @@ fn header(handle: &LabHandle, lesson: &Lesson) -> Html {
         .iter()
         .filter(|(_, state)| matches!(state, StepState::Done | StepState::Skipped))
         .count();
-    let position = view::step_position(lab).unwrap_or_else(|| "Complete".to_owned());
+    let position = view::step_position(lab)
+        .filter(|_| view::offered_step(lab).is_none())
+        .unwrap_or_else(|| "Complete".to_owned());
     // This can't be an anchor link, because the app uses the URL fragment for routing.
     let show_steps = |_| {
         browser::scroll_into_view(STEP_LIST_ID);
@@ -154,48 +155,4 @@ pub(super) fn runbook_link(handle: &LabHandle, lesson: &Lesson) -> Option<String
         .iter()
         .any(|entry| entry.id == lesson.id);
     is_included.then(|| addresses::runbook_hash(course.id))
-}
-
-/// Renders the previous step's result and the current step or the ending, unless a question has to
-/// come first.
-fn current_work(handle: &LabHandle, connect: Html) -> Html {
-    let work = html! {
-        <>
-            { last_step_result(handle) }
-            { steps_completed_early(handle) }
-            <span id="step-start" />
-            { current_step(handle, connect) }
-            <div id="lesson-result" role="group" aria-label="Lesson result">
-                if handle.model().lab().is_complete() {
-                    { result(handle) }
-                }
-            </div>
-        </>
-    };
-    match deferred::learner_pages() {
-        Some(pages) => (pages.ask_before)(handle, work),
-        None => work,
-    }
-}
-
-fn result(handle: &LabHandle) -> Html {
-    let lab = handle.model().lab();
-    html! {
-        <section class="lesson-summary">
-            <h2 id="lesson-result-title" class="spoken" tabindex="-1">
-                { Icon::CheckCircle.render() }{ view::completion_heading(lab) }
-            </h2>
-            // An exam's takeaways could give away answers to others who are still taking it.
-            if lab.is_exam() {
-                <p class="spoken">{ "Choose \"Submit\" to see your result." }</p>
-            } else {
-                { damage_report(handle) }
-                if let Some(pages) = deferred::learner_pages() {
-                    { (pages.ending)(handle) }
-                } else {
-                    <p class="help">{ "The summary will appear when the rest of the app has loaded." }</p>
-                }
-            }
-        </section>
-    }
 }

@@ -29,10 +29,11 @@ pub(super) struct QuestionFormProps {
     /// Receives the learner's first answer and whether it was right.
     #[prop_or_default]
     pub on_first_try: Callback<(String, bool)>,
-    /// Whether the question's explanation is only a clue, which a right answer doesn't need.
+    /// What a right answer shows instead of the question's explanation, if that's only a clue.
     #[prop_or_default]
-    pub has_clue: bool,
-    pub on_next: Callback<()>,
+    pub conclusion: Option<Html>,
+    /// Receives whether the answer was right.
+    pub on_next: Callback<bool>,
     pub skip_label: &'static str,
     pub on_skip: Callback<()>,
 }
@@ -51,7 +52,8 @@ pub(super) fn QuestionForm(props: &QuestionFormProps) -> Html {
     let response = use_state_eq(Response::default);
     let has_tried = use_mut_ref(|| false);
     let mut feedback = quiz::check(question, &response.answer);
-    if let Some(feedback) = feedback.as_mut().filter(|it| it.correct && props.has_clue) {
+    let has_clue = props.conclusion.is_some();
+    if let Some(feedback) = feedback.as_mut().filter(|it| it.correct && has_clue) {
         feedback.explanation.clear();
     }
     let is_right = feedback.as_ref().map(|feedback| feedback.correct);
@@ -65,7 +67,7 @@ pub(super) fn QuestionForm(props: &QuestionFormProps) -> Html {
         });
     });
     let submit = if is_done {
-        props.on_next.clone()
+        props.on_next.reform(|()| true)
     } else {
         let on_first_try = props.on_first_try.clone();
         let spoken = feedback.as_ref().map_or(UNANSWERED.to_owned(), |it| {
@@ -102,13 +104,13 @@ pub(super) fn QuestionForm(props: &QuestionFormProps) -> Html {
             <div {onkeydown}>{ answer_field(question, &response.answer, &on_answer) }</div>
             <div class="quiz-feedback">
                 if response.is_submitted {
-                    { explanation(feedback.as_ref()) }
+                    { explanation(feedback.as_ref(), props.conclusion.as_ref()) }
                 }
             </div>
             <p class="row">
                 <Button id={SUBMIT_ID} {label} variant={Variant::Primary} onclick={submit.reform(|_| ())} />
                 if response.is_submitted && is_right == Some(false) {
-                    { button("Continue", props.on_next.reform(|_| ())) }
+                    { button("Continue", props.on_next.reform(|_| false)) }
                 } else if !is_done {
                     { quiet_button(props.skip_label, None, props.on_skip.reform(|_| ())) }
                 }
@@ -141,7 +143,7 @@ fn answer_field(question: &Question, answer: &str, on_answer: &Callback<String>)
     html! { <fieldset><legend class="question-text spoken">{ text }</legend>{ for options }</fieldset> }
 }
 
-fn explanation(feedback: Option<&Feedback>) -> Html {
+fn explanation(feedback: Option<&Feedback>, conclusion: Option<&Html>) -> Html {
     let Some(feedback) = feedback else {
         return html! { <p class="help">{ UNANSWERED }</p> };
     };
@@ -150,7 +152,9 @@ fn explanation(feedback: Option<&Feedback>) -> Html {
     } else {
         Tone::Danger
     };
-    html! {
-        <Callout {tone} title={feedback.verdict()}>{ paragraph(&feedback.explanation) }</Callout>
-    }
+    let text = match conclusion.filter(|_| feedback.correct) {
+        Some(conclusion) => conclusion.clone(),
+        None => paragraph(&feedback.explanation),
+    };
+    html! { <Callout {tone} title={feedback.verdict()}>{ text }</Callout> }
 }

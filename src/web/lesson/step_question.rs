@@ -1,11 +1,19 @@
-//! Asks what a diagnostic step showed before the lesson explains it. The answer isn't recorded.
+//! Asks about a step's output before the lesson explains it. The answer isn't recorded.
 
 use yew::prelude::*;
 
-use super::question::{HEADING_ID, QuestionForm};
+use super::{
+    question::{HEADING_ID, QuestionForm},
+    steps::explanation,
+};
 use crate::{
     view::{self, quiz},
-    web::{browser, effects::after_render, state::LabHandle},
+    web::{
+        browser,
+        effects::{after_render, reveal_current_step},
+        state::LabHandle,
+        terminal,
+    },
 };
 
 /// Shows the last completed step's question instead of `rest` until it's answered or skipped. `rest`
@@ -15,45 +23,65 @@ pub(crate) fn ask_before(handle: &LabHandle, rest: Html) -> Html {
     let Some(step) = view::last_completed_step(lab) else {
         return rest;
     };
-    match quiz::step_question(lab, step) {
-        Some(question) => html! { <StepQuestion key={&*step.id} {question} {rest} /> },
-        None => rest,
-    }
+    let Some(question) = quiz::step_question(lab, step) else {
+        return rest;
+    };
+    let conclusion = explanation(handle, step).unwrap_or_default();
+    let has_output = handle.terminal().screen.prompt().is_some();
+    html! { <StepQuestion key={&*step.id} {question} {conclusion} {has_output} {rest} /> }
 }
 
 #[derive(PartialEq, Properties)]
 struct StepQuestionProps {
     question: quiz::Question,
+    conclusion: Html,
+    /// A step can be completed before its command has finished printing.
+    has_output: bool,
     rest: Html,
 }
 
 #[function_component]
-fn StepQuestion(StepQuestionProps { question, rest }: &StepQuestionProps) -> Html {
+fn StepQuestion(props: &StepQuestionProps) -> Html {
     // The answer is in the step's output, so it mustn't follow later changes to the lab.
-    let question = use_memo((), |()| question.clone());
+    let question = use_memo((), |()| props.question.clone());
     let is_open = use_state_eq(|| true);
+    use_effect_with(*is_open && props.has_output, |&shows_output| {
+        if shows_output {
+            after_render(terminal::show_latest_output);
+        }
+        move || {
+            if shows_output {
+                after_render(terminal::show_prompt);
+            }
+        }
+    });
     if !*is_open {
-        return rest.clone();
+        return props.rest.clone();
     }
-    let close = Callback::from(move |()| {
+    let close = Callback::from(move |has_read_explanation| {
         is_open.set(false);
-        // The explanation is the answer, so it comes first even if the next step doesn't fit.
-        after_render(|| {
-            browser::focus_first(".step-result summary, .lesson-now h2");
-            browser::scroll_into_view("current-step");
-        });
+        if has_read_explanation {
+            reveal_current_step();
+            after_render(|| _ = browser::focus_first(".lesson-now h2"));
+        } else {
+            // The explanation is the answer, so it comes first even if the next step doesn't fit.
+            after_render(|| {
+                browser::focus_first(".step-result summary, .lesson-now h2");
+                browser::scroll_into_view("current-step");
+            });
+        }
     });
     html! {
         <section class="quiz step-question" aria-labelledby={HEADING_ID}>
             <h2 id={HEADING_ID} class="spoken" tabindex="-1">{ "What did you find?" }</h2>
             <QuestionForm
                 question={(*question).clone()}
-                has_clue=true
+                conclusion={props.conclusion.clone()}
                 on_next={close.clone()}
                 skip_label="Skip the question"
-                on_skip={close}
+                on_skip={close.reform(|()| false)}
             />
-            <p class="help">{ "The answer is in the terminal's output. This isn't graded." }</p>
+            <p class="help">{ "Use what you see in the terminal. This isn't graded." }</p>
         </section>
     }
 }

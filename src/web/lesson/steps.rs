@@ -37,25 +37,30 @@ pub fn step_list(handle: &LabHandle) -> Html {
 /// Confirms the step that the learner just completed, and explains its output.
 pub fn last_step_result(handle: &LabHandle) -> Html {
     let lab = handle.model().lab();
-    // The summary already confirms the last step, so show that step only if there's more to say.
-    let step = view::last_completed_step(lab)
-        .filter(|step| step.explanation.is_some() || !lab.is_complete());
+    // The summary already confirms the last step, and a step that took no commands, such as an
+    // automatic connection, needs no confirmation.
+    let is_obvious = lab.is_complete() || lab.tally().has_no_activity();
+    view::last_completed_step(lab)
+        .filter(|step| step.explanation.is_some() || !is_obvious)
+        .map(|step| step_result(handle, step))
+        .unwrap_or_default()
+}
+
+pub(super) fn step_result(handle: &LabHandle, step: &Step) -> Html {
     html! {
-        if let Some(step) = step {
-            <Callout tone={Tone::Success} class="step-result">
-                if let Some(explanation) = explanation(handle, step) {
-                    <details open=true>
-                        <summary>
-                            { text_element("span", "callout-title", &done_title(step)) }
-                            <span class="explain">{ " Explain" }</span>
-                        </summary>
-                        { explanation }
-                    </details>
-                } else {
-                    { text_element("p", "callout-title", &done_title(step)) }
-                }
-            </Callout>
-        }
+        <Callout tone={Tone::Success} class="step-result">
+            if let Some(explanation) = explanation(handle, step) {
+                <details open=true>
+                    <summary>
+                        { text_element("span", "callout-title", &done_title(step)) }
+                        <span class="explain">{ " Explain" }</span>
+                    </summary>
+                    { explanation }
+                </details>
+            } else {
+                { text_element("p", "callout-title", &done_title(step)) }
+            }
+        </Callout>
     }
 }
 
@@ -83,7 +88,7 @@ fn done_title(step: &Step) -> String {
     format!("Done: {}", step.title)
 }
 
-fn explanation(handle: &LabHandle, step: &Step) -> Option<Html> {
+pub(super) fn explanation(handle: &LabHandle, step: &Step) -> Option<Html> {
     Some(lesson_prose(handle, step.explanation.as_ref()?))
 }
 

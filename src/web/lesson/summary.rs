@@ -20,6 +20,8 @@ use crate::{
     },
 };
 
+const GET_RUNBOOK: &str = "Get the runbook";
+
 /// Renders the summary. `ask_again` is the button that reopens the lesson's questions.
 pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Option<Html>) -> Html {
     let lab = handle.model().lab();
@@ -30,7 +32,7 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
     let mut links = onward_links(lab, lesson);
     let prominent = links.len().clamp(1, 2);
     links.push(("Save result", addresses::result_hash(&id)));
-    links.extend(runbook_link(handle, lesson).map(|href| ("Get the runbook", href)));
+    links.extend(runbook_link(handle, lesson).map(|href| (GET_RUNBOOK, href)));
     if lesson.chosen_credentials.is_some() {
         links.push(("Password worksheet", addresses::WORKSHEET.to_owned()));
     }
@@ -42,8 +44,25 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
         .iter()
         .map(|(label, href)| link_button(Variant::Quiet, href, label));
     let on_retry = then_focus(handle.on_click_input(Input::Reset), STEP_FOCUS_TARGETS);
+    let actions = html! {
+        <div class="row next-actions" onclick={then_reveal(Callback::noop(), ".next-actions")}>
+            { for first.map(|((label, href), variant)| link_button(variant, href, label)) }
+            <Menu label="More options">
+                { quiet_button("Try again", None, on_retry) }
+                { ask_again }
+                { for others }
+            </Menu>
+        </div>
+    };
+    // A whole course's recap would push the way onward out of view.
+    let (above, below) = if finished_course(lesson).is_some_and(Course::has_runbook) {
+        (actions, Html::default())
+    } else {
+        (Html::default(), actions)
+    };
     html! {
         <>
+            { above }
             <div class="takeaways spoken">
                 { earned(lab, score.map(|label| html! { <Badge {label} /> })) }
                 { recap(view::FINDINGS_HEADING, &lesson.findings) }
@@ -54,14 +73,7 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
                 }
                 { current_tool_link(lab) }
             </div>
-            <div class="row next-actions" onclick={then_reveal(Callback::noop(), ".next-actions")}>
-                { for first.map(|((label, href), variant)| link_button(variant, href, label)) }
-                <Menu label="More options">
-                    { quiet_button("Try again", None, on_retry) }
-                    { ask_again }
-                    { for others }
-                </Menu>
-            </div>
+            { below }
             { attempt_details(&summary) }
         </>
     }
@@ -94,17 +106,40 @@ fn attempt_details(summary: &Summary) -> Html {
     }
 }
 
+fn finished_course(lesson: &Lesson) -> Option<&'static Course> {
+    Course::ending_with(Exercise::find(&lesson.id)?.entry)
+}
+
+/// Returns the label and URL of a finished course's runbook and then of the next course, or nothing
+/// if it has no runbook. The home page offers the same two.
+pub(crate) fn after_course(course: &Course) -> Vec<(&'static str, String)> {
+    if !course.has_runbook() {
+        return Vec::new();
+    }
+    let mut links = vec![(GET_RUNBOOK, addresses::runbook_hash(course.id))];
+    links.extend(
+        course
+            .next()
+            .map(|next| (next.title, addresses::course_hash(next))),
+    );
+    links
+}
+
 /// Returns the label and URL of each place to go next, best first. An instructor's task has none.
 fn onward_links(lab: &Lab, lesson: &Lesson) -> Vec<(&'static str, String)> {
     let exercise = Exercise::find(&lesson.id);
-    let mut links = Vec::new();
+    let finished = finished_course(lesson);
+    let mut links = finished.map(after_course).unwrap_or_default();
+    let leads_to_course = !links.is_empty();
     if let Some(unaided) = view::unaided_version(lab) {
         links.push(("Try it unaided", addresses::lesson_hash(unaided.id)));
     }
-    if let Some(course) = exercise.and_then(|it| Course::ending_with(it.entry)) {
+    if let Some(course) = finished {
         links.push(("Course summary", addresses::course_summary_hash(course)));
     }
-    if let Some(next) = lesson.next.as_deref().and_then(Exercise::find) {
+    if let Some(next) = lesson.next.as_deref().and_then(Exercise::find)
+        && !leads_to_course
+    {
         let label = if next.is_drill() {
             "Next drill"
         } else if next.entry.is_repair_drill() {

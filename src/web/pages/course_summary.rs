@@ -141,12 +141,12 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
         "course-summary",
         vec![
             header,
+            section("Runbooks for a real cluster", runbooks(course, &standings)),
             section("What you did unaided", unaided),
             section("What you completed with guidance", completed),
             section("What to revisit", to_revisit),
             section("Lessons remaining", remaining),
             section(view::RECAP_HEADING, takeaways(&standings)),
-            section("Runbooks for a real cluster", runbooks(course, &standings)),
             footer(),
         ],
     )

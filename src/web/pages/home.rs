@@ -16,7 +16,8 @@ use crate::{
     course::{COURSES, Course, Entry, SHELL_BASICS},
     web::{
         addresses::{self, lesson_hash},
-        elements::{page, safe_text},
+        elements::{link_button, page, safe_text},
+        lesson::after_course,
         storage::{self, SavedProgress},
         ui::{Button, Callout, Card, Icon, ProgressBar, Tone, Variant},
     },
@@ -38,8 +39,11 @@ pub fn Home() -> Html {
     });
     let (progress, warning) = &*loaded;
 
-    let continue_card =
-        learning::lesson_to_continue(progress).map(|lesson| continue_card(lesson, progress));
+    let lesson = learning::lesson_to_continue(progress);
+    let continue_card = learning::just_finished(progress)
+        .filter(|_| lesson.is_none_or(|lesson| !learning::is_in_progress(lesson, progress)))
+        .map(finished_card)
+        .or_else(|| lesson.map(|lesson| continue_card(lesson, progress)));
     let contents = html! {
         <>
             <Hero {continue_card} progress={progress.clone()} />
@@ -56,6 +60,21 @@ pub fn Home() -> Html {
         </>
     };
     page("page-wide home", vec![contents, footer()])
+}
+
+fn finished_card(course: &Course) -> Html {
+    let buttons = after_course(course)
+        .into_iter()
+        .zip([Variant::Primary, Variant::Secondary])
+        .map(|((label, href), variant)| link_button(variant, &href, label));
+    html! {
+        <Card tag="section" class="continue-card">
+            <p class="eyebrow">{ course.title }</p>
+            <h2>{ "Take it to a real cluster" }</h2>
+            <p class="help">{ "The runbook has each command and what to check before you go on." }</p>
+            <p class="row">{ for buttons }</p>
+        </Card>
+    }
 }
 
 fn continue_card(lesson: &Entry, progress: &SavedProgress) -> Html {

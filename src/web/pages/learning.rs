@@ -100,6 +100,22 @@ pub fn next_in_course(
         .map(|lesson| version(*lesson, system))
 }
 
+/// Returns the course with a runbook whose last lesson is the learner's latest one, unless they've
+/// started the next course.
+pub(super) fn just_finished(progress: &SavedProgress) -> Option<&'static Course> {
+    let latest = progress
+        .results()
+        .filter_map(|(id, _)| course::Exercise::find(id))
+        .find(|exercise| Course::of(exercise.entry).is_some())?;
+    let course = Course::ending_with(latest.entry).filter(|course| course.has_runbook())?;
+    let next_lessons = course.next().map(Course::lessons).unwrap_or_default();
+    let has_moved_on = next_lessons
+        .into_iter()
+        .flat_map(CourseLesson::versions)
+        .any(|lesson| !progress.lesson(lesson.id).done.is_empty());
+    (!has_moved_on).then_some(course)
+}
+
 /// Returns the lesson that a returning learner most likely wants to open.
 ///
 /// An unfinished lesson comes first. Otherwise, this continues the course in which the learner most

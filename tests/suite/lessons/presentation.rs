@@ -177,3 +177,36 @@ fn only_the_guided_cmu_activations_point_to_cloudhsm_cli() {
         assert_eq!(entry.map(|entry| entry.id), expected);
     }
 }
+
+#[test]
+fn the_ending_offers_only_an_optional_step_that_was_passed_over() {
+    let offered = |terminal: &Terminal| view::offered_step(&terminal.lab).map(|it| it.id.clone());
+    for (id, list) in [
+        ("activate-linux", "listUsers"),
+        ("activate-cloudhsm-cli-linux", "user list"),
+    ] {
+        let mut terminal = Terminal::before(id, "prove");
+        terminal.play(&[list]);
+        assert_eq!(offered(&terminal), None, "{id}");
+        terminal.play(&["quit"]);
+        assert_eq!(offered(&terminal).as_deref(), Some("prove"), "{id}");
+    }
+
+    let terminal = Terminal::before("users-cloudhsm-cli", "single");
+    assert!(terminal.lab.is_complete());
+    assert_eq!(offered(&terminal), None, "a last step is simply next");
+}
+
+#[test]
+fn a_cluster_is_in_use_only_while_a_client_lists_one_of_its_hsms() {
+    for (id, step, expected) in [
+        ("install-and-configure", "ports", &[false][..]),
+        ("back-up-and-restore", "switch", &[true, false]),
+        ("tear-down", "delete-cluster", &[false]),
+        ("repair-closed-port", "repair", &[true]),
+    ] {
+        let regions = view::regions(&Terminal::before(id, step).lab);
+        let in_use: Vec<_> = regions[0].clusters.iter().map(|it| it.is_in_use).collect();
+        assert_eq!(in_use, expected, "{id}");
+    }
+}

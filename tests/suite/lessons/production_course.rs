@@ -175,7 +175,7 @@ fn only_a_result_from_another_build_can_differ_in_its_review_or_lack_a_note() {
         |claim| {
             _ = claim
                 .review
-                .insert("mutual-tls".into(), ReviewStatus::Passed)
+                .insert("mutual-tls".into(), ReviewStatus::Passed);
         },
         |claim| claim.review.retain(|id, _| id != "backups"),
         |claim| claim.review.clear(),

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::{Entry, catalog};
+use super::{Entry, Exercise, catalog};
 
 /// Every course in `static/courses/manifest.toml`, in display order.
 pub static COURSES: [Course; 5] = include!(concat!(env!("OUT_DIR"), "/courses.rs"));
@@ -66,6 +66,12 @@ impl Course {
     /// Returns the course whose last lesson is `lesson`.
     pub fn ending_with(lesson: &Entry) -> Option<&'static Self> {
         Self::of(lesson).filter(|course| catalog()[course.entries.end - 1].name() == lesson.name())
+    }
+
+    /// Returns the course to take after this one, if there is one.
+    pub fn next(&self) -> Option<&'static Self> {
+        let last = &catalog()[self.entries.end - 1];
+        Self::of(Exercise::find(last.next?)?.entry)
     }
 
     /// Returns the course's lessons in order.

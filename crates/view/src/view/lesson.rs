@@ -46,6 +46,17 @@ pub fn step_position(lab: &Lab) -> Option<String> {
     Some(format!("Step {} of {}", index + 1, steps.len()))
 }
 
+/// Returns the optional step that the learner passed over on the way to completing the lesson. The
+/// ending comes first and offers this step.
+pub fn offered_step(lab: &Lab) -> Option<&Step> {
+    let current = lab.current_step().filter(|_| lab.is_complete())?;
+    let steps = lab.steps();
+    let mut later = steps.iter().skip_while(|(step, _)| step.id != current.id);
+    later
+        .any(|(_, state)| *state == StepState::Done)
+        .then_some(current)
+}
+
 /// Returns the heading that announces that the lab's lesson or task is complete.
 pub fn completion_heading(lab: &Lab) -> &'static str {
     if lab.is_task() {
