@@ -119,3 +119,16 @@ async fn search_field_is_not_recreated_when_results_change() {
         }
     }
 }
+
+#[wasm_bindgen_test]
+async fn a_certificate_lesson_opens_on_trust_and_shows_no_fault() {
+    let page = TestPage::fresh("#/lesson/create-and-initialize").await;
+    assert!(page.find(".trust-chain").is_some());
+    page.click("Diagram").await;
+    assert_eq!(page.text(".link-state"), "No access");
+    page.close().await;
+
+    // The Trust tab would be guidance.
+    let page = TestPage::fresh("#/lesson/create-and-initialize-unaided").await;
+    assert!(page.find(".diagram").is_some());
+}

@@ -832,7 +832,7 @@ async fn right_answer_shows_the_explanation_before_the_next_step() {
         wait_for_render().await;
         page.click("Check answer").await;
         let feedback = page.text(".quiz-feedback");
-        assert_eq!(feedback.contains("IAM has no effect"), is_explained);
+        assert_eq!(feedback.contains("a role needs"), is_explained);
     }
     page.click("Continue").await;
     assert_eq!(focused_id(), "current-step-title");

@@ -38,6 +38,7 @@ mod activation;
 mod announcements;
 mod bad_input;
 mod browser_conditions;
+mod build_course;
 mod certificates;
 mod cloudhsm_cli;
 mod exam_tabs;

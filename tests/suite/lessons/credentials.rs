@@ -42,7 +42,10 @@ fn wrong_logins(terminal: &Terminal) -> Vec<String> {
             .iter()
             .map(|step| &step.text)
             .chain([&lesson.text]);
-        !is_right || !texts.any(|text| format!("{text:?}").contains(&login.password))
+        // A ticket has to state everything, but a guided lesson can rely on the list.
+        let is_given =
+            !lesson.unaided || texts.any(|text| format!("{text:?}").contains(&login.password));
+        !is_right || !is_given
     });
     logins.into_iter().map(|login| login.name).collect()
 }

@@ -42,3 +42,4 @@ mod story;
 mod tally;
 mod texts;
 mod unaided;
+mod writing;

@@ -2,9 +2,12 @@
 
 use hsm_dojo::{
     authoring, course,
+    host::Flavour,
+    lab::FIRST_TERMINAL,
     view::quiz::{self, QuestionKind},
 };
 
+use super::course::guided_lessons;
 use crate::support::{Terminal, assert_contains, assert_not_contains, effort, learner::Learner};
 
 #[test]
@@ -56,6 +59,61 @@ fn answers_are_in_the_output_but_not_in_the_guidance() {
             }
             guidance = format!("{guidance}{:?}", step.explanation);
         }
+    }
+}
+
+/// Some of these questions ask for a decision, so their answers aren't in the output.
+#[test]
+fn a_build_question_has_an_answer_that_its_step_does_not_give_away() {
+    const DECISIONS: [&str; 6] = ["yes", "no", "HSM", "certificate", "test", "customerCA.crt"];
+    let lessons = [Flavour::Linux, Flavour::Windows]
+        .map(guided_lessons)
+        .concat();
+    for entry in effort::quick_sample(lessons, 2) {
+        let mut terminal = Terminal::lesson(entry.id);
+        for step in &course::built_in(entry.id).unwrap().steps {
+            terminal.screen.clear();
+            let instructions = format!("{:?}", terminal.lab.step_text(step, FIRST_TERMINAL));
+            terminal.play(&step.solution);
+            if step.question.is_none() {
+                continue;
+            }
+            let question = quiz::step_question(&terminal.lab, step).unwrap();
+            let QuestionKind::ShortAnswer { answers, .. } = &question.kind else {
+                panic!("{} isn't a short answer", step.id);
+            };
+            let answer = answers[0].as_str();
+            assert!(!quiz::check(&question, "maybe").unwrap().correct);
+            let is_count = answer.parse::<u16>().is_ok();
+            if !is_count && !DECISIONS.contains(&answer) {
+                assert_contains(&terminal.screen, answer);
+                assert_not_contains(&instructions, answer);
+            }
+        }
+    }
+}
+
+#[test]
+fn an_answer_can_be_worded_naturally_but_cannot_hedge() {
+    for (id, step, right, wrong) in [
+        (
+            "verify-identity",
+            "compare",
+            "Yes, the keys match",
+            "No, yes",
+        ),
+        ("review-cluster", "admins", "2 admins", "2 or 3"),
+        (
+            "second-admin-and-hsm",
+            "both-hsms",
+            r#""cluster-coverage": "full","#,
+            "not full",
+        ),
+    ] {
+        let lesson = course::built_in(id).unwrap();
+        let question = lesson.step(step).unwrap().question.as_ref().unwrap();
+        assert!(quiz::check(question, right).unwrap().correct, "{right}");
+        assert!(!quiz::check(question, wrong).unwrap().correct, "{wrong}");
     }
 }
 

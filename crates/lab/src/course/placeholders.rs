@@ -8,6 +8,7 @@
 //! | `{password admin co54321 co12345}` | The first listed password that's correct, or [`PASSWORD_PLACEHOLDER`] |
 //! | `{@deputy}` | The second crypto officer's name (see [`Scene::resolve_username`]) |
 //! | `{refused}` | The name of the user with the most recent failed login |
+//! | `{password @refused co54321 co12345}` | Like `password`, for that user |
 //! | `{tries}` | How many more failed logins would lock that user out of at least one HSM |
 //! | `{cluster}`, `{group}` | The ID of the current cluster or its security group |
 //! | `{address}` | The IP address of the cluster's first HSM |
@@ -72,6 +73,10 @@ fn resolve(placeholder: &str, scene: &Scene) -> Option<String> {
                 .iter()
                 .find(|user| user.name().eq_ignore_ascii_case(name));
             Some(user.map_or_else(|| UNKNOWN_ID.to_owned(), |user| user.id().to_string()))
+        }
+        ["password", "@refused", ref candidates @ ..] => {
+            let (name, _) = last_failed_login(scene)?;
+            Some(correct_password(name, candidates, scene).to_owned())
         }
         ["password", name, ref candidates @ ..] => {
             Some(correct_password(scene.resolve_username(name), candidates, scene).to_owned())

@@ -63,11 +63,24 @@ pub static GLOSSARY: &[Term] = &[
          least daily. You restore it by creating a new cluster, where the same passwords apply.",
     ),
     term(
+        "Certificate",
+        &[],
+        "A public key and its holder's name, signed by a certificate authority. The holder is \
+         called the subject, and the signer is called the issuer.",
+    ),
+    term(
         "Certificate authority (CA)",
         &["certificate authority", "CA"],
         "A private key that signs certificates, together with a certificate that lets others check \
          those signatures. You create your own CA and use it to prove that you own your cluster. \
          AWS never sees its private key.",
+    ),
+    term(
+        "Certificate chain",
+        &["certificate chain"],
+        "A series of certificates, each signed with the key of the next, that ends at a root \
+         certificate. An HSM has two chains that prove it's genuine, one from AWS and one from \
+         the manufacturer.",
     ),
     term(
         "Certificate signing request (CSR)",
@@ -138,8 +151,9 @@ pub static GLOSSARY: &[Term] = &[
         "FIPS mode",
         &["FIPS"],
         "A cluster in `FIPS` mode allows only the keys and algorithms approved under FIPS 140, the \
-         US government's standard for cryptographic modules. `NON_FIPS` mode allows others too. \
-         Choose `FIPS` unless you need an algorithm that it excludes. You can't change the mode.",
+         US government's standard for cryptographic modules. `NON_FIPS` mode allows others too, \
+         and you can't change the mode. Only `FIPS` mode is covered by the HSM's FIPS 140-3 Level 3 \
+         validation (NIST certificate #4703), which applies to the HSM but not your application.",
     ),
     term(
         "Hardware security module (HSM)",
@@ -161,6 +175,13 @@ pub static GLOSSARY: &[Term] = &[
          ties the cluster to your CA. It comes before activation.",
     ),
     term(
+        "Intermediate CA",
+        &["intermediate CA"],
+        "A certificate authority whose certificate was signed by your root CA, so that the root \
+         key can stay offline. If one signs your CSR, your trust anchor is a file with both \
+         certificates, and you have two keys to protect.",
+    ),
+    term(
         "Key availability check",
         &["key availability check", "availability check"],
         "A Client SDK 5 setting that rejects a key until it exists on at least two HSMs, so that \
@@ -173,11 +194,24 @@ pub static GLOSSARY: &[Term] = &[
          daemon. CloudHSM CLI replaces it.",
     ),
     term(
+        "Key pair",
+        &["key pair"],
+        "A private key that makes signatures, and a public key that anyone can use to check them. \
+         A valid signature proves that the private key's holder signed the data and that it \
+         hasn't changed.",
+    ),
+    term(
         "Mutual TLS (mTLS)",
         &["mutual TLS"],
         "A connection in which the HSM also checks the client's certificate, against a trust \
          anchor that you register. Once you enforce it, clients without a certificate can't \
          connect.",
+    ),
+    term(
+        "Partition",
+        &["partition"],
+        "An isolated section of a physical card in an AWS data center. Each of your HSMs is one \
+         partition. In a CSR's subject, `HSM:` names the card and `PARTN:` names the partition.",
     ),
     term(
         "PKCS #11",
@@ -205,6 +239,12 @@ pub static GLOSSARY: &[Term] = &[
         "A rule that an operation needs approval from several users, also called M of N access \
          control. Each approver signs a token with their own private key. Keep at least one more \
          approver than the quorum requires.",
+    ),
+    term(
+        "Root certificate",
+        &["root certificate"],
+        "A self-signed certificate at the top of a chain. No one else vouches for it, so you \
+         trust it only because you got it straight from its owner.",
     ),
     term(
         "Security group",
@@ -236,6 +276,12 @@ pub static GLOSSARY: &[Term] = &[
         &["wrapping key", "wrapping"],
         "Encrypting a key with another key so that it can leave the HSM without being exposed. \
          Unwrapping imports it again.",
+    ),
+    term(
+        "Zeroize",
+        &["zeroize", "zeroized"],
+        "To erase all of an HSM's users and keys. It doesn't require a login, so only instances that \
+         you trust should be able to reach an HSM.",
     ),
 ];
 

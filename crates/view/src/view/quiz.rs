@@ -91,7 +91,9 @@ fn shuffle(options: &mut [QuestionOption], seed: &str) {
     }
 }
 
-/// Checks an answer to a prepared question, ignoring case and surrounding quotation marks.
+/// Checks an answer to a prepared question, ignoring case and surrounding quotation marks. A short
+/// answer can also have a reason after yes or no, a unit after a number, or a field's name before
+/// its value.
 /// For multiple choice, `answer` is the option's number, starting at 1.
 ///
 /// Returns `None` if the answer is blank or isn't one of the options.
@@ -110,10 +112,29 @@ pub fn check(question: &Question, answer: &str) -> Option<Feedback> {
             answers,
             explanation,
         } => Some(Feedback {
-            correct: answers.iter().any(|correct| normalize(correct) == answer),
+            correct: readings(&answer)
+                .any(|reading| answers.iter().any(|correct| normalize(correct) == reading)),
             explanation: explanation.clone(),
         }),
     }
+}
+
+/// Iterates over the ways to read a normalized answer, such as `no` for `no, it expired`.
+fn readings(answer: &str) -> impl Iterator<Item = String> {
+    let is_words = |text: &str| text.chars().all(|it| it.is_alphabetic() || it == ' ');
+    let before_reason = answer
+        .split_once(", ")
+        .filter(|(verdict, _)| ["yes", "no"].contains(verdict))
+        .map(|(verdict, _)| verdict);
+    let before_unit = answer
+        .split_once(' ')
+        .filter(|(number, unit)| number.parse::<u32>().is_ok() && is_words(unit))
+        .map(|(number, _)| number);
+    let after_name = answer.split_once(": ").map(|(_, value)| value);
+    [Some(answer), before_reason, before_unit, after_name]
+        .into_iter()
+        .flatten()
+        .map(normalize)
 }
 
 /// Removes the punctuation and spacing that come with a value copied from JSON or a table.
