@@ -133,6 +133,19 @@ fn sample_lessons_show_their_commands_and_warnings() {
 }
 
 #[test]
+fn the_cluster_panel_makes_room_for_a_question_until_a_tab_is_chosen() {
+    let page = open_without_delays(LAPTOP);
+    page.goto("#/lesson/plan-cluster");
+    page.click(CONNECT_BUTTON);
+    page.await_in_view(".diagram");
+    page.click("Show me");
+    page.await_in_view(".step-question");
+    assert!(page.eval::<bool>("document.querySelector('.diagram').offsetParent === null"));
+    page.click("Trust");
+    page.await_in_view(".trust-link h3");
+}
+
+#[test]
 #[ignore = "slow, so it runs in `make test-long`"]
 fn other_lessons_show_their_commands_and_warnings() {
     take_lessons(false);

@@ -55,6 +55,8 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
     let has_feedback = !lab
         .step_feedback(handle.terminal_id(), handle.model().is_check_requested())
         .is_empty();
+    let on_hint =
+        on_hint(handle).filter(|_| !lab.is_unaided() && view::offered_step(lab).is_none());
 
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Lesson">
@@ -86,7 +88,7 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
                     </div>
                 </div>
             </div>
-            <MoreBelow {has_feedback} on_hint={on_hint(handle).filter(|_| !lab.is_unaided())} />
+            <MoreBelow {has_feedback} {on_hint} />
             if !lab.is_exam() {
                 { undo_controls(handle) }
             }

@@ -40,21 +40,34 @@ fn ClusterPanel(ClusterPanelProps { handle, .. }: &ClusterPanelProps) -> Html {
     let has_appeared = use_has_appeared() || is_editing;
     use_audit_auto_scroll(handle, has_appeared);
 
+    // A short window can shrink the panel to its header. A click there reopens it until the next
+    // command.
+    let lines = handle.terminal().submitted_lines();
+    let requested_at = use_state_eq(|| None);
+    let is_requested = *requested_at == Some(lines);
+    let on_request = move |_| requested_at.set(Some(lines));
+
     let is_expanded = state.expanded || is_editing;
     let icon = if is_expanded {
         Icon::ChevronDown
     } else {
         Icon::ChevronUp
     };
+    let class = classes!(
+        "pane",
+        "pane-cluster",
+        is_expanded.then_some("expanded"),
+        is_requested.then_some("requested")
+    );
 
     html! {
         <aside
             id="pane-cluster"
             tabindex="-1"
-            class={classes!("pane", "pane-cluster", is_expanded.then_some("expanded"))}
+            {class}
             aria-label="Cluster"
         >
-            <div class="cluster-header">
+            <div class="cluster-header" onclick={on_request}>
                 <h2>{ "Cluster" }</h2>
                 { tab_list(handle) }
                 { state_badge(handle.model().lab().world().cluster.current().state()) }
