@@ -115,7 +115,7 @@ const FIRST_COMMAND_IS_IN_VIEW: &str = "(line => {
     const { left, bottom } = line.getBoundingClientRect();
     return line.contains(document.elementFromPoint(left + 40, bottom - 2));
 })([...document.querySelectorAll('.current-step .code-line')]
-    .find(line => !/[\\\\^]\\s*$/.test(line.textContent)))";
+    .find(line => !/ [\\\\^]\\s*$/.test(line.textContent)))";
 
 fn take_lessons(is_sample: bool) {
     let lessons = Course::find("build-a-cluster").unwrap().lessons();
