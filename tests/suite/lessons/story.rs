@@ -4,7 +4,7 @@
 use std::{collections::BTreeSet, rc::Rc};
 
 use hsm_dojo::{
-    course::{self, Exercise, StepState},
+    course::{self, Exercise},
     host::Flavour,
     lab::{Input, Lab, Start},
     results::Verdict,
@@ -79,9 +79,11 @@ fn tickets_the_last_lesson_and_earlier_attempts_have_their_own_cluster() {
 
 #[test]
 fn an_attempt_without_a_revision_keeps_every_step_and_gets_no_new_files() {
-    let lab = unrecorded("install-and-configure", 1);
-    assert!(lab.steps().iter().all(|(_, it)| *it != StepState::Skipped));
-    assert!(lab.world().home_file("plan.txt").is_none());
+    let mut terminal = Terminal::from_lab(unrecorded("install-and-configure", 1));
+    assert!(terminal.lab.world().home_file("plan.txt").is_none());
+    terminal.play(&["^connect", "^install"]);
+    // Revision 1 added this step.
+    assert_eq!(terminal.lab.current_step().unwrap().id, "copy-key");
 }
 
 #[test]
