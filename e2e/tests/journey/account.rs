@@ -24,7 +24,7 @@ fn diagram_tracks_cluster_setup_and_waits_can_be_skipped() {
     page.await_cluster_state("CREATE_IN_PROGRESS");
     page.click("Skip the wait");
     page.await_cluster_state("UNINITIALIZED");
-    page.await_text("Blocked by security group");
+    page.await_text("No access");
 
     page.run(
         "aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2a",

@@ -344,7 +344,7 @@ fn projector_view_shows_key_content_above_large_terminal() {
     for (line, prompt) in LINUX.activation_lines() {
         page.run(&line, prompt);
     }
-    await_above_large_terminal(&page, ".already-complete");
+    await_above_large_terminal(&page, "#lesson-result-title");
     await_above_large_terminal(&page, ".cluster-state");
 
     page.goto("#/lesson/audit-log");

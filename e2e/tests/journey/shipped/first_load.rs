@@ -126,7 +126,7 @@ fn home_page_is_readable_before_the_app_loads() {
 
 #[test]
 fn default_lesson_overview_is_readable_before_the_app_loads() {
-    let overview = "whose default password is public knowledge";
+    let overview = "whose default password is public";
     let page = Page::start_nonblocking();
     page.site().set_fault("_bg.wasm", Fault::Hangs);
     page.goto_nonblocking(LINUX.route);
@@ -144,7 +144,7 @@ fn default_lesson_opens_without_fetching_its_file() {
     page.site().set_fault("activate-linux-", Fault::Hangs);
     page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
-    page.await_text("whose default password is public knowledge");
+    page.await_text("whose default password is public");
 }
 
 /// Simulates one first visit per fault, applying the fault to files whose names contain `file`.
