@@ -54,7 +54,7 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
             </Menu>
         </div>
     };
-    // A whole course's recap would push the way onward out of view.
+    // A whole course's recap would push these buttons out of view.
     let (above, below) = if finished_course(lesson).is_some_and(Course::has_runbook) {
         (actions, Html::default())
     } else {

@@ -71,7 +71,7 @@ fn finished_card(course: &Course) -> Html {
         <Card tag="section" class="continue-card">
             <p class="eyebrow">{ course.title }</p>
             <h2>{ "Take it to a real cluster" }</h2>
-            <p class="help">{ "The runbook has each command and what to check before you go on." }</p>
+            <p class="help">{ "The runbook has each command and what to check before you continue." }</p>
             <p class="row">{ for buttons }</p>
         </Card>
     }

@@ -14,7 +14,7 @@ use super::{
     prompt_line::PromptLine,
     toolbar::toolbar,
     touch::touch_row,
-    unsent::use_forgetting,
+    unsent::use_discard_stale_lines,
 };
 use crate::{
     view::{SAVED_LINES, SCREEN_LINES},
@@ -48,7 +48,7 @@ fn Terminals(TerminalsProps { handle, .. }: &TerminalsProps) -> Html {
     let model = handle.model();
     let terminal = model.active_terminal();
     let active = handle.for_terminal(terminal);
-    use_forgetting(model.terminals().len());
+    use_discard_stale_lines(model.terminals().len());
     let searched = use_state_eq(|| None);
     let previous_view = use_mut_ref(|| "all");
     let set_searched = searched.setter();

@@ -47,6 +47,6 @@ fn take(owner: Owner) -> Option<String> {
 
 /// Discards the lines of other labs and of closed terminals, whose IDs can be reused.
 #[hook]
-pub(super) fn use_forgetting(terminal_count: usize) {
+pub(super) fn use_discard_stale_lines(terminal_count: usize) {
     use_effect_with(terminal_count, |_| LINES.with_borrow_mut(Vec::clear));
 }

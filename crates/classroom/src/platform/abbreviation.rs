@@ -1,5 +1,5 @@
 //! Shortens a saved lab by replacing the sample certificates and keys with their names. They don't
-//! compress, and any two would fill SCORM 1.2's storage.
+//! compress, so a prepared cluster's files would otherwise exceed SCORM 1.2's storage limit.
 
 use dojo_base::saved;
 use dojo_cluster::service::identity;
