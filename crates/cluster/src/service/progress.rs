@@ -135,7 +135,7 @@ impl ClusterRecord {
         self.cluster.set_state(state);
     }
 
-    fn complete_hsms(&mut self, now: LabTime) {
+    fn complete_hsms(&mut self, now: LabTime, other_cards: &[Card]) {
         for mut pending in std::mem::take(&mut self.pending_hsms) {
             match (pending.phase, pending.source.as_ref()) {
                 (HsmPhase::Deleting(due), _) if due <= now => {
@@ -145,13 +145,14 @@ impl ClusterRecord {
                     if let Some(snapshot) = source {
                         // A user can't plan around a replacement, so it gets the latest changes.
                         let source = self.cluster.clone_source().unwrap_or(snapshot);
-                        let hsm = self.restore_hsm(source, snapshot.id().to_owned(), due);
+                        let hsm =
+                            self.restore_hsm(source, snapshot.id().to_owned(), due, other_cards);
                         self.cluster
                             .add(Node::new(pending.address, pending.zone, hsm));
                     }
                 }
                 (HsmPhase::Creating(due), Some(source)) if due <= now => {
-                    let hsm = self.restore_hsm(source, pending.id, due);
+                    let hsm = self.restore_hsm(source, pending.id, due, other_cards);
                     self.cluster
                         .add(Node::new(pending.address, pending.zone, hsm));
                 }
@@ -164,10 +165,15 @@ impl ClusterRecord {
         }
     }
 
-    /// Builds a new HSM from `source`, which may be an older snapshot.
-    fn restore_hsm(&self, source: &Hsm, id: String, time: LabTime) -> Hsm {
+    /// Builds a new HSM from `source`, which may be an older snapshot. It avoids the cards in
+    /// `other_cards` unless there are no others left.
+    fn restore_hsm(&self, source: &Hsm, id: String, time: LabTime, other_cards: &[Card]) -> Hsm {
         let peers = || self.cluster.nodes().iter().map(Node::hsm);
-        let card = Card::next_free(&peers().map(Hsm::card).collect::<Vec<_>>());
+        let own_cards: Vec<_> = peers().map(Hsm::card).collect();
+        let mut card = Card::next_free(&[other_cards, &own_cards].concat());
+        if own_cards.contains(&card) {
+            card = Card::next_free(&own_cards);
+        }
         let node_id = peers()
             .map(|peer| peer.node_id().saturating_add(1))
             .max()
@@ -241,6 +247,12 @@ impl Account {
     }
 
     fn settle_cluster(&mut self, index: usize, now: LabTime, salt: &Salt) {
+        // Serial numbers are how a client tells a cluster from its clone.
+        let other_cards: Vec<_> = (self.clusters.iter().enumerate())
+            .filter(|(other, _)| *other != index)
+            .flat_map(|(_, record)| record.cluster.nodes())
+            .map(|node| node.hsm().card())
+            .collect();
         let record = &mut self.clusters[index];
         if record.due.is_some_and(|due| due <= now) {
             if record.cluster.state() == ClusterState::CreateInProgress {
@@ -257,7 +269,7 @@ impl Account {
         }
 
         let previous_count = record.cluster.nodes().len();
-        record.complete_hsms(now);
+        record.complete_hsms(now, &other_cards);
         if record.cluster.nodes().len() > previous_count {
             self.log_in_key_store(index, now);
         }
