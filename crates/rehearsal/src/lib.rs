@@ -28,7 +28,9 @@ pub use document::{Correction, Document, Kind, Place, Step, decode};
 pub use outcome::{Finding, Outcome, Status};
 pub use placeholders::Placeholder;
 pub use rehearsal::{Action, Plan, Rehearsal, Stop};
-pub use report::{Item, Report, Section, StepReport, Tally, Verdict};
+pub use report::{
+    Item, Report, Section, StepReport, Tally, Verdict, changes::between as changes_between,
+};
 pub use start::{Assumption, Choices};
 
 /// A runbook with three deliberate mistakes. It starts from the `activation` preset.

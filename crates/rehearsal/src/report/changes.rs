@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_cluster::hsm::{Class, Flag, Hsm, Key, Service, UserType};
-use dojo_world::host::World;
+use dojo_world::host::{World, cli_package_version};
 
 /// A resource's name and the properties that can change.
 struct Resource {
@@ -16,7 +16,7 @@ struct Resource {
 type Inventory = BTreeMap<(Option<String>, String), Resource>;
 
 /// Returns each difference as `+`, `~`, or `-` with a description.
-pub(super) fn between(before: &World, after: &World) -> Vec<(&'static str, String)> {
+pub fn between(before: &World, after: &World) -> Vec<(&'static str, String)> {
     let old = inventory(before);
     let new = inventory(after);
     // A cluster without HSMs still has its users and keys, in its backups.
@@ -132,6 +132,13 @@ fn inventory(world: &World) -> Inventory {
         add(
             format!("key store `{}`", store.name()),
             vec![store.state_name().to_owned()],
+        );
+    }
+
+    if let Some(version) = cli_package_version(&world.instance) {
+        add(
+            "CloudHSM CLI on the client instance".to_owned(),
+            vec![version.to_owned()],
         );
     }
 

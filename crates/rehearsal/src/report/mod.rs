@@ -1,6 +1,6 @@
 //! Summarizes a rehearsal.
 
-mod changes;
+pub(crate) mod changes;
 mod sections;
 mod verdict;
 

@@ -30,7 +30,7 @@ pub use client::daemon::state as daemon_state;
 pub use client::{ClientConfig, ClientEntry};
 pub use client::{
     ClientFiles, ClientPaths, StandaloneDaemon,
-    install::{KEY_FILE, cli_release},
+    install::{KEY_FILE, cli_package_version, cli_release},
 };
 pub use dojo_machine::{Flavour, LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRESS};
 pub use preset::Preset;

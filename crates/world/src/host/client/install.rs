@@ -155,6 +155,16 @@ pub fn cli_release(machine: &Machine) -> ClientSdk {
     }
 }
 
+/// Returns the version and release of the CloudHSM CLI package on `machine`, if it has one.
+pub fn cli_package_version(machine: &Machine) -> Option<&'static str> {
+    let is_installed = |package: &&Package| {
+        **package == CLI
+            && package.system == (machine.flavour, machine.era)
+            && package.is_version_on(machine)
+    };
+    Some(PACKAGES.iter().rfind(is_installed)?.version)
+}
+
 /// Installs the PKCS #11 library and `pkcs11-tool`. Returns `None` if they aren't available for the
 /// machine's operating system.
 pub fn install_pkcs11(machine: &mut Machine, at: LabTime) -> Option<()> {
