@@ -12,7 +12,8 @@ use crate::{
 
 /// The lessons in `static/runbooks/index.toml`. The runbooks are compiled in a crate that depends on
 /// this one, so a test there keeps this list current.
-const LESSONS_WITH_RUNBOOKS: [&str; 10] = [
+#[doc(hidden)]
+pub const LESSONS_WITH_RUNBOOKS: &[&str] = &[
     "activate-linux",
     "activate-windows",
     "activate-cloudhsm-cli-linux",

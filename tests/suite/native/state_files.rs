@@ -6,8 +6,14 @@ use std::{
     os::unix::fs::{PermissionsExt, symlink},
     path::Path,
     process::Stdio,
+    rc::Rc,
 };
 
+use hsm_dojo::{
+    course::{self, Exercise},
+    lab::{Lab, Start},
+    runbook::practice,
+};
 use serde_json::Value;
 
 use super::{
@@ -262,4 +268,18 @@ fn reports_a_deleted_or_emptied_state_file() {
     assert_status(&emptied, 1);
     assert_contains(&emptied.stderr, "used to contain saved state");
     assert_eq!(fs::read(native.path("world")).unwrap(), b"");
+}
+
+#[test]
+fn an_exported_practice_lab_is_rejected_and_left_unchanged() {
+    let exercise = Exercise::find_practice("practice-activate-linux").unwrap();
+    let lesson = practice::lesson(exercise, course::built_in(exercise.entry.id).unwrap());
+    let saved = Lab::new(Start::lesson(exercise, 1).unwrap(), lesson.map(Rc::new)).save();
+    let native = NativeEnv::new();
+    let file = native.write_file("lab", &saved);
+
+    let result = run(native.dojo(&["--state", "lab"]), "pwd\n");
+    assert_status(&result, 2);
+    assert_contains(&result.stderr, "opens only in the web app");
+    assert_eq!(fs::read_to_string(file).unwrap(), saved);
 }

@@ -2,12 +2,12 @@
 //! so `tests/browser/addresses.rs` checks that each released URL still opens that page.
 
 use hsm_dojo::{
-    course::{self, COURSES, Entry, drill::Level},
+    course::{self, COURSES, Entry, Exercise, drill::Level},
     host::{Flavour, Preset},
     runbook::Runbook,
 };
 
-use crate::support::released::Names;
+use crate::support::{released::Names, runbook::all_runbooks};
 
 /// URLs that don't depend on the catalog, after the name of their `Route` variant.
 const FIXED: [(&str, &str); 24] = [
@@ -55,6 +55,11 @@ fn every_id_in_a_released_url_still_exists() {
         if Runbook::exists(lesson.id) {
             urls.add("Runbook", [format!("#/runbook/{}", lesson.id)]);
         }
+    }
+    for runbook in all_runbooks() {
+        let id = course::practice::id(&runbook.id);
+        assert!(Exercise::find_practice(&id).is_some(), "{id}");
+        urls.add("Lab", [format!("#/lesson/{id}")]);
     }
     let drill = |level: Level| format!("#/lesson/drill-{}-4711", level.name());
     urls.add("Lab", Level::ALL.map(drill));

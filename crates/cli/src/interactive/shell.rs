@@ -132,6 +132,14 @@ pub(crate) fn run(options: ShellOptions) -> Result<i32, Failure> {
 
     let lab = match state {
         Some(State::Lab(lab)) => {
+            let id = lab.start().lesson.as_deref();
+            if id.and_then(Exercise::find_practice).is_some() {
+                return Err(Failure::Usage(
+                    "the state file holds a runbook's practice lab, which opens only in the web \
+                     app. Import it there from Settings."
+                        .to_owned(),
+                ));
+            }
             let lesson = load_lesson(lab.start());
             lab.open(lesson)
         }

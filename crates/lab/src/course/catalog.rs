@@ -13,6 +13,7 @@ use sha2::{Digest, Sha256};
 use super::{
     Lesson,
     drill::{self, DrillId},
+    practice,
 };
 
 /// The ID of the introductory shell lesson, which isn't tied to any HSM tool.
@@ -148,12 +149,15 @@ pub fn catalog() -> &'static [Entry] {
     CATALOG
 }
 
-/// A reference to a built-in lesson or a generated drill, which may not have been loaded yet.
+/// A reference to a built-in lesson, a generated drill, or a runbook's practice lab, which may not
+/// have been loaded yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Exercise {
-    /// The lesson's catalog entry. For a drill, this is the entry for its template.
+    /// The lesson's catalog entry. For a drill or a practice lab, it's the entry for its template.
     pub entry: &'static Entry,
     drill: Option<DrillId>,
+    /// The ID of the runbook to practice.
+    runbook: Option<&'static str>,
 }
 
 /// The error returned when a lesson file doesn't match its catalog entry.
@@ -177,23 +181,45 @@ impl Exercise {
             .iter()
             .flat_map(Entry::with_unaided)
             .find(|entry| entry.id == entry_id)?;
-        Some(Self { entry, drill })
+        Some(Self {
+            entry,
+            drill,
+            runbook: None,
+        })
+    }
+
+    /// Looks up a runbook's practice lab by an ID such as `practice-tear-down`. These are never
+    /// graded or assigned, so [`Exercise::find`] doesn't include them.
+    pub fn find_practice(id: &str) -> Option<Self> {
+        let (runbook, entry) = practice::template(id.strip_prefix(practice::ID_PREFIX)?)?;
+        Some(Self {
+            entry,
+            drill: None,
+            runbook: Some(runbook),
+        })
+    }
+
+    /// Returns the ID of the runbook, if this is its practice lab.
+    pub fn practiced_runbook(self) -> Option<&'static str> {
+        self.runbook
     }
 
     /// Returns the lesson or drill ID, such as `users` or `drill-easy-4711`. This is the inverse of
-    /// [`Exercise::find`].
+    /// [`Exercise::find`] and [`Exercise::find_practice`].
     pub fn id(self) -> Cow<'static, str> {
-        match self.drill {
-            Some(drill) => drill.to_string().into(),
-            None => self.entry.id.into(),
+        match (self.drill, self.runbook) {
+            (Some(drill), _) => drill.to_string().into(),
+            (_, Some(runbook)) => practice::id(runbook).into(),
+            _ => self.entry.id.into(),
         }
     }
 
     /// Returns the display title. A drill's title includes its drill number.
     pub fn title(self) -> Cow<'static, str> {
-        match self.drill {
-            Some(drill) => drill.title(self.entry.title).into(),
-            None => self.entry.title.into(),
+        match (self.drill, self.runbook) {
+            (Some(drill), _) => drill.title(self.entry.title).into(),
+            (_, Some(runbook)) => practice::title(runbook, self.entry).into(),
+            _ => self.entry.title.into(),
         }
     }
 
@@ -220,11 +246,13 @@ impl Exercise {
         Entry::read_trusted(text).map(|lesson| self.instantiate(lesson))
     }
 
-    /// Generates the drill from its template, or returns any other lesson unchanged.
+    /// Generates the drill from its template, or returns any other lesson unchanged. A practice lab
+    /// gets its template's starting world but no steps, which are in the runbook.
     pub fn instantiate(self, lesson: Lesson) -> Lesson {
-        match self.drill {
-            Some(id) => drill::generate(lesson, id),
-            None => lesson,
+        match (self.drill, self.runbook) {
+            (Some(id), _) => drill::generate(lesson, id),
+            (_, Some(_)) => practice::without_steps(self, lesson),
+            _ => lesson,
         }
     }
 }
@@ -268,7 +296,14 @@ mod tests {
             assert_eq!(entry.client, lesson.client, "{id}");
             assert_eq!(entry.steps, lesson.steps.len(), "{id}");
             assert_eq!(entry.next, lesson.next.as_deref(), "{id}");
-            assert_eq!(Exercise::find(id), Some(Exercise { entry, drill: None }));
+            assert_eq!(
+                Exercise::find(id),
+                Some(Exercise {
+                    entry,
+                    drill: None,
+                    runbook: None
+                })
+            );
         }
     }
 

@@ -21,6 +21,8 @@ mod goal;
 mod guide;
 mod hint;
 mod placeholders;
+#[doc(hidden)]
+pub mod practice;
 mod progress;
 mod revised_goals;
 mod tally;

@@ -410,7 +410,7 @@ impl Progress {
             && self.meets(&step.id, self.goal_of(step), scene)
     }
 
-    pub(super) fn complete(&mut self, step: &Step) {
+    pub(crate) fn complete(&mut self, step: &Step) {
         self.done.insert(step.id.clone());
         self.matched_events.remove(&step.id);
     }

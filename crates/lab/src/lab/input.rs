@@ -111,7 +111,7 @@ pub enum Input {
     /// Returns the lab to its starting state. This can be undone.
     Reset,
     /// Opens a new terminal with a shell. The shell runs on the client instance, except in a lesson
-    /// whose first terminal is still on the laptop.
+    /// whose first terminal is still on the laptop, or in a runbook's practice lab.
     OpenTerminal,
     /// Closes the terminal, unless it's the first one. Its HSM sessions end as if its programs had
     /// been killed.

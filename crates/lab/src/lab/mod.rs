@@ -23,6 +23,7 @@ mod edits;
 mod failure;
 mod input;
 mod lesson;
+mod practice;
 mod recording;
 mod revision;
 mod runner;
@@ -220,6 +221,7 @@ impl Lab {
             Input::Skip(step) => self.skip(&step, &mut console),
             Input::WaitUntil(time) => self.state.world.clock = time.max(self.state.world.clock),
             Input::Hint => self.count(Counter::Hints, 1),
+            Input::Check if self.is_runbook_practice() => self.check_off(&mut console),
             Input::Check => {
                 if !self.awaits_confirmation(terminal) {
                     self.count(Counter::FailedChecks, 1);

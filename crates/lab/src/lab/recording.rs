@@ -232,9 +232,9 @@ impl RecordingEntry {
 }
 
 impl Lab {
-    /// Turns on recording for a newly created lab. Does nothing in the sandbox.
+    /// Turns on recording for a newly created lab. Does nothing in the sandbox or a practice lab.
     pub fn start_recording(&mut self) {
-        if self.lesson.is_some() {
+        if self.is_recordable() {
             self.begin_attempt();
         }
     }
@@ -245,9 +245,13 @@ impl Lab {
     pub fn resume_recording(&mut self, mut earlier: Vec<Rc<Attempt>>) {
         earlier.retain(|attempt| attempt.start == self.start);
         self.attempts = earlier;
-        if self.lesson.is_some() {
+        if self.is_recordable() {
             self.resume_attempt(self.attempts.len());
         }
+    }
+
+    fn is_recordable(&self) -> bool {
+        self.lesson.is_some() && !self.is_runbook_practice()
     }
 
     /// Returns the recorded attempts, ending with the current one.

@@ -159,6 +159,7 @@ impl SavedLab {
             }
         } else if let Some(id) = &start.lesson
             && Exercise::find(id).is_none()
+            && Exercise::find_practice(id).is_none()
         {
             return Err(corrupted("it refers to an unknown lesson"));
         }

@@ -133,13 +133,17 @@ impl Lab {
 
     /// Opens a new terminal with [`Input::OpenTerminal`] and returns its ID.
     pub fn open_shell(&mut self) -> TerminalId {
-        // The addition never saturates, because `State::is_valid` limits the IDs in a saved lab.
-        let id = self
-            .terminals()
-            .last()
-            .map_or(FIRST_TERMINAL, |last| last.saturating_add(1));
+        let id = self.next_terminal();
         self.apply(self.world().clock, id, Input::OpenTerminal);
         id
+    }
+
+    /// Returns the ID that [`Lab::open_shell`] will use next.
+    pub fn next_terminal(&self) -> TerminalId {
+        // The addition never saturates, because `State::is_valid` limits the IDs in a saved lab.
+        self.terminals()
+            .last()
+            .map_or(FIRST_TERMINAL, |last| last.saturating_add(1))
     }
 
     pub(super) fn open_terminal(&mut self, id: TerminalId) {
@@ -150,7 +154,7 @@ impl Lab {
         let connected = self
             .session(FIRST_TERMINAL)
             .is_some_and(|session| session.is_connected());
-        let machine = if connected || self.start.lesson.is_none() {
+        let machine = if (connected && !self.is_runbook_practice()) || self.start.lesson.is_none() {
             MachineId::Instance
         } else {
             MachineId::Laptop

@@ -57,8 +57,9 @@ fn every_downloaded_runbook_succeeds() {
             }
         });
         for step in Report::of(&rehearsal).steps {
-            let has_code = !rehearsal.steps()[step.number - 1].code.is_empty();
-            if has_code && step.status != Status::Ran {
+            let code = rehearsal.steps()[step.number - 1].code.trim();
+            let has_commands = !code.is_empty() && Some(code) != runbook.iam_policy();
+            if has_commands && step.status != Status::Ran {
                 problems.push(format!("{}: {step:?}", runbook.id));
             }
         }

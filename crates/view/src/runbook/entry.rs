@@ -3,7 +3,7 @@
 use dojo_world::host::Flavour;
 use serde::Deserialize;
 
-use super::{Values, Variable};
+use super::{Values, Variable, library};
 use crate::view::break_long_commands;
 
 /// Something to type in a [`RunbookStep`](super::RunbookStep).
@@ -41,7 +41,7 @@ impl Entry {
     /// Returns the sentence that introduces the entry, if it needs one. Code is in backticks.
     pub fn instruction(&self) -> Option<String> {
         match self {
-            Self::Variables(_) => Some("Set your own values:".into()),
+            Self::Variables(variables) => Some(introduce(variables)),
             Self::Command(_) => None,
             Self::Switch(Terminal::First) => {
                 Some("In the first terminal, on the client instance:".into())
@@ -65,7 +65,7 @@ impl Entry {
         }
     }
 
-    /// Returns the text for the entry's code block, or `None` for answers.
+    /// Returns the text for the entry's code block, or `None` if it has nothing to type.
     pub fn code(&self, flavour: Flavour) -> Option<String> {
         self.code_with(&Values::new(), flavour)
     }
@@ -79,13 +79,18 @@ impl Entry {
                     .and_then(|value| variable.assign(value, flavour).ok())
                     .unwrap_or_else(|| variable.assignment(flavour))
             };
-            return Some(variables.iter().map(assign).collect::<Vec<_>>().join("\n"));
+            let assigned = variables.iter().filter(|it| it.default_value().is_none());
+            let lines: Vec<_> = assigned.map(assign).collect();
+            return (!lines.is_empty()).then(|| lines.join("\n"));
         }
-        let command = self.command()?;
+        let mut command = self.command()?.to_owned();
+        for variable in library::variables() {
+            command = variable.insert_into(&command, values, flavour);
+        }
         Some(if command.contains('\n') {
-            command.to_owned()
+            command
         } else {
-            break_long_commands(command, flavour)
+            break_long_commands(&command, flavour)
         })
     }
 
@@ -94,5 +99,21 @@ impl Entry {
             Self::Command(command) | Self::Poll(command) => Some(command),
             Self::Variables(_) | Self::Answers(_) | Self::Switch(_) => None,
         }
+    }
+}
+
+fn introduce(variables: &[&Variable]) -> String {
+    let describe = |variable: &&Variable| {
+        let default = variable.default_value()?;
+        Some(format!("the {} is `{default}`", variable.description))
+    };
+    match variables.iter().map(describe).collect::<Option<Vec<_>>>() {
+        Some(defaults) if !defaults.is_empty() => {
+            format!(
+                "Unless you substitute your own, {}.",
+                defaults.join(" and ")
+            )
+        }
+        _ => "Set your own values:".into(),
     }
 }

@@ -6,7 +6,9 @@ use dojo_base::saved;
 use dojo_world::host::Flavour;
 use serde::Deserialize;
 
-use super::{Entry, Runbook, RunbookPart, RunbookStep, Terminal, Variable, name, secrets};
+use super::{
+    Entry, Runbook, RunbookPart, RunbookStep, Terminal, Variable, name, practice::Labs, secrets,
+};
 
 const GUIDE_URL: &str = "https://docs.aws.amazon.com/cloudhsm/latest/userguide";
 
@@ -21,6 +23,8 @@ struct Library {
     variables: Vec<Variable>,
     runbooks: BTreeMap<String, Outline>,
     steps: BTreeMap<String, StepSource>,
+    unversioned_marks: BTreeMap<String, Vec<String>>,
+    practice: Labs,
 }
 
 #[derive(Deserialize)]
@@ -32,6 +36,7 @@ struct Outline {
     title_on_windows: Option<String>,
     warning: Option<String>,
     prerequisites: Vec<Prerequisite>,
+    iam_policy: Option<String>,
     parts: Vec<PartOutline>,
 }
 
@@ -46,6 +51,10 @@ struct Prerequisite {
 #[serde(deny_unknown_fields)]
 struct PartOutline {
     title: Option<String>,
+    only_if: Option<String>,
+    /// Whether a reader may start here, in a shell that has none of the earlier values.
+    #[serde(default)]
+    is_entry_point: bool,
     steps: Vec<String>,
 }
 
@@ -58,6 +67,8 @@ struct StepSource {
     #[serde(default)]
     requires: Vec<String>,
     text: Option<String>,
+    #[serde(default)]
+    each_owner: bool,
     #[serde(default)]
     run: Vec<Entry>,
     run_on_windows: Option<Vec<Entry>>,
@@ -75,6 +86,35 @@ pub(super) fn prerequisite_id(runbook: &str, text: &str) -> Option<&'static str>
     Some(&prerequisites.iter().find(|it| it.text == text)?.id)
 }
 
+pub(super) fn variables() -> &'static [Variable] {
+    &LIBRARY.variables
+}
+
+pub(super) fn iam_policy(runbook: &str) -> Option<&'static str> {
+    LIBRARY.runbooks.get(name(runbook))?.iam_policy.as_deref()
+}
+
+pub(super) fn only_if(runbook: &str, part: &RunbookPart) -> Option<&'static str> {
+    let parts = &LIBRARY.runbooks.get(name(runbook))?.parts;
+    let outline = parts.iter().find(|it| it.title == part.title)?;
+    outline.only_if.as_deref()
+}
+
+pub(super) fn is_for_each_owner(step: &str) -> bool {
+    LIBRARY.steps.get(step).is_some_and(|it| it.each_owner)
+}
+
+pub(super) fn unversioned_fingerprints(step: &str) -> &'static [String] {
+    LIBRARY
+        .unversioned_marks
+        .get(step)
+        .map_or(&[], Vec::as_slice)
+}
+
+pub(super) fn practice_labs() -> &'static Labs {
+    &LIBRARY.practice
+}
+
 /// Returns `None` if there's no such runbook, or if it refers to a step that's missing.
 pub(super) fn assemble(id: &str, title: String, flavour: Flavour) -> Option<Runbook> {
     let outline = LIBRARY.runbooks.get(name(id))?;
@@ -86,6 +126,9 @@ pub(super) fn assemble(id: &str, title: String, flavour: Flavour) -> Option<Runb
     };
     let mut parts = Vec::new();
     for part in &outline.parts {
+        if part.is_entry_point {
+            writer.assigned.clear();
+        }
         parts.push(RunbookPart {
             title: part.title.clone(),
             steps: part
@@ -156,15 +199,28 @@ impl StepWriter {
     }
 
     fn with_variables(&mut self, run: &[Entry]) -> Vec<Entry> {
+        // A variable with a default is part of the commands, so every step that uses it mentions it.
+        let (inserted, assigned): (Vec<_>, Vec<_>) = variables()
+            .iter()
+            .partition(|variable| variable.default_value().is_some());
+        let commands: Vec<_> = run.iter().filter_map(Entry::command).collect();
+        let used: Vec<_> = inserted
+            .into_iter()
+            .filter(|variable| commands.iter().any(|command| variable.is_in(command)))
+            .collect();
+
         let mut entries = Vec::new();
+        if !used.is_empty() {
+            entries.push(Entry::Variables(used));
+        }
         for entry in run {
             if let Entry::Switch(terminal) = entry {
                 self.terminal = *terminal;
             }
             let command = entry.command().unwrap_or_default();
-            let unset: Vec<_> = LIBRARY
-                .variables
+            let unset: Vec<_> = assigned
                 .iter()
+                .copied()
                 .filter(|variable| variable.is_in(command))
                 .filter(|&variable| !self.assigned.contains(&(self.terminal, variable)))
                 .collect();

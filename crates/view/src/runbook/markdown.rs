@@ -2,7 +2,7 @@
 
 use dojo_world::host::Flavour;
 
-use super::{Runbook, RunbookStep, SIGN_OFF, Values};
+use super::{CHANGED_STEP, IAM_POLICY_NOTICE, Runbook, RunbookStep, SIGN_OFF, Values};
 
 const BLANK_LINE: &str = "______________________________";
 
@@ -15,6 +15,16 @@ impl Runbook {
     /// Like [`Runbook::to_markdown`], with the reader's values and check marks. `is_checked`
     /// receives a step's ID or a prerequisite's text.
     pub fn to_markdown_with(&self, values: &Values, is_checked: &dyn Fn(&str) -> bool) -> String {
+        self.to_markdown_with_changes(values, is_checked, &|_| false)
+    }
+
+    /// Like [`Runbook::to_markdown_with`], and flags the steps that need another look.
+    pub fn to_markdown_with_changes(
+        &self,
+        values: &Values,
+        is_checked: &dyn Fn(&str) -> bool,
+        has_changed: &dyn Fn(&RunbookStep) -> bool,
+    ) -> String {
         let checkbox = |key: &str| if is_checked(key) { "- [x]" } else { "- [ ]" };
         let prerequisites = self
             .prerequisites
@@ -34,13 +44,23 @@ impl Runbook {
             self.conventions(),
             lines(prerequisites),
         ]);
+        if let Some(policy) = self.iam_policy() {
+            blocks.extend([
+                IAM_POLICY_NOTICE.to_owned(),
+                format!("```json\n{policy}\n```"),
+            ]);
+        }
         for part in &self.parts {
             blocks.extend(part.title.iter().map(|title| format!("## {title}")));
+            blocks.extend(self.condition(part).map(|text| format!("> **{text}**")));
             let level = if part.title.is_some() { "###" } else { "##" };
             for step in &part.steps {
                 blocks.push(format!("{level} {}. {}", step.number, step.title));
                 blocks.extend(step_blocks(step, values, self.flavour));
                 blocks.push(format!("{} Done", checkbox(&step.id)));
+                if has_changed(step) {
+                    blocks.push(format!("> **Needs another look.** {CHANGED_STEP}"));
+                }
             }
         }
         blocks.push("## Sign-off".to_owned());

@@ -1,4 +1,4 @@
-//! Identifies check marks, and decides which still apply after a reader changes a cluster ID.
+//! Identifies check marks, and decides which still apply after a cluster ID or a step changes.
 
 use std::collections::BTreeSet;
 
@@ -10,14 +10,23 @@ use super::{Entry, Runbook, RunbookStep, Values, library};
 /// The IDs of the clusters and backups that a runbook creates along the way.
 const LATER_TARGETS: [&str; 4] = ["TEST_CLUSTER_ID", "TEST_BACKUP_ID", "COPY_ID", "STANDBY_ID"];
 
+/// Explains a check mark on a step that [has changed](RunbookStep::has_changed_since).
+#[doc(hidden)]
+pub const CHANGED_STEP: &str = "This step may have changed since you checked it, so make sure that \
+    what you did still meets it.";
+
 /// Converts a saved check mark to an ID. Older records have a prerequisite's text, so the IDs of
 /// the prerequisites from those releases are digests of that text.
 pub fn upgrade_mark(mark: String) -> String {
     if mark.contains(' ') {
-        to_hex(&Sha256::digest(&mark)[..4])
+        digest(&mark)
     } else {
         mark
     }
+}
+
+fn digest(text: &str) -> String {
+    to_hex(&Sha256::digest(text)[..4])
 }
 
 impl Runbook {
@@ -63,6 +72,29 @@ impl Runbook {
 }
 
 impl RunbookStep {
+    /// Identifies what a check mark approves: the commands and the pass condition, or a manual
+    /// step's text. Fingerprints are saved, so the way they're computed can't change.
+    pub fn fingerprint(&self) -> String {
+        let mut lines: Vec<_> = self.entries.iter().filter_map(Entry::command).collect();
+        if lines.is_empty() {
+            lines.extend(self.text.as_deref());
+        }
+        lines.extend(self.expected.as_deref());
+        lines.extend(self.meaning.as_deref());
+        digest(&lines.join("\n"))
+    }
+
+    /// Returns `true` if the step differs from the one that a check mark approved. `approved` is the
+    /// mark's [fingerprint](Self::fingerprint). Without one, the mark counts as approving the step's
+    /// first release.
+    pub fn has_changed_since(&self, approved: Option<&str>) -> bool {
+        let current = self.fingerprint();
+        match approved {
+            Some(approved) => approved != current,
+            None => !library::unversioned_fingerprints(&self.id).contains(&current),
+        }
+    }
+
     fn sets(&self, name: &str) -> bool {
         self.entries.iter().any(|entry| {
             matches!(entry, Entry::Variables(all) if all.iter().any(|variable| variable.name == name))

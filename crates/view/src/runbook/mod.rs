@@ -8,12 +8,14 @@ mod entry;
 mod library;
 mod markdown;
 mod marks;
+#[doc(hidden)]
+pub mod practice;
 mod secrets;
 mod variables;
 
 pub use self::{
     entry::{Entry, Terminal},
-    marks::upgrade_mark,
+    marks::{CHANGED_STEP, upgrade_mark},
     secrets::Secret,
     variables::{Values, Variable},
 };
@@ -24,6 +26,13 @@ use dojo_world::host::Flavour;
 pub const NOTICE: &str = "This runbook was tested on HSM Dojo's simulator, not on AWS. Compare it \
     with the current AWS CloudHSM User Guide before you use it. HSM Dojo isn't affiliated with AWS \
     or any other vendor. Never write a password on this runbook.";
+
+/// Introduces [`Runbook::iam_policy`].
+#[doc(hidden)]
+pub const IAM_POLICY_NOTICE: &str = "This IAM policy wasn't tested on AWS. It has the actions in the \
+    AWS CloudHSM User Guide's power user policy, plus two that attach a security group to the \
+    instance. It allows them on every resource, so detach it when you finish. If a failed step \
+    tells you to run another command, add that action.";
 
 /// The labels of the lines to fill in at the end of a runbook.
 pub const SIGN_OFF: [&str; 4] = ["Cluster ID", "Performed by", "Witnessed by", "Date"];
@@ -135,6 +144,17 @@ impl Runbook {
         format!("Version {}. {NOTICE}", self.version())
     }
 
+    /// Returns an IAM policy document that allows the runbook's `aws` commands, if it has one.
+    pub fn iam_policy(&self) -> Option<&'static str> {
+        library::iam_policy(&self.id)
+    }
+
+    /// Says when to follow `part`, unless every reader follows it.
+    pub fn condition(&self, part: &RunbookPart) -> Option<String> {
+        let condition = library::only_if(&self.id, part)?;
+        Some(format!("Skip this part unless {condition}."))
+    }
+
     /// Iterates over the steps in every part.
     pub fn steps(&self) -> impl Iterator<Item = &RunbookStep> {
         self.parts.iter().flat_map(|part| &part.steps)
@@ -172,6 +192,11 @@ impl Runbook {
 }
 
 impl RunbookStep {
+    /// Returns `true` if each key owner does this step, with their own username as `KEY_OWNER`.
+    pub fn is_for_each_owner(&self) -> bool {
+        library::is_for_each_owner(&self.id)
+    }
+
     /// Returns why the step can't be undone, and which steps must have succeeded first.
     pub fn caution(&self) -> Option<String> {
         let reason = self.irreversible.as_ref()?;

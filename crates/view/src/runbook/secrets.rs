@@ -13,7 +13,7 @@ pub struct Secret {
 static SECRETS: [Secret; 5] = [
     Secret {
         placeholder: "<KeyOwnerPassword>",
-        description: "each crypto user's own password",
+        description: "the key owner's own password",
     },
     Secret {
         placeholder: "<TestUserPassword>",
@@ -25,7 +25,7 @@ static SECRETS: [Secret; 5] = [
     },
     Secret {
         placeholder: "<AdminPassword>",
-        description: "the password on your password worksheet",
+        description: "the admin's own password, from their password worksheet",
     },
     Secret {
         placeholder: "<SecondAdminPassword>",

@@ -22,6 +22,8 @@ pub struct Variable {
     /// Whether programs read the variable from their environment.
     #[serde(default)]
     is_exported: bool,
+    /// Set for a value that goes straight into the commands, where it's written `${NAME:-default}`.
+    default: Option<String>,
 }
 
 impl Variable {
@@ -53,6 +55,13 @@ impl Variable {
             );
         }
 
+        if self.default.is_some() && !is_plain_word(value) {
+            return Err(
+                "Use only letters, digits, and underscores, with periods or hyphens between them."
+                    .into(),
+            );
+        }
+
         match flavour {
             Flavour::Linux => {
                 // Bash expands a tilde only outside of quotes.
@@ -76,6 +85,25 @@ impl Variable {
         }
     }
 
+    /// Returns the value that the commands use unless the reader fills in another. A variable that
+    /// has one is never assigned, because an HSM tool couldn't expand it.
+    pub fn default_value(&self) -> Option<&str> {
+        self.default.as_deref()
+    }
+
+    /// Replaces this variable in `command` with the reader's value, or else with its default.
+    pub(super) fn insert_into(&self, command: &str, values: &Values, flavour: Flavour) -> String {
+        let Some(default) = self.default_value() else {
+            return command.to_owned();
+        };
+        let value = values
+            .get(&self.name)
+            .map(|value| value.trim())
+            .filter(|value| !value.is_empty() && self.assign(value, flavour).is_ok());
+        let pattern = format!("${{{}:-{default}}}", self.name);
+        command.replace(&pattern, value.unwrap_or(default))
+    }
+
     fn for_bash(&self, word: &str) -> String {
         let export = if self.is_exported { "export " } else { "" };
         format!("{export}{}={word}", self.name)
@@ -86,9 +114,22 @@ impl Variable {
     }
 
     pub(super) fn is_in(&self, command: &str) -> bool {
+        // The AWS CLI reads an exported Region unless the command names one.
+        if self.is_exported && command.contains("aws ") && !command.contains("--region") {
+            return true;
+        }
         command.split(['$', '%']).skip(1).any(|rest| {
+            let rest = rest.trim_start_matches('{');
             let mut words = rest.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
             words.next() == Some(&self.name)
         })
     }
+}
+
+/// Returns `true` if neither a shell nor an HSM tool could take `text` for anything but a name.
+fn is_plain_word(text: &str) -> bool {
+    !text.starts_with(['-', '.'])
+        && text
+            .chars()
+            .all(|c| c.is_ascii_alphanumeric() || "_.-".contains(c))
 }

@@ -61,6 +61,8 @@ pub fn offered_step(lab: &Lab) -> Option<&Step> {
 pub fn completion_heading(lab: &Lab) -> &'static str {
     if lab.is_task() {
         "Task complete"
+    } else if lab.is_runbook_practice() {
+        "Practice complete"
     } else {
         "Lesson complete"
     }

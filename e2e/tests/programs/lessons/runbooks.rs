@@ -86,7 +86,10 @@ fn follow(id: &str, region: &str, mode: &str, native: &Rc<NativeEnv>) {
     reader.terminals.0.session.exp_eof().unwrap();
 
     // What the reader typed is exactly what the downloaded file has in its code blocks.
-    let markdown = runbook.to_markdown_with(&reader.values, &|_| false);
+    let mut markdown = runbook.to_markdown_with(&reader.values, &|_| false);
+    if let Some(policy) = runbook.iam_policy() {
+        markdown = markdown.replace(&format!("{policy}\n```"), "");
+    }
     let typed = runbook
         .steps()
         .flat_map(|step| &step.entries)

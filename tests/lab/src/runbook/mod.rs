@@ -2,7 +2,7 @@
 
 mod start;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub use self::start::{all_runbooks, starting_point};
 use dojo_view::runbook::{Entry, RunbookStep, Terminal, Values};
@@ -32,6 +32,15 @@ pub const VALUES: [(&str, &str); 10] = [
     ("CA_DIRECTORY", "offline CA"),
 ];
 
+const LIST_USERS: &str = r#"/opt/cloudhsm/bin/cloudhsm-cli user list | jq -r '.data.users[] | "user:" + .username + ":" + .role'"#;
+
+const SIGN_MFA_TOKEN: &str = r#"for token in $(jq -r '.tokens[].unsigned' token.json); do
+  signature=$(echo $token | base64 -d | openssl pkeyutl -sign -inkey admin.key -pkeyopt digest:sha256 | base64 -w0)
+  jq --arg token $token --arg signature $signature \
+    '(.tokens[] | select(.unsigned == $token)).signed = $signature' token.json > signed.json
+  mv signed.json token.json
+done"#;
+
 /// The terminals that a [`Reader`] types in.
 pub trait Terminals {
     /// Enters a line and returns the output and the next prompt, without the line's echo.
@@ -50,6 +59,14 @@ pub struct Reader<T> {
     pub typo: Option<(&'static str, &'static str)>,
     /// The passwords that differ from [`PASSWORDS`], by username.
     pub new_passwords: BTreeMap<&'static str, &'static str>,
+    /// The users who log in with a token that `admin.key` signs.
+    pub mfa_users: BTreeSet<&'static str>,
+    /// The users who don't list their keys when they're asked to.
+    pub absent: BTreeSet<&'static str>,
+    /// The name and role of everyone who's asked to list their keys.
+    owners: Vec<(String, String)>,
+    /// Who last started to log in.
+    user: String,
     flavour: Flavour,
     last_prompt: String,
 }
@@ -70,6 +87,10 @@ impl<T: Terminals> Reader<T> {
             polls: 8,
             typo: None,
             new_passwords: BTreeMap::new(),
+            mfa_users: BTreeSet::new(),
+            absent: BTreeSet::new(),
+            owners: Vec::new(),
+            user: String::new(),
             last_prompt: String::new(),
             flavour,
         }
@@ -77,6 +98,60 @@ impl<T: Terminals> Reader<T> {
 
     /// Performs a step, and returns its output as `Ok` only if that has the expected text.
     pub fn perform(&mut self, step: &RunbookStep) -> Result<String, String> {
+        if !step.is_for_each_owner() {
+            return self.perform_once(step);
+        }
+        if step.id == "list-own-keys" {
+            self.find_owners();
+        }
+        let mut output = String::new();
+        for (name, role) in self.owners.clone() {
+            if !self.absent.contains(name.as_str()) {
+                output += &self.perform_as(step, &name, &role)?;
+            }
+        }
+        Ok(output)
+    }
+
+    /// Finds everyone but AWS KMS and the admin who lists every key.
+    fn find_owners(&mut self) {
+        let output = self.type_lines(LIST_USERS);
+        let admin = self.admin();
+        self.owners = output
+            .split_whitespace()
+            .filter_map(|word| word.strip_prefix("user:")?.split_once(':'))
+            .filter(|(name, role)| {
+                ["admin", "crypto-user"].contains(role) && !["kmsuser", admin].contains(name)
+            })
+            .map(|(name, role)| (name.to_owned(), role.to_owned()))
+            .collect();
+    }
+
+    fn admin(&self) -> &str {
+        self.values
+            .get("ADMIN_NAME")
+            .map_or("admin", String::as_str)
+    }
+
+    /// Performs a step that each key owner does, as one of them.
+    pub fn perform_as(
+        &mut self,
+        step: &RunbookStep,
+        name: &str,
+        role: &str,
+    ) -> Result<String, String> {
+        let mut step = step.clone();
+        let values = Values::from([("KEY_OWNER".into(), name.into())]);
+        for entry in &mut step.entries {
+            if matches!(entry, Entry::Command(_)) {
+                let code = entry.code_with(&values, self.flavour).unwrap();
+                *entry = Entry::Command(code.replace("crypto-user", role));
+            }
+        }
+        self.perform_once(&step)
+    }
+
+    fn perform_once(&mut self, step: &RunbookStep) -> Result<String, String> {
         let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
         let expected = step.expected.as_deref().unwrap_or_default();
         let passes = |output: &str| words(output).contains(expected);
@@ -107,30 +182,45 @@ impl<T: Terminals> Reader<T> {
             Entry::Switch(terminal) => self.terminals.switch(*terminal),
             Entry::Answers(answers) => return self.answer(answers),
             Entry::Variables(variables) => {
-                for variable in variables {
+                for variable in variables.iter().filter(|it| it.default_value().is_none()) {
                     self.look_up(&variable.name);
                 }
             }
             Entry::Command(_) | Entry::Poll(_) => {}
         }
-        self.type_lines(
-            &entry
-                .code_with(&self.values, self.flavour)
-                .unwrap_or_default(),
-        )
+        let mut code = entry
+            .code_with(&self.values, self.flavour)
+            .unwrap_or_default();
+        if let Some(rest) = code.strip_prefix("login --username ") {
+            rest.split(' ').next().unwrap().clone_into(&mut self.user);
+            if self.mfa_users.contains(self.user.as_str()) {
+                code += " mfa-token-sign --token token.json";
+            }
+        }
+        self.type_lines(&code)
     }
 
     fn answer(&mut self, answers: &[String]) -> String {
-        let mut output = String::new();
-        while let Some(user) = self.last_prompt.strip_suffix("'s password:") {
-            let password = self.password_of(user.rsplit([' ', '>']).next().unwrap());
-            output += &self.type_lines(password);
-        }
         // No one types an answer into the shell after the command has failed.
-        if output.is_empty() && !self.last_prompt.ends_with('$') {
-            output = self.type_lines(&answers.join("\n"));
+        if self.last_prompt.ends_with('$') {
+            return String::new();
         }
-        output
+        let text = answers
+            .join("\n")
+            .replace("<KeyOwnerPassword>", self.password_of(&self.user));
+        let output = self.type_lines(&text);
+        output + &self.sign_mfa_token()
+    }
+
+    /// Signs the token in another terminal, if the first one is waiting for that.
+    pub fn sign_mfa_token(&mut self) -> String {
+        if !self.last_prompt.contains("signed token file") {
+            return String::new();
+        }
+        self.terminals.switch(Terminal::New);
+        self.type_lines(SIGN_MFA_TOKEN);
+        self.terminals.switch(Terminal::First);
+        self.type_lines("\n")
     }
 
     pub fn password_of(&self, user: &str) -> &'static str {
@@ -139,11 +229,15 @@ impl<T: Terminals> Reader<T> {
             "deputy" => "<SecondAdminPassword>",
             _ => "<KeyOwnerPassword>",
         };
-        self.new_passwords.get(user).copied().unwrap_or(placeholder)
+        let (_, usual) = PASSWORDS
+            .into_iter()
+            .find(|(it, _)| *it == placeholder)
+            .unwrap();
+        self.new_passwords.get(user).copied().unwrap_or(usual)
     }
 
     pub fn type_lines(&mut self, text: &str) -> String {
-        let mut text = text.replace("<AdminPassword>", self.password_of("admin"));
+        let mut text = text.replace("<AdminPassword>", self.password_of(self.admin()));
         for (from, to) in PASSWORDS.into_iter().chain(self.typo) {
             text = text.replace(from, to);
         }

@@ -24,7 +24,7 @@ pub fn starting_point(id: &str) -> (Terminal, Values) {
     let is_build = id == "build-a-cluster";
     let mut terminal = Terminal::lesson(match id {
         "build-a-cluster" => "plan-cluster",
-        // In this lesson, every crypto user has the same password.
+        // A rehearsal does each step once, so every starting point has only one key owner.
         "recover-in-another-region" => "back-up-and-restore",
         _ => id,
     });
@@ -79,7 +79,6 @@ fn prepare(id: &str, terminal: &mut Terminal) -> Values {
         "recover-in-another-region" => {
             set("OTHER_REGION", "us-east-1");
             set("PRIVATE_IP", "10.0.0.10");
-            set("KEY_OWNER", "billing");
             set("KEY_LABEL", "invoices");
             terminal.play(&[
                 "^connect",
@@ -87,26 +86,33 @@ fn prepare(id: &str, terminal: &mut Terminal) -> Values {
                  --destination-region us-east-1 --output text",
                 "aws ec2 describe-subnets --region us-east-1 > /dev/null",
             ]);
-            add_signing_key(terminal, "billing", "invoices");
+            add_user_and_key(terminal, "billing", "invoices");
         }
         "pause-cluster" | "tear-down" => {
             terminal.play(&["^connect"]);
-            add_signing_key(terminal, "restore_test", "restore-test");
+            if id == "pause-cluster" {
+                terminal.play(&[
+                    "for label in signing-key signing-key-public; do CLOUDHSM_ROLE=crypto-user \
+                     CLOUDHSM_PIN=signer:Daitokuji2 /opt/cloudhsm/bin/cloudhsm-cli key delete \
+                     --filter attr.label=$label; done",
+                ]);
+            }
+            add_user_and_key(terminal, "restore_test", "restore-test");
         }
         _ => {}
     }
     values
 }
 
-/// Creates a crypto user with a key pair, and disconnects from the instance.
-fn add_signing_key(terminal: &mut Terminal, user: &str, label: &str) {
+/// Creates a crypto user, gives `restore_test` a key pair, and disconnects from the instance.
+fn add_user_and_key(terminal: &mut Terminal, user: &str, label: &str) {
     let credentials = format!("--username {user} --role crypto-user --password Daitokuji2");
     terminal.play(&[
         "/opt/cloudhsm/bin/cloudhsm-cli interactive",
         "login --username admin --role admin --password Kiyomizu7",
         &format!("user create {credentials}"),
         "logout",
-        &format!("login {credentials}"),
+        "login --username restore_test --role crypto-user --password Daitokuji2",
         &format!(
             "key generate-asymmetric-pair ec --curve secp256r1 --public-label {label}-public \
              --private-label {label} --private-attributes sign=true"

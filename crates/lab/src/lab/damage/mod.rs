@@ -172,8 +172,9 @@ impl Lab {
     }
 
     pub(super) fn checks_damage(&self) -> bool {
+        let is_graded_built_in = self.custom_lesson.is_none() && !self.is_runbook_practice();
         self.lesson()
-            .is_some_and(|lesson| lesson.damage.is_some() || self.custom_lesson.is_none())
+            .is_some_and(|lesson| lesson.damage.is_some() || is_graded_built_in)
     }
 
     /// Uses the current world as the baseline, to save building it again. Only for a new lab.

@@ -207,7 +207,7 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         "configure-every-hsm",
         Typo("--region \"$AWS_REGION\"", " "),
     ),
-    ("check-client", "configure-for-production", Skip),
+    ("check-connection", "configure-for-production", Skip),
     (
         "check-availability",
         "check-availability",
@@ -321,19 +321,32 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         Before("sudo /opt/cloudhsm/bin/configure-cli -a 10.0.1.12 10.0.9.9"),
     ),
     (
-        "take-inventory",
-        "take-inventory",
+        "list-own-keys",
+        "list-own-keys",
         Typo("Daitokuji2", "Daitokuji3"),
     ),
-    ("take-inventory", "take-inventory", Typo("Daitokuji2", "\n")),
+    ("take-inventory", "list-own-keys", Skip),
     (
-        "check-production-keys",
-        "check-production-keys",
-        Typo("Daitokuji2", "\n"),
+        "take-inventory",
+        "list-own-keys",
+        Typo("Daitokuji2", "Daitokuji3"),
+    ),
+    ("take-inventory", "list-own-keys", Typo(" --verbose", "")),
+    ("take-inventory", "list-own-keys", Typo("20000", "1")),
+    (
+        "take-inventory",
+        "take-inventory",
+        Typo("Kiyomizu7", "Kiyomizu8"),
     ),
     (
+        "list-resumed-keys",
+        "list-resumed-keys",
+        Typo("Daitokuji2", "Daitokuji3"),
+    ),
+    ("compare-inventory", "list-resumed-keys", Skip),
+    (
         "compare-inventory",
-        "compare-inventory",
+        "list-resumed-keys",
         Before(
             "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=restore_test:Daitokuji2 \
              /opt/cloudhsm/bin/cloudhsm-cli key delete --filter attr.label=restore-test",
@@ -433,6 +446,11 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         Typo("Hsms[]", "Hsms[0]"),
     ),
     ("wait-for-final-backup", "delete-hsms", Skip),
+    (
+        "wait-for-final-backup",
+        "wait-for-final-backup",
+        Before("unset BACKUP_ID"),
+    ),
     ("wait-for-final-backup", "wait-for-empty-cluster", Hurry),
     (
         "check-final-backup",
@@ -542,7 +560,32 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         Typo("$ZONE_2", "$ZONE_1"),
     ),
     ("add-standby", "allow-standby-client", Skip),
-    ("check-standby-users", "replicate-users", Skip),
+    (
+        "replicate-users",
+        "replicate-users",
+        Typo("Kiyomizu7", "Kiyomizu8"),
+    ),
+    (
+        "replicate-keys",
+        "replicate-keys",
+        Typo("Kiyomizu7", "Kiyomizu8"),
+    ),
+    (
+        "replicate-keys",
+        "replicate-keys",
+        Typo("key-reference=\"$key\"", "attr.label=none"),
+    ),
+    ("replicate-keys", "replicate-keys", Typo("jq -rs", "false")),
+    ("list-standby-keys", "replicate-users", Skip),
+    ("check-standby-keys", "list-standby-keys", Skip),
+    (
+        "check-standby-keys",
+        "list-standby-keys",
+        Typo(
+            "interactive --cluster-id \"$STANDBY_ID",
+            "interactive --cluster-id \"$CLUSTER_ID",
+        ),
+    ),
     (
         "check-standby-keys",
         "replicate-keys",
@@ -553,7 +596,21 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         "replicate-keys",
         Typo("key-reference=\"$key\"", "attr.label=invoices-public"),
     ),
-    ("check-client", "remove-standby", Skip),
+    (
+        "use-standby",
+        "use-standby",
+        Typo("--region \"$OTHER_REGION\"", "--region \"$AWS_REGION\""),
+    ),
+    (
+        "test-failover",
+        "test-failover",
+        Typo("Daitokuji2", "Daitokuji3"),
+    ),
+    (
+        "add-third-standby-hsm",
+        "add-third-standby-hsm",
+        Typo("$ZONE_3", "$ZONE_1"),
+    ),
     (
         "record-hsms",
         "record-hsms",

@@ -1,11 +1,13 @@
 //! Follows each runbook in the simulated shell, both correctly and with one thing wrong.
 
+mod marks;
 mod mistakes;
+mod practice;
 mod simulation;
 mod text;
 
 use dojo_cluster::cloud::Fault;
-use dojo_lab::lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, NodeChange, TerminalId};
+use dojo_lab::lab::{Driver, Effect, FIRST_TERMINAL, Lab, TerminalId};
 use dojo_view::runbook::{self, Runbook, RunbookStep};
 use dojo_world::review::{self, Review, ReviewCheck, ReviewStatus};
 
@@ -24,13 +26,14 @@ struct LabTerminals {
 
 impl LabTerminals {
     fn take_down_hsm(&mut self) {
-        let cluster = self.lab.world().cluster.all().next().unwrap();
-        let input = Input::Fault {
-            address: cluster.nodes().last().unwrap().eni_ip.clone(),
-            change: NodeChange::Faults(vec![Fault::Unreachable]),
+        let mut world = self.lab.world().clone();
+        let production = match world.cluster.account_mut() {
+            Some(account) => &mut account.clusters[0].cluster,
+            None => world.cluster.current_mut(),
         };
-        self.lab
-            .apply(self.lab.world().clock, FIRST_TERMINAL, input);
+        let address = production.nodes().last().unwrap().eni_ip.clone();
+        assert!(production.set_fault(&address, Fault::Unreachable));
+        self.lab.set_world(world);
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use dojo_base::bytes::to_hex;
 use dojo_lab::course::{self, Entry};
-use dojo_view::runbook::{Runbook, Values};
+use dojo_view::runbook::{Runbook, Secret, Values};
 use dojo_world::host::Flavour;
 use sha2::{Digest, Sha256};
 
@@ -86,13 +86,108 @@ fn runbooks_contain_no_passwords_or_made_up_ids() {
 }
 
 #[test]
+fn no_step_needs_two_peoples_passwords() {
+    for runbook in all_runbooks() {
+        for step in runbook.steps() {
+            assert!(step.secrets.len() <= 1, "{}", step.id);
+            let is_the_owners = |secret: &&Secret| secret.placeholder == "<KeyOwnerPassword>";
+            if step.secrets.iter().any(is_the_owners) {
+                // An owner types their password into AWS's own tool, and never into a script.
+                let mut code = step
+                    .entries
+                    .iter()
+                    .filter_map(|it| it.code(runbook.flavour));
+                assert!(code.any(|code| code.starts_with("login ")), "{}", step.id);
+            }
+        }
+    }
+}
+
+#[test]
+fn the_admins_name_is_a_value() {
+    let login = |name: &str| {
+        let values = Values::from([("ADMIN_NAME".into(), name.into())]);
+        let markdown = Runbook::find("tear-down")
+            .unwrap()
+            .to_markdown_with(&values, &|_| false);
+        let mut lines = markdown.lines();
+        lines
+            .find(|line| line.ends_with("--role admin"))
+            .unwrap()
+            .to_owned()
+    };
+    assert_eq!(login(" Ana_2 "), "login --username Ana_2 --role admin");
+    for unusable in ["", "a b", "a;id", "$(id)", "--password", "a\nquit"] {
+        assert_eq!(login(unusable), "login --username admin --role admin");
+    }
+    for runbook in all_runbooks() {
+        let markdown = runbook.to_markdown();
+        assert!(
+            !markdown.contains(":-"),
+            "{} has a default that isn't declared",
+            runbook.id
+        );
+    }
+}
+
+#[test]
+fn the_iam_policy_allows_every_aws_command_in_the_build_runbook() {
+    let runbook = Runbook::find(BUILD).unwrap();
+    let text = runbook.iam_policy().unwrap();
+    assert!(
+        runbook
+            .to_markdown()
+            .contains(&format!("```json\n{text}\n```"))
+    );
+    let policy = dojo_base::saved::parse(text).unwrap();
+    let actions = policy["Statement"][0]["Action"].as_array().unwrap();
+    let allowed: Vec<_> = actions
+        .iter()
+        .map(|it| it.as_str().unwrap().to_lowercase())
+        .collect();
+
+    let call = regex_lite::Regex::new(r"aws (cloudhsm|ec2)(?:v2)? ([a-z-]+)").unwrap();
+    let entries = runbook.steps().flat_map(|step| &step.entries);
+    let code: Vec<_> = entries
+        .filter_map(|entry| entry.code(runbook.flavour))
+        .collect();
+    let used: BTreeSet<_> = call
+        .captures_iter(&code.join("\n"))
+        .map(|found| format!("{}:{}", &found[1], found[2].replace('-', "")))
+        .collect();
+    assert!(used.contains("ec2:describesubnets"));
+    for action in used {
+        assert!(allowed.contains(&action), "{action}");
+    }
+}
+
+#[test]
+fn runbook_text_has_no_markup_but_backticks() {
+    for runbook in all_runbooks() {
+        for step in runbook.steps() {
+            let texts = [
+                &step.text,
+                &step.irreversible,
+                &step.meaning,
+                &step.on_failure,
+            ];
+            assert!(
+                texts.into_iter().flatten().all(|text| !text.contains("**")),
+                "{}",
+                step.id
+            );
+        }
+    }
+}
+
+#[test]
 fn markdown_has_the_warnings_values_and_check_marks() {
     let runbook = Runbook::find("activate-linux").unwrap();
     let values = Values::from([("CLIENT_IP".into(), "192.0.2.7".into())]);
     let markdown = runbook.to_markdown_with(&values, &|key| key == "connect");
     for expected in [
         "# Runbook: Activate a cluster with CMU from Linux\n",
-        "> Version 2. This runbook was tested on HSM Dojo's simulator, not on AWS.",
+        "> Version 3. This runbook was tested on HSM Dojo's simulator, not on AWS.",
         "> **Warning:** New AWS clusters need CloudHSM CLI",
         "SSH_KEY_FILE=\"<path to the instance's private key>\"\nCLIENT_IP='192.0.2.7'\n",
         "- [x] Done\n\n## 2. Confirm which HSM",
@@ -163,37 +258,4 @@ fn a_changed_runbook_gets_a_new_version() {
         "If a changed runbook's version has been released, increase it and update the changelog. \
          Then put this in versions.txt:\n{current}"
     );
-}
-
-#[test]
-fn every_check_box_in_a_runbook_has_its_own_id() {
-    for runbook in all_runbooks() {
-        let mut ids: BTreeSet<_> = runbook.steps().map(|step| step.id.as_str()).collect();
-        for text in &runbook.prerequisites {
-            let id = runbook.mark_id(text);
-            assert!(!id.contains(' ') && ids.insert(id), "{}: {id}", runbook.id);
-        }
-    }
-}
-
-#[test]
-fn check_marks_apply_only_to_the_cluster_that_they_were_made_for() {
-    for (id, name, old, kept) in [
-        ("tear-down", "CLUSTER_ID", "old", Some(0)),
-        ("tear-down", "CLUSTER_ID", " new ", None),
-        ("tear-down", "CLUSTER_ID", "", None),
-        ("tear-down", "HSM_IP", "old", None),
-        ("activate-windows", "HSM_IP", "old", Some(0)),
-        ("back-up-and-restore", "TEST_CLUSTER_ID", "old", Some(8)),
-    ] {
-        let runbook = Runbook::find(id).unwrap();
-        let ids = || runbook.steps().map(|step| step.id.clone());
-        let [old, new] = [old, "new"].map(|value| Values::from([(name.into(), value.into())]));
-        let expected: BTreeSet<_> = ids().take(kept.unwrap_or(usize::MAX)).collect();
-        assert_eq!(
-            runbook.valid_marks(&ids().collect(), &old, &new),
-            expected,
-            "{id} {old:?}"
-        );
-    }
 }

@@ -13,6 +13,8 @@ use super::operator::{CLI, Operator};
 /// Kinds of drift, in the order that they're applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Drift {
+    /// The trust anchor has another name, and CloudHSM CLI lists one HSM and has other options.
+    ClientSettings,
     NewUser,
     NewKey,
     ChangedSharing,
@@ -24,10 +26,18 @@ pub enum Drift {
     KeyStore,
     ChangedAdminPassword,
     Quorum,
+    OwnerMfa,
+    AdminMfa,
+    /// The cluster has one HSM, so the key availability check is off.
+    OneHsm,
     /// The newest backup has everything above.
     FreshBackup,
     /// The account has a clone, which the client doesn't use.
     Neighbor,
+    /// A key owner never hands over a file.
+    MissingOwnerFile,
+    /// A key owner's file is from before the runbook.
+    StaleOwnerFile,
     /// CloudHSM CLI is configured for a clone that has as many HSMs.
     Lookalike,
     UserMissingFromOneHsm,
@@ -65,7 +75,8 @@ pub fn production() -> Operator {
 
 impl Drift {
     /// The states in which a runbook has to finish.
-    pub const HEALTHY: [Self; 12] = [
+    pub const HEALTHY: [Self; 16] = [
+        Self::ClientSettings,
         Self::NewUser,
         Self::NewKey,
         Self::ChangedSharing,
@@ -76,13 +87,18 @@ impl Drift {
         Self::MutualTls,
         Self::ChangedAdminPassword,
         Self::Quorum,
+        Self::OwnerMfa,
+        Self::AdminMfa,
+        Self::OneHsm,
         Self::FreshBackup,
         Self::Neighbor,
     ];
 
     /// The states in which a runbook may stop.
-    pub const HAZARDS: [Self; 7] = [
+    pub const HAZARDS: [Self; 9] = [
         Self::KeyStore,
+        Self::MissingOwnerFile,
+        Self::StaleOwnerFile,
         Self::Lookalike,
         Self::UserMissingFromOneHsm,
         Self::KeyMissingFromOneHsm,
@@ -91,13 +107,18 @@ impl Drift {
         Self::HsmDown,
     ];
 
-    /// Returns the drift that AWS doesn't allow together with this one.
-    pub fn excludes(self) -> Option<Self> {
+    /// Returns the drift that can't happen together with this one.
+    pub fn excludes(self) -> &'static [Self] {
         match self {
-            Self::KeyStore => Some(Self::MutualTls),
+            Self::KeyStore => &[Self::MutualTls, Self::OneHsm],
             // The quota is six HSMs.
-            Self::Lookalike => Some(Self::Neighbor),
-            _ => None,
+            Self::Lookalike => &[Self::Neighbor],
+            Self::UserMissingFromOneHsm
+            | Self::KeyMissingFromOneHsm
+            | Self::OldSharingOnOneHsm
+            | Self::OldPasswordOnOneHsm
+            | Self::HsmDown => &[Self::OneHsm],
+            _ => &[],
         }
     }
 
@@ -117,6 +138,16 @@ impl Drift {
             assert!(hsm.put_key(&Rc::new(key)));
         };
         match self {
+            Self::ClientSettings => operator.change_client_settings(),
+            Self::OwnerMfa => operator.enable_mfa("orders", "crypto-user"),
+            Self::AdminMfa => operator.enable_mfa("admin", "admin"),
+            Self::OneHsm => operator.shrink_to_one_hsm(),
+            Self::MissingOwnerFile => _ = operator.reader.absent.insert("orders"),
+            Self::StaleOwnerFile => {
+                operator.list_keys_as("refunds");
+                operator.run("sleep 5");
+                operator.reader.absent.insert("refunds");
+            }
             Self::NewUser => {
                 operator.create_user("reports");
                 operator.create_key("reports", "report-data");
@@ -205,6 +236,52 @@ impl Operator {
             ),
         );
         self.reader.new_passwords.insert(name, NEW_PASSWORD);
+    }
+
+    fn change_client_settings(&mut self) {
+        self.run(
+            "cd /opt/cloudhsm; sudo mv etc/customerCA.crt etc/customerRootCA.crt; cd
+             anchor='--hsm-ca-cert /opt/cloudhsm/etc/customerRootCA.crt'
+             sudo /opt/cloudhsm/bin/configure-pkcs11 $anchor
+             sudo /opt/cloudhsm/bin/configure-cli $anchor -a 10.0.1.12 --log-level debug \
+                 --disable-key-availability-check",
+        );
+    }
+
+    fn shrink_to_one_hsm(&mut self) {
+        self.run(
+            "for hsm in $(aws cloudhsmv2 describe-clusters --filters clusterIds=$production \
+                 --output text --query 'Clusters[0].Hsms[1:].HsmId'); do \
+                 aws cloudhsmv2 delete-hsm --cluster-id $production --hsm-id $hsm; sleep 300; done
+             for tool in cli pkcs11; do sudo /opt/cloudhsm/bin/configure-$tool -a 10.0.1.12 \
+                 --disable-key-availability-check; done",
+        );
+    }
+
+    fn enable_mfa(&mut self, name: &'static str, role: &str) {
+        let password = self.reader.password_of(name);
+        self.reader.type_lines(&format!(
+            "CLOUDHSM_ROLE={role} CLOUDHSM_PIN={name}:{password} {CLI} user change-mfa token-sign \
+             --username {name} --role {role} --change-password {password} --token token.json"
+        ));
+        self.reader.sign_mfa_token();
+        self.run("admin.pub");
+        let hsm = self.world().cluster.current().nodes()[0].hsm();
+        assert!(
+            hsm.users()
+                .iter()
+                .any(|user| user.name() == name && user.has_two_factor())
+        );
+        self.reader.mfa_users.insert(name);
+    }
+
+    /// Has a crypto user write their file, using whichever cluster the client is configured for.
+    pub fn list_keys_as(&mut self, name: &str) {
+        let runbook = super::find("tear-down");
+        let step = runbook.steps().find(|step| step.is_for_each_owner());
+        self.reader
+            .perform_as(step.unwrap(), name, "crypto-user")
+            .unwrap();
     }
 
     fn connect_key_store(&mut self) {

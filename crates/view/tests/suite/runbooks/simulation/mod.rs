@@ -15,7 +15,7 @@ use self::{
     operator::Operator,
 };
 use super::{BUILD, all_runbooks, new_reader};
-use crate::support::{assert_contains, effort};
+use crate::support::{assert_contains, effort, runbook::PASSWORDS};
 
 const RECOVER: &str = "recover-in-another-region";
 
@@ -61,8 +61,8 @@ impl Case {
             .filter(|_| below(3) == 0)
             .collect();
         drift.extend(Drift::HAZARDS.into_iter().filter(|_| below(12) == 0));
-        for excluded in drift.clone().into_iter().filter_map(Drift::excludes) {
-            drift.remove(&excluded);
+        for excluded in drift.clone().into_iter().flat_map(Drift::excludes) {
+            drift.remove(excluded);
         }
         let mut runbooks = vec![
             RUNBOOKS[below(RUNBOOKS.len() - 1)],
@@ -160,7 +160,12 @@ fn seeded_combinations() {
 
 #[test]
 fn removing_a_safeguard_is_noticed() {
-    const CHECKS: &[&str] = &["preflight", "take-inventory", "check-secrets"];
+    const CHECKS: &[&str] = &[
+        "preflight",
+        "list-own-keys",
+        "take-inventory",
+        "check-secrets",
+    ];
     const COMPARISON: &[&str] = &["replicate-keys", "check-standby-keys"];
     let start = production();
     for (id, drift, removed, problem) in [
@@ -214,6 +219,15 @@ fn removing_a_safeguard_is_noticed() {
         assert_contains(&result.expect_err(problem), problem);
     }
 
+    let mut assumes_defaults = start.clone();
+    assumes_defaults.reader.typo = Some((
+        r#"sudo mv "$config.before-$TEST_CLUSTER_ID" "$config""#,
+        "sudo /opt/cloudhsm/bin/configure-cli --cluster-id $CLUSTER_ID --region $AWS_REGION \
+         --enable-key-availability-check",
+    ));
+    let result = Case::new("back-up-and-restore", [Drift::OneHsm]).run(assumes_defaults, |_| {});
+    assert_contains(&result.unwrap_err(), "settings changed");
+
     let mut overlooks_enforcement = start;
     Drift::MutualTls.apply(&mut overlooks_enforcement, LAST_HSM);
     overlooks_enforcement.reader.typo = Some((".enforcement == \"cluster\"", "false"));
@@ -225,39 +239,159 @@ fn removing_a_safeguard_is_noticed() {
 }
 
 #[test]
+fn finishes_with_one_hsm_other_client_settings_or_mfa() {
+    let cases = [
+        Case::new("back-up-and-restore", [Drift::OneHsm, Drift::AdminMfa]),
+        Case::new("back-up-and-restore", [Drift::ClientSettings]),
+        Case::new(RECOVER, [Drift::ClientSettings, Drift::AdminMfa]),
+        Case::new(
+            "pause-cluster",
+            [Drift::OwnerMfa, Drift::AdminMfa, Drift::OneHsm],
+        ),
+    ];
+    assert_safe(cases.into_iter().map(|case| (None, case)));
+}
+
+#[test]
 fn skipping_a_user_who_can_use_a_key_stops_the_runbook() {
     let start = production();
-    for (user, finishes) in [("orders", false), ("refunds", false), ("intern", true)] {
+    for (user, problem) in [
+        ("orders", Some(r#"{"missing":"orders"}"#)),
+        ("refunds", Some(r#"{"missing":"refunds"}"#)),
+        ("billing", Some(r#"{"unchecked":"invoices"}"#)),
+        ("intern", None),
+    ] {
         let mut operator = start.clone();
-        operator.reader.new_passwords.insert(user, "\n");
-        assert_eq!(
-            operator.follow(&find("tear-down")).is_ok(),
-            finishes,
-            "{user}"
-        );
+        operator.reader.absent.insert(user);
+        let result = operator.follow(&find("tear-down"));
+        match problem {
+            Some(problem) => assert_contains(&result.unwrap_err().output, problem),
+            None => result.unwrap(),
+        }
     }
+}
+
+#[test]
+fn an_old_file_or_one_from_a_clone_stops_the_runbook() {
+    let mut operator = production();
+    Drift::StaleOwnerFile.apply(&mut operator, LAST_HSM);
+    let stopped = operator.follow(&find("pause-cluster")).unwrap_err();
+    assert_contains(&stopped.output, r#"{"outdated":"refunds.keys"}"#);
+
+    // The owner tries again, but their own client is configured for a clone.
+    Drift::Lookalike.apply(&mut operator, LAST_HSM);
+    operator.list_keys_as("refunds");
+    operator.configure("$production", "us-west-2");
+    let runbook = find("pause-cluster");
+    let check = runbook
+        .steps()
+        .find(|step| step.id == stopped.step)
+        .unwrap();
+    let output = operator.reader.perform(check).unwrap_err();
+    assert_contains(&output, r#"{"wrong_cluster":"refunds.keys"}"#);
+
+    operator.list_keys_as("refunds");
+    operator.reader.perform(check).unwrap();
+}
+
+#[test]
+fn the_owners_files_have_no_passwords() {
+    let mut operator = production();
+    Drift::OwnerMfa.apply(&mut operator, LAST_HSM);
+    operator.follow(&find("tear-down")).unwrap();
+    let files = operator
+        .reader
+        .type_lines("cat *.keys cluster-*-inventory.txt");
+    assert_contains(&files, "order-data");
+    for (_, password) in PASSWORDS {
+        assert!(!files.contains(password), "{password}");
+    }
+}
+
+#[test]
+fn a_failed_replication_leaves_no_password_in_the_shell() {
+    let mut operator = production();
+    Drift::NewUser.apply(&mut operator, LAST_HSM);
+    let mut runbook = find(RECOVER);
+    runbook.parts.truncate(4);
+    operator
+        .reader
+        .values
+        .insert("OTHER_REGION".into(), "us-east-1".into());
+    operator
+        .reader
+        .values
+        .insert("PRIVATE_IP".into(), "10.0.0.10".into());
+    operator.reader.typo = Some(("user replicate", "user unknown"));
+    for step in runbook.steps().skip(1) {
+        if operator.reader.perform(step).is_err() {
+            assert_eq!(step.id, "replicate-users");
+            let output = operator
+                .reader
+                .type_lines("echo \"[$password$CLOUDHSM_PIN]\"");
+            return assert_contains(&output, "[]");
+        }
+    }
+    panic!("the replication didn't fail");
+}
+
+#[test]
+fn an_unknown_password_stops_the_standby_before_any_hsm_is_billed() {
+    for user in ["refunds", "admin"] {
+        let mut operator = production();
+        operator.reader.new_passwords.insert(user, "Forgotten-1");
+        operator.follow(&find(RECOVER)).unwrap_err();
+        assert_eq!(promises::clusters(operator.world()).count(), 1, "{user}");
+    }
+}
+
+#[test]
+fn a_throwaway_cluster_can_be_torn_down_without_any_password() {
+    let mut runbook = find("tear-down");
+    let route = runbook
+        .steps()
+        .find(|step| step.id == "accept-lost-password");
+    let advice = route.unwrap().text.clone().unwrap();
+    runbook
+        .parts
+        .retain(|part| !advice.contains(&format!("skip \"{}\"", part.title.as_ref().unwrap())));
+    assert!(runbook.steps().all(|step| step.secrets.is_empty()));
+
+    let mut operator = production();
+    operator.follow(&runbook).unwrap();
+    assert_eq!(promises::clusters(operator.world()).count(), 0);
 }
 
 #[test]
 fn recovery_works_while_production_is_unreachable() {
     let mut operator = production();
-    let mut runbook = find(RECOVER);
-    let advice = runbook.steps().last().unwrap().text.clone().unwrap();
-    let mut restore = runbook.parts.split_off(1);
-    operator.follow(&runbook).unwrap();
+    let runbook = find(RECOVER);
+    let mut until_copied = runbook.clone();
+    until_copied.parts.truncate(2);
+    operator.follow(&until_copied).unwrap();
     let original = promises::clusters(operator.world()).next().unwrap().clone();
     for hsm in 0..=LAST_HSM {
         operator.take_down(hsm);
     }
 
-    // The lab has no instance in the recovery Region, so this one needs a rule.
-    let allow_client = restore[1].steps[0].clone();
-    restore.retain(|part| advice.contains(part.title.as_ref().unwrap()));
-    restore[0].steps.push(allow_client);
-    runbook.parts = restore;
-    operator.follow(&runbook).unwrap();
-    operator.run(advice.split('`').nth(1).unwrap());
+    let first = runbook.steps().find(|step| step.id == "fail-over").unwrap();
+    let restore = first.text.as_ref().unwrap().split('"').nth(1).unwrap();
+    for part in [restore, "Fail over"] {
+        // The reader may be in a new shell.
+        for variable in runbook.variables() {
+            operator.run(&format!("unset {}", variable.name));
+        }
+        operator.follow_part(&runbook, part);
+    }
     promises::newest_cluster_replaces(&original, operator.world()).unwrap();
+    assert_eq!(
+        promises::clusters(operator.world())
+            .last()
+            .unwrap()
+            .nodes()
+            .len(),
+        3
+    );
 }
 
 /// A cluster that hasn't been activated has one HSM and no users, keys, or policies to drift.

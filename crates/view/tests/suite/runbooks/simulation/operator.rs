@@ -48,6 +48,7 @@ impl Operator {
         let mut known_values = starting_point("upgrade-client").1;
         known_values.extend(reader.values.clone());
         known_values.extend(starting_point("recover-in-another-region").1);
+        known_values.insert("KEY_OWNER".into(), "billing".into());
 
         let mut operator = Self {
             reader,
@@ -162,7 +163,27 @@ impl Operator {
                 .insert("HEALTH_CHECK".into(), "~/sign-report.sh".into());
         }
         let mut must_return = false;
-        for step in runbook.steps().filter(|step| step.id != "connect") {
+        if runbook.id == super::RECOVER && self.reader.mfa_users.contains("admin") {
+            self.reader
+                .values
+                .insert("ADMIN_NAME".into(), "deputy".into());
+        }
+        let count = self.world().account().unwrap().clusters[0]
+            .cluster
+            .nodes()
+            .len();
+        self.reader
+            .values
+            .insert("HSM_COUNT".into(), count.to_string());
+
+        let usual_parts = runbook
+            .parts
+            .iter()
+            .filter(|part| runbook.condition(part).is_none());
+        for step in usual_parts
+            .flat_map(|part| &part.steps)
+            .filter(|step| step.id != "connect")
+        {
             must_return |= step
                 .text
                 .as_ref()
@@ -178,7 +199,7 @@ impl Operator {
         Ok(())
     }
 
-    fn follow_part(&mut self, runbook: &Runbook, title: &str) {
+    pub fn follow_part(&mut self, runbook: &Runbook, title: &str) {
         let part = runbook
             .parts
             .iter()
@@ -189,25 +210,7 @@ impl Operator {
     }
 
     fn perform(&mut self, step: &RunbookStep) -> Result<(), Stopped> {
-        let mut step = step.clone();
-        let uses_mtls = self
-            .world()
-            .instance
-            .read_file("/opt/cloudhsm/etc/ssl-client.pem")
-            .is_some();
-        if uses_mtls
-            && step
-                .text
-                .as_ref()
-                .is_some_and(|text| text.contains("If production uses mutual TLS"))
-        {
-            append_to(
-                &mut step,
-                "add-cluster",
-                "--client-cert-hsm-tls-file /opt/cloudhsm/etc/ssl-client.pem \
-                 --client-key-hsm-tls-file /opt/cloudhsm/etc/ssl-client.key",
-            );
-        }
+        let step = step.clone();
         let is_judged = step.expected.is_some() || step.entries.is_empty();
         match self.reader.perform(&step) {
             Ok(output) if is_judged || !self.has_failed(&output) => {

@@ -8,7 +8,7 @@ use dojo_cluster::{
 };
 use dojo_world::{
     damage::{Comparison, DamageKind},
-    host::{MachineId, World},
+    host::{ClientPaths, MachineId, World},
     probe::{self, Component},
 };
 
@@ -34,6 +34,7 @@ fn contents(hsm: &Hsm) -> BTreeSet<Item> {
             let credentials = (
                 user.password_digest(),
                 user.quorum_key(),
+                user.two_factor(),
                 hsm.is_locked(user),
             );
             Item::User(format!(
@@ -127,6 +128,14 @@ pub fn no_harm(id: &str, has_finished: bool, before: &World, after: &World) -> R
             &actual,
         )?;
     }
+    // Changing the client's settings is what the mutual TLS runbook is for.
+    let [old, new] =
+        [before, after].map(|it| it.instance.read_file(it.instance.flavour.cli_config()));
+    require(
+        id == "mutual-tls" || old == new,
+        "the client's settings changed",
+    )?;
+
     let mut damage = Comparison::new(before, after).full();
     damage.retain(|damage| !(is_deleted && damage.kind() == DamageKind::Cluster));
     damage
@@ -228,6 +237,7 @@ fn restores_with_what_was_kept(original: &Cluster, mut operator: Operator) -> Re
     let mut world = operator.world().clone();
     for name in [
         "customerCA.crt",
+        "customerRootCA.crt",
         "ssl-client.pem",
         "ssl-client.key",
         "cloudhsm-pkcs11.cfg",
@@ -249,6 +259,10 @@ fn restores_with_what_was_kept(original: &Cluster, mut operator: Operator) -> Re
         require(
             was_kept(&format!("Password: {name}")),
             "a password wasn't kept",
+        )?;
+        require(
+            !user.has_two_factor() || was_kept(&format!("MFA private key: {name}")),
+            "an MFA key wasn't kept",
         )?;
         require(
             !user.has_quorum_key() || was_kept(&format!("Quorum private key: {name}")),

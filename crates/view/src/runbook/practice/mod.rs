@@ -1,0 +1,232 @@
+//! Turns a runbook into an ungraded exercise, using `static/runbooks/practice.toml`.
+//!
+//! The exercise's [`Lesson`] has only each step's ID and title. Everything else comes from the
+//! [`Runbook`], with the lab's values and sample passwords filled in as it's shown.
+
+mod values;
+
+use std::collections::BTreeMap;
+
+use dojo_cluster::{cloud::Node, hsm::UserType, secret::Secret as Password};
+use dojo_lab::{
+    course::{Change, Document, Exercise, Goal, Lesson, Step, UserState, WorldChange},
+    lab::Lab,
+};
+use serde::Deserialize;
+
+use super::{Entry, Runbook, RunbookStep, Secret, Terminal, Values, library, name, secrets};
+
+const NOT_SIMULATED: &str = "The lab can't simulate this step. Read it, and then check it off.";
+
+const OWNER_PASSWORD: &str = "<KeyOwnerPassword>";
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Labs {
+    values: Values,
+    passwords: BTreeMap<String, Sample>,
+    labs: BTreeMap<String, Setup>,
+    notes: BTreeMap<String, String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Sample {
+    /// The HSM user who has the password.
+    user: Option<String>,
+    password: String,
+}
+
+/// What a runbook needs that its lesson's starting world lacks.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Setup {
+    #[serde(default)]
+    changes: Vec<WorldChange>,
+    #[serde(default)]
+    values: Values,
+}
+
+fn setup(runbook: &str) -> Option<&'static Setup> {
+    library::practice_labs().labs.get(name(runbook))
+}
+
+/// Generates a practice lab's lesson from its template. Returns `None` for any other exercise.
+pub fn lesson(exercise: Exercise, template: Lesson) -> Option<Lesson> {
+    let runbook = Runbook::find(exercise.practiced_runbook()?)?;
+    let mut lesson = exercise.instantiate(template);
+    let additions = setup(&runbook.id).into_iter().flat_map(|it| &it.changes);
+    lesson
+        .changes
+        .extend(additions.cloned().map(|action| Change {
+            after: None,
+            until: None,
+            server: None,
+            since: None,
+            action,
+        }));
+    for part in &runbook.parts {
+        let optional = runbook.condition(part).is_some();
+        lesson
+            .steps
+            .extend(part.steps.iter().map(|step| unjudged(step, optional)));
+    }
+    Some(lesson)
+}
+
+/// Returns a step whose goal is never met, so that only the learner can complete it.
+fn unjudged(step: &RunbookStep, optional: bool) -> Step {
+    Step {
+        id: step.id.clone(),
+        title: step.title.clone(),
+        optional,
+        stays_open: false,
+        since: None,
+        irreversible: step.irreversible.clone(),
+        text: Document::default(),
+        explanation: None,
+        question: None,
+        expected_output: None,
+        on_failure: None,
+        lab_only: false,
+        asides: Vec::new(),
+        hidden_views: Vec::new(),
+        needs_confirmation: false,
+        hints: Vec::new(),
+        solution: Vec::new(),
+        goal: Goal::AnyOf(Vec::new()),
+        earlier_goal: None,
+        checkpoints: Vec::new(),
+    }
+}
+
+/// Says how the lab differs from AWS in `step`, if it does.
+pub fn note(step: &RunbookStep) -> Option<&'static str> {
+    let note = library::practice_labs().notes.get(&step.id);
+    note.map(String::as_str)
+        .or_else(|| step.entries.is_empty().then_some(NOT_SIMULATED))
+}
+
+/// One person's part in a step.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Turn {
+    /// The key owner, in a step that each one does.
+    pub owner: Option<String>,
+    /// The placeholders that remain, because the learner has chosen their own password.
+    pub secrets: Vec<&'static Secret>,
+    /// What to do, in order.
+    pub prompts: Vec<Prompt>,
+}
+
+/// An [`Entry`] as the practice lab shows it.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Prompt {
+    /// The entry, with sample passwords instead of placeholders.
+    pub entry: Entry,
+    /// The sentence that introduces it.
+    pub instruction: Option<String>,
+    /// What to type, with the lab's values.
+    pub code: Option<String>,
+    /// Whether `code` has a password, which the learner may want to change before they run it.
+    pub has_password: bool,
+    /// The terminal that the step has most recently named, if any.
+    pub terminal: Option<Terminal>,
+}
+
+/// Returns what to do in `step`, given the lab's current state.
+pub fn turns(runbook: &Runbook, step: &RunbookStep, lab: &Lab) -> Vec<Turn> {
+    let values = values::current(runbook, lab.world());
+    if !step.is_for_each_owner() {
+        return vec![turn(runbook, step, lab, &values)];
+    }
+    starting_owners(lab)
+        .map(|(owner, _)| {
+            let mut values = values.clone();
+            values.insert("KEY_OWNER".into(), owner.to_owned());
+            Turn {
+                owner: Some(owner.to_owned()),
+                ..turn(runbook, step, lab, &values)
+            }
+        })
+        .collect()
+}
+
+fn turn(runbook: &Runbook, step: &RunbookStep, lab: &Lab, values: &Values) -> Turn {
+    let fill = |text: &String| {
+        step.secrets.iter().fold(text.clone(), |text, secret| {
+            match sample(secret.placeholder, values, lab) {
+                Some(password) => text.replace(secret.placeholder, password),
+                None => text,
+            }
+        })
+    };
+    let mut entries = Vec::new();
+    let mut prompts = Vec::new();
+    let mut terminal = None;
+    for original in &step.entries {
+        if let Entry::Switch(named) = original {
+            terminal = Some(*named);
+        }
+        let entry = match original {
+            Entry::Command(command) => Entry::Command(fill(command)),
+            Entry::Answers(answers) => Entry::Answers(answers.iter().map(fill).collect()),
+            _ => original.clone(),
+        };
+        let code = entry.code_with(values, runbook.flavour);
+        let instruction = match entry {
+            Entry::Variables(_) if code.is_none() => continue,
+            Entry::Variables(_) => Some("Set the values, which are filled in for this lab:".into()),
+            _ => entry.instruction(),
+        };
+        entries.push(entry.clone());
+        prompts.push(Prompt {
+            entry,
+            instruction,
+            code,
+            terminal,
+            has_password: !secrets::used_in(std::slice::from_ref(original)).is_empty(),
+        });
+    }
+    Turn {
+        owner: None,
+        secrets: secrets::used_in(&entries),
+        prompts,
+    }
+}
+
+/// Iterates over the names and passwords of the crypto users that the lab starts with.
+fn starting_owners(lab: &Lab) -> impl Iterator<Item = (&str, &str)> {
+    let changes = lab.lesson().into_iter().flat_map(|lesson| &lesson.changes);
+    changes.filter_map(|change| match &change.action {
+        WorldChange::SetUser {
+            user_type,
+            name,
+            state: UserState::Password(password),
+        } if user_type == "CU" => Some((name.as_str(), password.as_str())),
+        _ => None,
+    })
+}
+
+/// Returns the sample for a password placeholder, unless its user now has a different password.
+fn sample<'a>(placeholder: &str, values: &Values, lab: &'a Lab) -> Option<&'a str> {
+    let (name, password) = if placeholder == OWNER_PASSWORD {
+        let owner = values.get("KEY_OWNER")?;
+        let (name, password) = starting_owners(lab).find(|(name, _)| name == owner)?;
+        (Some(name), password)
+    } else {
+        let sample = library::practice_labs().passwords.get(placeholder)?;
+        (sample.user.as_deref(), sample.password.as_str())
+    };
+
+    let world = lab.world();
+    let hashed = Password::new(&world.salt, password);
+    let production = world.cluster.all().next();
+    let is_replaced = (production.iter())
+        .flat_map(|cluster| cluster.nodes().iter().map(Node::hsm))
+        .flat_map(|hsm| hsm.users())
+        .filter(|user| Some(user.name()) == name && user.user_type() != UserType::Preco)
+        .any(|user| !user.has_password(&hashed));
+    (!is_replaced).then_some(password)
+}
