@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 use super::{
     addresses::{LabAddress, Route},
-    effects, lesson, pages, panel, platform, rehearse,
+    effects, lesson, pages, panel, platform, rehearse, runbook_practice,
     settings::{self, SettingsDialog},
     state::{LabHandle, panel::PanelTab},
     storage::{self, BrowserStorage, OpenedLab},
@@ -25,6 +25,7 @@ use crate::{
     course::{Exercise, Inline, Lesson},
     host::{CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, Flavour, TOOL_CODE, registry},
     lab::{CustomLesson, EditRequest, Lab},
+    runbook::practice,
     view::{Pulses, Term},
 };
 
@@ -45,8 +46,8 @@ pub enum Chunk {
     Cli,
     /// All remaining programs and learner pages, and the code that reads saved labs.
     Rest,
-    /// The instructor pages and runbook rehearsal. This chunk loads only on demand, and loading it
-    /// also loads all the others.
+    /// The instructor pages, and runbook rehearsal and practice. This chunk loads only on demand,
+    /// and loading it also loads all the others.
     Teaching,
 }
 
@@ -103,13 +104,16 @@ static SAVED_LABS: SavedLabs = SavedLabs {
     assemble_lab_file: storage::assemble_lab_file,
 };
 
-/// The entry points into `Chunk::Teaching`: the instructor pages and the lesson loader. The
-/// learner's tasks page also uses the loader.
+/// The entry points into `Chunk::Teaching`: the instructor pages, the lesson loader, and runbook
+/// rehearsal and practice. The learner's tasks page also uses the loader.
 pub(super) struct InstructorPages {
     pub page: fn(&str, Option<Rc<Certificates>>) -> Html,
     pub rehearse: fn(Option<Rc<Certificates>>) -> Html,
     pub task_editor: fn(&LabHandle) -> Html,
     pub load_lesson: fn(&str, &str) -> Result<Rc<CustomLesson>, String>,
+    pub practice_lesson: fn(Exercise, Lesson) -> Option<Lesson>,
+    pub practice_pane: fn(&LabHandle) -> Html,
+    pub practice_terminals: fn(&LabHandle) -> Html,
 }
 
 static INSTRUCTOR_PAGES: InstructorPages = InstructorPages {
@@ -117,6 +121,9 @@ static INSTRUCTOR_PAGES: InstructorPages = InstructorPages {
     rehearse: rehearse::page,
     task_editor: teaching::task_editor,
     load_lesson: teaching::load_lesson,
+    practice_lesson: practice::lesson,
+    practice_pane: runbook_practice::pane,
+    practice_terminals: runbook_practice::open_buttons,
 };
 
 type RenderJobRunner = fn(&LabHandle) -> Html;
@@ -166,12 +173,25 @@ pub(super) fn instructor_pages() -> Option<&'static InstructorPages> {
     INSTRUCTOR.get()
 }
 
-/// Like [`Exercise::instantiate`], but returns `None` for a drill until [`Chunk::Setup`] has loaded.
+/// Returns the pages that a runbook's practice lab uses, or `None` in any other lab.
+pub(super) fn practice_pages(lab: &Lab) -> Option<&'static InstructorPages> {
+    instructor_pages().filter(|_| lab.is_runbook_practice())
+}
+
+/// Returns the chunk that generates `exercise`, unless it's an ordinary lesson.
+pub(super) fn generator_chunk(exercise: Exercise) -> Option<Chunk> {
+    match exercise.practiced_runbook() {
+        Some(_) => Some(Chunk::Teaching),
+        None => exercise.is_drill().then_some(Chunk::Setup),
+    }
+}
+
+/// Generates `exercise` from its template. Returns `None` until its [`generator_chunk`] has loaded.
 pub(super) fn instantiate(exercise: Exercise, lesson: Lesson) -> Option<Lesson> {
-    if exercise.is_drill() {
-        Some(GENERATE_DRILL.get()?(exercise, lesson))
-    } else {
-        Some(lesson)
+    match generator_chunk(exercise) {
+        Some(Chunk::Teaching) => (instructor_pages()?.practice_lesson)(exercise, lesson),
+        Some(_) => Some(GENERATE_DRILL.get()?(exercise, lesson)),
+        None => Some(lesson),
     }
 }
 

@@ -93,6 +93,7 @@ pub fn needs_rest_chunk(route: &Route) -> bool {
 pub fn blocking_chunk(route: &Route, needs_rest: bool, lesson: Option<&Lesson>) -> Option<Chunk> {
     let chunk = match (route, lesson) {
         (Route::TaskEditor(_) | Route::Instructors(_) | Route::Rehearse, _) => Chunk::Teaching,
+        (Route::Lab(address), _) if address.practiced_runbook().is_some() => Chunk::Teaching,
         _ if needs_rest => Chunk::Rest,
         (_, Some(lesson)) if lesson.has_typed_lines() || lesson.uses_review() => Chunk::Rest,
         (_, Some(lesson)) if needs_cluster_setup(lesson) => Chunk::Setup,

@@ -60,6 +60,7 @@ fn section(route: &Route) -> Option<&'static str> {
         Route::TaskEditor(_) | Route::Instructors(_) => Some(addresses::INSTRUCTORS),
         Route::Lab(address) | Route::Result(address) => Some(match address {
             LabAddress::Sandbox { .. } => addresses::SANDBOX,
+            _ if address.practiced_runbook().is_some() => addresses::RUNBOOKS,
             LabAddress::Lesson { exercise, .. }
                 if !exercise.is_drill() && !exercise.entry.is_repair_drill() =>
             {

@@ -38,6 +38,7 @@ pub mod panel;
 pub mod panic_page;
 pub mod platform;
 mod rehearse;
+mod runbook_practice;
 mod save_bar;
 pub mod settings;
 pub mod state;

@@ -36,6 +36,7 @@ mod platform;
 mod production;
 mod records;
 mod reference;
+mod runbook_practice;
 mod runner_fixtures;
 mod sandbox;
 mod saved_chunks;

@@ -58,7 +58,7 @@ async fn completed_activation_offers_the_review_and_the_runbook() {
         assert_contains(&text, "changePswd PRECO admin <AdminPassword>");
         assert_contains(
             &text,
-            "Version 2. This runbook was tested on HSM Dojo's simulator, not on AWS.",
+            "Version 3. This runbook was tested on HSM Dojo's simulator, not on AWS.",
         );
         assert!(!text.contains("Own-Passw0rd"), "{text}");
     }
@@ -114,6 +114,8 @@ async fn course_and_its_lessons_link_to_the_course_runbook() {
     let markdown = download(&page, "Download Markdown").await;
     for text in [page.text("main"), markdown] {
         assert_contains(&text, "Verify the HSM's identity");
+        assert_contains(&text, "This IAM policy wasn't tested on AWS.");
+        assert_contains(&text, "\"ec2:DescribeSubnets\"");
         assert_contains(&text, "--availability-zone \"$ZONE_3\"");
     }
 }
@@ -138,6 +140,26 @@ async fn runbook_keeps_values_and_check_marks_until_it_is_cleared() {
     let page = page.reload().await;
     assert!(page.find("main :checked").is_none());
     assert!(!page.text("main").contains("$(id)"));
+}
+
+#[wasm_bindgen_test]
+async fn runbook_flags_a_check_mark_on_a_step_that_has_changed() {
+    let record = r#"{"format":1,"value":{"values":{},
+        "checked":["connect","check-secrets","preflight"],"approved":{"preflight":"00000000"}}}"#;
+    let key = "hsm-dojo.1.runbook.tear-down";
+    let page = TestPage::with_record("#/runbook/tear-down", key, record).await;
+    assert_contains(&page.text("main"), "need another look: 3, 11.");
+    assert!(page.find("#runbook-check-secrets :checked").is_some());
+    assert!(page.find("#runbook-connect .runbook-changed").is_none());
+    let markdown = download(&page, "Download Markdown").await;
+    assert_eq!(markdown.matches("Needs another look").count(), 2);
+
+    page.click("Confirm step 11").await;
+    page.click_element("#runbook-take-inventory [type=checkbox]")
+        .await;
+    let page = page.reload().await;
+    assert_contains(&page.text("main"), "need another look: 3.");
+    assert!(page.find("#runbook-check-secrets :checked").is_some());
 }
 
 #[wasm_bindgen_test]

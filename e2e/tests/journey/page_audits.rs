@@ -214,6 +214,11 @@ const SCENES: &[Scene] = &[
         setup: |page| page.await_text("Related runbooks"),
     },
     Scene {
+        name: "a runbook's practice lab",
+        route: "#/lesson/practice-tear-down",
+        setup: |page| page.await_button("Check off"),
+    },
+    Scene {
         name: "the worksheet",
         route: "#/worksheet",
         setup: |page| page.await_text("Password worksheet"),

@@ -10,8 +10,8 @@ use crate::{
 /// Identifies a lab. Each address has its own URL and its own saved state.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum LabAddress {
-    /// A lesson from the catalog, or a drill. Create it with [`LabAddress::lesson`], which looks up
-    /// the preset and operating system.
+    /// A lesson from the catalog, a drill, or a runbook's practice lab. Create it with
+    /// [`LabAddress::lesson`], which looks up the preset and operating system.
     Lesson {
         /// The lesson or drill to open.
         exercise: Exercise,
@@ -55,7 +55,7 @@ impl LabAddress {
             return (custom.id()? == id).then_some(custom);
         }
 
-        let exercise = Exercise::find(id)?;
+        let exercise = Exercise::find(id).or_else(|| Exercise::find_practice(id))?;
         let Start {
             preset, flavour, ..
         } = Start::lesson(exercise, 0)?;
@@ -78,14 +78,17 @@ impl LabAddress {
 
     /// Applies the `exam` parameter of a URL query, if there is one.
     ///
-    /// Returns `None` if the parameter is invalid or is applied to a sandbox. An invalid value
+    /// Returns `None` if the parameter is invalid or is applied to an ungraded lab. An invalid value
     /// isn't ignored, because that would open the exam as a regular exercise, with hints.
     pub fn with_query(self, query: &str) -> Option<Self> {
         let Some(rest) = query.split('&').find_map(|pair| pair.strip_prefix("exam")) else {
             return Some(self);
         };
         let minutes = rest.strip_prefix('=')?.parse().ok()?;
-        if !EXAM_MINUTES.contains(&minutes) || self.id().is_none() {
+        if !EXAM_MINUTES.contains(&minutes)
+            || self.id().is_none()
+            || self.practiced_runbook().is_some()
+        {
             return None;
         }
         Some(self.with_exam(Some(minutes)))
@@ -97,6 +100,14 @@ impl LabAddress {
             exam
         } else {
             None
+        }
+    }
+
+    /// Returns the ID of the runbook, if this is its practice lab.
+    pub(crate) fn practiced_runbook(self) -> Option<&'static str> {
+        match self {
+            Self::Lesson { exercise, .. } => exercise.practiced_runbook(),
+            _ => None,
         }
     }
 

@@ -11,4 +11,6 @@ pub use route::{
     GLOSSARY, HOME, INSTRUCTORS, PRACTICE, Route, SANDBOX, TASKS, WORKSHEET, course_hash,
     runbook_hash, use_route,
 };
-pub(crate) use route::{REFERENCE, REHEARSE, RUNBOOKS, course_summary_hash, reference_hash};
+pub(crate) use route::{
+    REFERENCE, REHEARSE, RUNBOOKS, course_summary_hash, practice_hash, reference_hash,
+};

@@ -3,9 +3,9 @@
 use gloo::events::EventListener;
 use yew::prelude::*;
 
-use super::LabAddress;
+use super::{LabAddress, lesson_hash};
 use crate::{
-    course::{Course, Exercise},
+    course::{Course, Exercise, practice},
     web::browser,
 };
 
@@ -52,6 +52,11 @@ pub(crate) fn course_summary_hash(course: &Course) -> String {
 /// Returns the URL fragment of the runbook for the built-in lesson or course with this ID.
 pub fn runbook_hash(id: &str) -> String {
     format!("#/runbook/{id}")
+}
+
+/// Returns the URL fragment of the practice lab for the runbook with this ID.
+pub(crate) fn practice_hash(runbook: &str) -> String {
+    lesson_hash(&practice::id(runbook))
 }
 
 /// A page of the app, parsed from the URL fragment.
@@ -134,7 +139,10 @@ impl Route {
                 None => None,
             },
             Some(("instructors", page)) => return Self::Instructors(format!("{page}?{query}")),
-            Some(("lesson" | "result", id)) => LabAddress::lesson(id),
+            Some(("lesson", id)) => LabAddress::lesson(id),
+            Some(("result", id)) => {
+                LabAddress::lesson(id).filter(|lab| lab.practiced_runbook().is_none())
+            }
             _ => None,
         };
         let Some(lab) = lab.and_then(|lab| lab.with_query(query)) else {

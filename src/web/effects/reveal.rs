@@ -52,12 +52,17 @@ pub(crate) fn use_reveal_after(handle: &LabHandle, pane: &'static str, automatic
         && lab
             .lesson()
             .is_some_and(|it| it.steps.iter().any(|step| step.question.is_some()));
+    // A runbook's step has many commands, so the pane keeps its place while the learner runs them.
+    let keeps_place = lab.is_runbook_practice();
     let trigger = ScrollTrigger {
         step_id: lab.current_step().map(|step| step.id.clone()),
         is_complete: lab.is_complete(),
         shows_overview,
-        is_squeezed: !handle.model().notes().is_empty() && !browser::is_wide(),
-        layout: [handle.settings().value("view"), pane],
+        is_squeezed: !keeps_place && !handle.model().notes().is_empty() && !browser::is_wide(),
+        layout: [
+            handle.settings().value("view"),
+            if keeps_place { "" } else { pane },
+        ],
     };
     use_effect_with(trigger, move |_| {
         after_render(move || {

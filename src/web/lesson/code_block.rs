@@ -30,25 +30,32 @@ pub fn code_block(handle: &LabHandle, code: &str) -> Html {
             browser::focus_terminal(handle.terminal_id());
         }
     };
+    let insert = html! {
+        <Button
+            label="Insert in terminal"
+            name={format!("Insert in terminal: {code}")}
+            icon={Icon::Terminal}
+            variant={Variant::Quiet}
+            onclick={on_insert}
+        />
+    };
+    code_with_action(handle, &displayed, insert)
+}
+
+/// Renders `code` as it is, with a **Copy** button and then `action`.
+pub(crate) fn code_with_action(handle: &LabHandle, code: &str, action: Html) -> Html {
     let handle = handle.clone();
     let on_blocked = move |()| handle.dispatch(Action::Notify(CLIPBOARD_BLOCKED));
-
     html! {
         <div class="code-block">
-            <pre><code>{ for displayed.split_inclusive('\n').map(code_line) }</code></pre>
+            <pre><code>{ for code.split_inclusive('\n').map(code_line) }</code></pre>
             <div class="row">
                 // The line may wrap on screen, and pressing Enter at the wrap would run half of it.
-                if view::is_long_line(&displayed) {
+                if view::is_long_line(code) {
                     <span class="code-note">{ "Enter this as one command" }</span>
                 }
-                <CopyButton text={displayed.clone()} {on_blocked} />
-                <Button
-                    label="Insert in terminal"
-                    name={format!("Insert in terminal: {code}")}
-                    icon={Icon::Terminal}
-                    variant={Variant::Quiet}
-                    onclick={on_insert}
-                />
+                <CopyButton text={code.to_owned()} {on_blocked} />
+                { action }
             </div>
         </div>
     }

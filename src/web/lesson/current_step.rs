@@ -154,7 +154,8 @@ pub fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
 }
 
 fn progress_label(handle: &LabHandle) -> String {
-    let prefix = if handle.model().lab().is_complete() {
+    let lab = handle.model().lab();
+    let prefix = if lab.is_complete() && !lab.is_runbook_practice() {
         "Lesson complete. "
     } else {
         ""

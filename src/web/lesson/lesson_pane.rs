@@ -18,7 +18,7 @@ use crate::{
     web::{
         addresses::{self, LabAddress},
         browser,
-        elements::safe_text,
+        elements::{link, safe_text},
         state::LabHandle,
         ui::{Button, Icon, ProgressBar, Variant},
     },
@@ -58,9 +58,11 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
     let on_hint =
         on_hint(handle).filter(|_| !lab.is_unaided() && view::offered_step(lab).is_none());
 
+    let course_link = course(handle).map(|it| (it.title, addresses::course_hash(it)));
+
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Lesson">
-            { header(handle, lesson) }
+            { header(handle, &lesson.title, course_link) }
             { logins(lab) }
             <div id="lesson-body" class="lesson-body">
                 if !is_single_job {
@@ -96,7 +98,8 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
     }
 }
 
-fn header(handle: &LabHandle, lesson: &Lesson) -> Html {
+/// Renders the title and the learner's progress. `parent` is the label and URL of a link above them.
+pub(crate) fn header(handle: &LabHandle, title: &str, parent: Option<(&str, String)>) -> Html {
     let lab = handle.model().lab();
     let steps = lab.steps();
     let finished = steps
@@ -115,10 +118,8 @@ fn header(handle: &LabHandle, lesson: &Lesson) -> Html {
     html! {
         <div class="lesson-header">
             <div class="lesson-title">
-                if let Some(course) = course(handle) {
-                    <a href={addresses::course_hash(course)}>{ course.title }</a>
-                }
-                <h1>{ safe_text(&lesson.title) }</h1>
+                { parent.map(|(label, href)| link(&href, label)) }
+                <h1>{ safe_text(title) }</h1>
             </div>
             if steps.len() > 1 {
                 <div class="progress-row">

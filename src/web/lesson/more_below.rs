@@ -11,7 +11,7 @@ use crate::web::{
 const SCROLL_SHARE: f64 = 0.8;
 
 #[derive(PartialEq, Properties)]
-pub(super) struct MoreBelowProps {
+pub(crate) struct MoreBelowProps {
     /// Whether the step ends with a list of unmet conditions.
     pub has_feedback: bool,
     /// Reveals the next hint, if there is one. The step's own button is at its end.
@@ -21,7 +21,7 @@ pub(super) struct MoreBelowProps {
 /// The bar takes up its own row, so it never covers text. It's only for pointers, because keyboards
 /// and screen readers reach the rest of the step in order.
 #[function_component]
-pub(super) fn MoreBelow(props: &MoreBelowProps) -> Html {
+pub(crate) fn MoreBelow(props: &MoreBelowProps) -> Html {
     let has_more = use_state_eq(|| false);
     let setter = has_more.setter();
     use_effect_with((), move |()| {

@@ -21,11 +21,36 @@ pub const STEP_LIST_ID: &str = "all-steps";
 /// summary's if no steps are left.
 pub const STEP_FOCUS_TARGETS: [&str; 2] = ["current-step-title", "lesson-result-title"];
 
+/// Renders a step's instructions for the list.
+#[derive(Clone, Copy)]
+pub(crate) struct StepBody {
+    pub render: fn(&LabHandle, &Step) -> Html,
+    /// Whether the learner can also read a step that they haven't completed.
+    pub is_always_available: bool,
+}
+
+/// A list keeps the same renderer for as long as it's shown.
+impl PartialEq for StepBody {
+    fn eq(&self, other: &Self) -> bool {
+        self.is_always_available == other.is_always_available
+    }
+}
+
 pub fn step_list(handle: &LabHandle) -> Html {
+    let body = StepBody {
+        render: |handle, step| {
+            html! { <>{ step_instructions(handle, step) }{ explanation(handle, step) }</> }
+        },
+        is_always_available: false,
+    };
+    step_list_with(handle, body)
+}
+
+pub(crate) fn step_list_with(handle: &LabHandle, body: StepBody) -> Html {
     let steps = handle.model().lab().steps();
     let items = steps
         .into_iter()
-        .map(|(step, state)| step_item(handle, step, state));
+        .map(|(step, state)| step_item(handle, step, state, body));
     html! {
         <>
             <h2 id={STEP_LIST_ID} class="eyebrow" tabindex="-1">{ "All steps" }</h2>
@@ -105,7 +130,7 @@ fn step_instructions(handle: &LabHandle, step: &Step) -> Html {
     }
 }
 
-fn step_item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
+fn step_item(handle: &LabHandle, step: &Step, state: StepState, body: StepBody) -> Html {
     let is_current = state == StepState::Current;
     let state_suffix = match state {
         StepState::Done => ", completed",
@@ -120,9 +145,9 @@ fn step_item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
     );
 
     let mut children = Vec::new();
-    if state == StepState::Done {
+    if state == StepState::Done || (body.is_always_available && !is_current) {
         children.push(html! {
-            <CompletedStep handle={handle.clone()} id={step.id.clone()} {title} />
+            <ExpandableStep handle={handle.clone()} id={step.id.clone()} {title} {body} />
         });
     } else {
         children.push(title);
@@ -147,16 +172,23 @@ fn step_item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
 }
 
 #[derive(Clone, PartialEq, Properties)]
-struct CompletedStepProps {
+struct ExpandableStepProps {
     handle: LabHandle,
     id: String,
     title: Html,
+    body: StepBody,
 }
 
-/// An expandable completed step. Lessons can be long, so its instructions are rendered only while
-/// it's expanded.
+/// Lessons can be long, so a step's instructions are rendered only while it's expanded.
 #[function_component]
-fn CompletedStep(CompletedStepProps { handle, id, title }: &CompletedStepProps) -> Html {
+fn ExpandableStep(
+    ExpandableStepProps {
+        handle,
+        id,
+        title,
+        body,
+    }: &ExpandableStepProps,
+) -> Html {
     let is_open = use_state_eq(|| false);
     let set_open = is_open.setter();
     let ontoggle = move |event: Event| {
@@ -168,9 +200,7 @@ fn CompletedStep(CompletedStepProps { handle, id, title }: &CompletedStepProps) 
     let open_step = steps
         .into_iter()
         .find(|(step, _)| *is_open && step.id == *id);
-    let instructions = open_step.map(|(step, _)| {
-        html! { <>{ step_instructions(handle, step) }{ explanation(handle, step) }</> }
-    });
+    let instructions = open_step.map(|(step, _)| (body.render)(handle, step));
     html! {
         <details {ontoggle}>
             <summary>{ title.clone() }</summary>

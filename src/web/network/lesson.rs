@@ -11,8 +11,7 @@ use crate::{
     course::{Entry, Exercise, Lesson},
     web::{
         addresses::{self, LabAddress, Route},
-        browser,
-        deferred::{self, Chunk},
+        browser, deferred,
         elements::{button, link_button, page, text_node},
         ui::{EmptyState, Icon, Variant},
     },
@@ -121,7 +120,7 @@ impl Loader {
 }
 
 /// Returns the lesson for `route`, fetching it if necessary. Returns `Ok(None)` if the route
-/// doesn't refer to a lesson in the catalog, or if a drill's generator hasn't loaded yet.
+/// doesn't refer to a lesson in the catalog, or if the exercise's generator hasn't loaded yet.
 ///
 /// # Errors
 ///
@@ -133,7 +132,8 @@ pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
         | Route::Result(LabAddress::Lesson { exercise, .. }) => Some(*exercise),
         _ => None,
     };
-    let exercise = exercise.filter(|it| !it.is_drill() || deferred::is_loaded(Chunk::Setup));
+    let exercise =
+        exercise.filter(|it| deferred::generator_chunk(*it).is_none_or(deferred::is_loaded));
     let loader = use_mut_ref(Loader::default);
     loader.borrow_mut().set_exercise(exercise);
     let visit = loader.borrow().visit;

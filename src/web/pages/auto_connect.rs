@@ -38,7 +38,10 @@ pub(super) fn use_auto_connect(handle: &LabHandle) -> bool {
 fn is_new_practice(handle: &LabHandle) -> bool {
     // Undoing the connection would cost the learner their Unaided result.
     let lab = handle.model().lab();
-    !lab.is_exam() && !lab.is_unaided() && !storage::has_saved_state(handle.address())
+    !lab.is_exam()
+        && !lab.is_unaided()
+        && !lab.is_runbook_practice()
+        && !storage::has_saved_state(handle.address())
 }
 
 /// Checks the course's earlier lessons for the same operating system.

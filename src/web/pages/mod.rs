@@ -24,7 +24,7 @@ mod practice;
 mod reference;
 mod result;
 mod result_details;
-mod runbook;
+pub(super) mod runbook;
 mod runbooks;
 mod shortcuts;
 mod splitters;
@@ -49,7 +49,7 @@ use super::{
     addresses::{LabAddress, Route},
     storage,
 };
-use crate::course::Lesson;
+use crate::course::{Course, Lesson};
 
 /// Renders a learner page that isn't in the first download. Other routes render nothing.
 ///
@@ -61,17 +61,10 @@ pub fn deferred_page(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
         Route::Runbooks => runbooks::runbooks(),
         Route::Glossary => glossary::glossary(),
         Route::Reference(path) => html! { <reference::Reference path={path.clone()} /> },
-        // A runbook has every answer, so it's off limits during an exam on the same lesson.
-        Route::Runbook(exercise) => LabAddress::lesson(&exercise.id())
-            .map(|address| exam::redirect_during_exam(address, runbook::runbook(&exercise.id())))
-            .unwrap_or_default(),
-        Route::CourseRunbook(course) => course
-            .runbook_lessons()
-            .iter()
-            .filter_map(|entry| LabAddress::lesson(entry.id))
-            .fold(runbook::runbook(course.id), |page, address| {
-                exam::redirect_during_exam(address, page)
-            }),
+        Route::Runbook(exercise) => {
+            hide_during_exam(&exercise.id(), runbook::runbook(&exercise.id()))
+        }
+        Route::CourseRunbook(course) => hide_during_exam(course.id, runbook::runbook(course.id)),
         Route::Result(address) => page_with_lesson(*address, lesson, |lesson| {
             html! { <result::ResultPage key={&*lesson.id} lesson={Rc::clone(&lesson)} /> }
         }),
@@ -83,12 +76,29 @@ pub fn deferred_page(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
     }
 }
 
+/// A runbook has every answer, so it's off limits during an exam on any lesson that it covers.
+fn hide_during_exam(runbook: &str, page: Html) -> Html {
+    let lessons = match Course::find(runbook) {
+        Some(course) => course.runbook_lessons().iter().map(|it| it.id).collect(),
+        None => vec![runbook],
+    };
+    lessons
+        .into_iter()
+        .filter_map(LabAddress::lesson)
+        .fold(page, |page, address| {
+            exam::redirect_during_exam(address, page)
+        })
+}
+
 /// Wraps a lab's `workspace` in the exam page if `address` has a time limit.
 ///
 /// If the address refers to a task that this browser doesn't have, an error page is shown instead.
 pub fn wrap_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Html) -> Html {
     if matches!(address, LabAddress::Sandbox { .. }) {
         return workspace;
+    }
+    if let Some(runbook) = address.practiced_runbook() {
+        return hide_during_exam(runbook, workspace);
     }
     page_with_lesson(address, lesson, |lesson| {
         let page = match address.exam() {

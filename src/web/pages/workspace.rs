@@ -84,11 +84,14 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     let lesson = lab.lesson();
     let editor = deferred::instructor_pages().filter(|_| props.in_task_editor);
     let (title, left_label, left_pane) = match (lesson, editor) {
-        (Some(lesson), _) => (
-            &*lesson.title,
-            "Lesson",
-            lesson_side(&handle, lesson, &show_pane),
-        ),
+        (Some(lesson), _) => match deferred::practice_pages(lab) {
+            Some(pages) => (&*lesson.title, "Runbook", (pages.practice_pane)(&handle)),
+            None => (
+                &*lesson.title,
+                "Lesson",
+                lesson_side(&handle, lesson, &show_pane),
+            ),
+        },
         (None, Some(pages)) => ("Create a task", "Task", (pages.task_editor)(&handle)),
         (None, None) => ("Sandbox", "Preset", sandbox_pane(&handle)),
     };

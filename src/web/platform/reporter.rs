@@ -259,7 +259,9 @@ impl Reporter {
             Err(learner) => learner.as_deref(),
         };
         let lesson_id = browser::query_parameter("lesson").or_else(|| drill_for_learner(learner));
-        let address = lesson_id.and_then(|id| LabAddress::lesson(&id));
+        let address = lesson_id
+            .and_then(|id| LabAddress::lesson(&id))
+            .filter(|lab| lab.practiced_runbook().is_none());
 
         let mut reporter = Self {
             standard,

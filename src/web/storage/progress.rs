@@ -113,7 +113,7 @@ impl SavedProgress {
 
     /// Merges in a lab's progress. Returns `true` if anything changed.
     fn add_lab(&mut self, lab: &Lab) -> bool {
-        let Some(lesson) = lab.lesson() else {
+        let Some(lesson) = lab.lesson().filter(|_| !lab.is_runbook_practice()) else {
             return false;
         };
         let Some(progress) = lab.progress() else {

@@ -1,6 +1,6 @@
 //! Stores what a reader has filled in and checked off on a runbook.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Deserializer, Serialize};
 
@@ -8,7 +8,7 @@ use super::{
     BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store,
     keys::RUNBOOK_PREFIX, tab_store,
 };
-use crate::runbook::{Values, upgrade_mark};
+use crate::runbook::{RunbookStep, Values, upgrade_mark};
 
 /// A reader's place in one runbook.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,9 +17,18 @@ pub(crate) struct RunbookRecord {
     /// The IDs of the checked steps and prerequisites.
     #[serde(deserialize_with = "read_marks")]
     pub checked: BTreeSet<String>,
+    /// Each step's fingerprint when it was last checked, by ID. Older records don't have these.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub approved: BTreeMap<String, String>,
 }
 
 impl RunbookRecord {
+    /// Returns `true` if `step` is checked, but has changed since then.
+    pub fn needs_another_look(&self, step: &RunbookStep) -> bool {
+        self.checked.contains(&step.id)
+            && step.has_changed_since(self.approved.get(&step.id).map(String::as_str))
+    }
+
     /// Returns the record that all tabs share.
     pub fn read(id: &str) -> Self {
         fallback_store::read(&key(id)).unwrap_or_default()

@@ -5,9 +5,11 @@ use yew::prelude::*;
 
 use super::plain_text;
 use crate::{
+    host::MachineId,
     lab::{FIRST_TERMINAL, TerminalId},
     view::Settings,
     web::{
+        deferred,
         effects::act_and_focus,
         elements::{group, keyed, quiet_button, toggle},
         state::{Action, LabHandle},
@@ -34,14 +36,17 @@ pub fn toolbar(
         .iter()
         .map(|terminal| terminal_tab(handle, terminal.id))
         .collect();
-    let open_button = html! {
-        <Button
-            label="+"
-            name="Open another terminal"
-            title="Open another terminal on the same machine"
-            variant={Variant::Quiet}
-            onclick={act_and_focus(handle, handle.terminal_id(), Action::OpenTerminal)}
-        />
+    let open_button = match deferred::practice_pages(handle.model().lab()) {
+        Some(pages) => (pages.practice_terminals)(handle),
+        None => html! {
+            <Button
+                label="+"
+                name="Open another terminal"
+                title="Open another terminal on the same machine"
+                variant={Variant::Quiet}
+                onclick={act_and_focus(handle, handle.terminal_id(), Action::OpenTerminal)}
+            />
+        },
     };
     let switcher = [tabs, open_button];
 
@@ -77,13 +82,14 @@ pub fn toolbar(
 /// button.
 fn terminal_tab(handle: &LabHandle, terminal: TerminalId) -> Html {
     let is_selected = terminal == handle.model().active_terminal();
-    let machine = if handle.model().is_connected() {
-        "Client instance"
-    } else {
-        "Local computer"
+    let lab = handle.model().lab();
+    let machine = match lab.machine_of(terminal) {
+        MachineId::Instance => "Client instance",
+        MachineId::Laptop => "Local computer",
     };
     let label = match terminal {
         FIRST_TERMINAL => machine.to_owned(),
+        _ if lab.is_runbook_practice() => format!("{terminal}: {machine}"),
         _ => format!("Terminal {terminal}"),
     };
 

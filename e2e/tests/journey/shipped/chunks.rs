@@ -460,3 +460,21 @@ fn chunks_are_verified_with_or_without_workers_and_web_crypto() {
         page.await_text("12321");
     }
 }
+
+#[test]
+fn a_runbooks_practice_lab_loads_on_demand_and_survives_a_reload() {
+    let page = Page::open("#/runbook/tear-down");
+    page.await_button("Clear runbook");
+    page.await_chunks();
+    let has_teaching_chunk = "performance.getEntriesByType('resource')
+        .some(({ name }) => name.includes('-later-teaching-'))";
+    assert!(!page.eval::<bool>(has_teaching_chunk));
+
+    page.click("Practice in the lab");
+    page.await_button("Check off");
+    page.click("Check off");
+    page.await_text("Step 2 of 23");
+    page.reload();
+    page.await_text("Step 2 of 23");
+    page.assert_no_errors();
+}

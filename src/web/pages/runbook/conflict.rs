@@ -46,7 +46,7 @@ pub(super) fn render(sheet: &Sheet) -> Option<Html> {
                 </p>
                 <ul>
                     { for sheet.runbook.variables().into_iter().filter_map(difference) }
-                    if other.checked != draft.record.checked {
+                    if other.checked != draft.record.checked || other.approved != draft.record.approved {
                         <li>{ "The check marks differ." }</li>
                     }
                 </ul>

@@ -52,7 +52,9 @@ fn item(step: &RunbookStep, sheet: &Sheet) -> Html {
         <li>
             <button type="button" {onclick}>
                 { format!("{}. {}", step.number, step.title) }
-                if sheet.is_checked(&step.id) {
+                if sheet.needs_another_look(step) {
+                    { " (needs another look)" }
+                } else if sheet.is_checked(&step.id) {
                     <span role="img" aria-label="checked">{ " ✓" }</span>
                 }
             </button>

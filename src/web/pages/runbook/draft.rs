@@ -43,13 +43,29 @@ impl Draft {
         if checked != self.record.checked {
             self.cleared_by = (checked != marked.checked).then_some(name);
         }
-        self.store(RunbookRecord { values, checked });
+        self.store(RunbookRecord {
+            values,
+            checked,
+            approved: self.record.approved.clone(),
+        });
     }
 
     pub fn toggle(&mut self, key: &str) {
         let mut record = self.record.clone();
-        if !record.checked.remove(key) {
-            record.checked.insert(key.to_owned());
+        if record.checked.remove(key) {
+            record.approved.remove(key);
+            self.replace(record);
+        } else {
+            self.approve(key);
+        }
+    }
+
+    /// Checks a prerequisite, or a step as it's written now.
+    pub fn approve(&mut self, key: &str) {
+        let mut record = self.record.clone();
+        record.checked.insert(key.to_owned());
+        if let Some(step) = self.runbook.steps().find(|step| step.id == key) {
+            record.approved.insert(key.to_owned(), step.fingerprint());
         }
         self.replace(record);
     }

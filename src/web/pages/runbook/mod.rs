@@ -4,7 +4,7 @@ mod conflict;
 mod contents;
 mod draft;
 mod sheet;
-mod step;
+pub(crate) mod step;
 
 use std::rc::Rc;
 
@@ -14,11 +14,11 @@ use yew::prelude::*;
 use self::{draft::Draft, sheet::Sheet};
 use super::not_found;
 use crate::{
-    course::{Course, Exercise},
-    runbook::{Entry, Runbook, SIGN_OFF},
+    course::Exercise,
+    runbook::{Entry, IAM_POLICY_NOTICE, Runbook, SIGN_OFF},
     web::{
         addresses, browser,
-        elements::{button, group, link_button, marked_up, page, page_header, primary_button},
+        elements::{button, group, link_button, marked_up, page, page_header},
         lesson::CopyableCode,
         storage::RunbookRecord,
         ui::{Button, Callout, Dialog, Tone, Variant, open_dialog},
@@ -70,6 +70,10 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
                     <h2>{ "Before you start" }</h2>
                     <p>{ runbook.conventions() }</p>
                     <ul class="checklist" role="list">{ for prerequisites }</ul>
+                    if let Some(code) = runbook.iam_policy() {
+                        <p>{ IAM_POLICY_NOTICE }</p>
+                        <CopyableCode {code} />
+                    }
                     { all_values(&sheet) }
                 </section>
                 <>{ for runbook.parts.iter().map(|part| step::part_section(part, &sheet)) }</>
@@ -92,6 +96,7 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
         vec![
             header,
             conflict::render(&sheet).unwrap_or_default(),
+            changed_steps(&sheet).unwrap_or_default(),
             warning,
             actions(&sheet),
             body,
@@ -100,27 +105,42 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
     )
 }
 
+fn changed_steps(sheet: &Sheet) -> Option<Html> {
+    let numbers: Vec<_> = (sheet.runbook.steps())
+        .filter(|step| sheet.needs_another_look(step))
+        .map(|step| step.number.to_string())
+        .collect();
+    (!numbers.is_empty()).then(|| {
+        html! {
+            <Callout tone={Tone::Warning} title="This runbook has changed">
+                <p>{ format!("Your check marks are still here, but these steps need another look: {}.", numbers.join(", ")) }</p>
+            </Callout>
+        }
+    })
+}
+
 fn actions(sheet: &Sheet) -> Html {
     let id = &sheet.runbook.id;
-    let practice =
-        Course::find(id).map_or_else(|| addresses::lesson_hash(id), addresses::course_hash);
+    let practice = addresses::practice_hash(id);
     let file_name = format!("runbook-{id}.md");
     let sheet = sheet.clone();
     let on_download = Callback::from(move |_| {
-        let markdown = sheet
-            .runbook
-            .to_markdown_with(sheet.values(), &|key| sheet.is_checked(key));
+        let markdown = sheet.runbook.to_markdown_with_changes(
+            sheet.values(),
+            &|key| sheet.is_checked(key),
+            &|step| sheet.needs_another_look(step),
+        );
         browser::download(&file_name, &markdown);
     });
     let buttons = vec![
-        primary_button("Print", Callback::from(|_| browser::print())),
+        link_button(Variant::Primary, &practice, "Practice in the lab"),
+        button("Print", Callback::from(|_| browser::print())),
         button("Download Markdown", on_download),
         button(
             "Clear runbook",
             Callback::from(|_| open_dialog(CLEAR_DIALOG)),
         ),
         link_button(Variant::Quiet, addresses::WORKSHEET, "Password worksheet"),
-        link_button(Variant::Quiet, &practice, "Practice in the lab"),
     ];
     group("p", "row", buttons)
 }
@@ -148,9 +168,7 @@ fn clear_dialog(sheet: &Sheet) -> Html {
 fn all_values(sheet: &Sheet) -> Option<Html> {
     let mut variables = sheet.runbook.variables();
     variables.retain(|variable| !sheet.value(variable).trim().is_empty());
-    let code = sheet
-        .code(&Entry::Variables(variables))
-        .filter(|code| !code.is_empty())?;
+    let code = sheet.code(&Entry::Variables(variables))?;
     Some(html! {
         <details class="no-print">
             <summary>{ "Set your values in a new shell" }</summary>

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::Draft;
 use crate::{
-    runbook::{Entry, Runbook, Values, Variable},
+    runbook::{Entry, Runbook, RunbookStep, Values, Variable},
     web::{browser, elements::bool_attribute, storage::RunbookRecord},
 };
 
@@ -56,6 +56,10 @@ impl Sheet {
         self.record.checked.contains(self.runbook.mark_id(key))
     }
 
+    pub fn needs_another_look(&self, step: &RunbookStep) -> bool {
+        self.record.needs_another_look(step)
+    }
+
     pub fn code(&self, entry: &Entry) -> Option<String> {
         entry.code_with(self.values(), self.runbook.flavour)
     }
@@ -92,6 +96,7 @@ impl Sheet {
                 <input
                     type="text"
                     name={variable.name.as_str()}
+                    placeholder={variable.default_value()}
                     autocomplete="off"
                     autocapitalize="off"
                     spellcheck="false"

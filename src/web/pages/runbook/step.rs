@@ -4,11 +4,12 @@ use yew::prelude::*;
 
 use super::Sheet;
 use crate::{
-    runbook::{Entry, RunbookPart, RunbookStep},
+    runbook::{CHANGED_STEP, Entry, RunbookPart, RunbookStep},
     web::{
+        browser,
         elements::{group, marked_up, text_node},
         lesson::CopyableCode,
-        ui::{Callout, Tone},
+        ui::{Button, Callout, Tone},
     },
 };
 
@@ -26,6 +27,9 @@ pub(super) fn part_section(part: &RunbookPart, sheet: &Sheet) -> Html {
         Some(title) => html! {
             <section class="runbook-part">
                 <h2>{ text_node(title) }</h2>
+                if let Some(condition) = sheet.runbook.condition(part) {
+                    <Callout tone={Tone::Info}><p><strong>{ condition }</strong></p></Callout>
+                }
                 { for steps("h3") }
             </section>
         },
@@ -38,14 +42,48 @@ fn step_section(step: &RunbookStep, heading: &'static str, sheet: &Sheet) -> Htm
     html! {
         <section class="card runbook-step" id={element_id(step)} tabindex="-1">
             { group(heading, "runbook-title", vec![sheet.checkbox(&step.id, title)]) }
-            if let Some(caution) = step.caution() {
-                <Callout tone={Tone::Warning} title="You can't undo this step.">
-                    { paragraph(&caution) }
-                </Callout>
-            }
+            { changed_notice(step, sheet) }
+            { caution(step) }
             { step.text.as_deref().map(paragraph) }
             { for step.secrets.iter().map(|secret| paragraph(&secret.instruction())) }
             { for step.entries.iter().map(|entry| entry_html(entry, sheet)) }
+            { outcomes(step) }
+        </section>
+    }
+}
+
+fn changed_notice(step: &RunbookStep, sheet: &Sheet) -> Option<Html> {
+    if !sheet.needs_another_look(step) {
+        return None;
+    }
+    let name = format!("Confirm step {}", step.number);
+    let (id, element) = (step.id.clone(), element_id(step));
+    let sheet = sheet.clone();
+    let onclick = move |_| {
+        sheet.update(|draft| draft.approve(&id));
+        browser::focus(&element);
+    };
+    Some(html! {
+        <Callout tone={Tone::Warning} class="runbook-changed" title="Needs another look">
+            <p>{ CHANGED_STEP }</p>
+            <p class="no-print"><Button label="Confirm step" {name} {onclick} /></p>
+        </Callout>
+    })
+}
+
+pub(crate) fn caution(step: &RunbookStep) -> Option<Html> {
+    let caution = step.caution()?;
+    Some(html! {
+        <Callout tone={Tone::Warning} title="You can't undo this step.">
+            { paragraph(&caution) }
+        </Callout>
+    })
+}
+
+/// Renders the pass condition, what to do after a failure, and the link to AWS's page.
+pub(crate) fn outcomes(step: &RunbookStep) -> Html {
+    html! {
+        <>
             { step.pass_condition().map(|text| note("Passes if", &text)) }
             { step.on_failure.as_ref().map(|text| note("If it fails", text)) }
             if let Some(href) = step.guide.clone() {
@@ -56,7 +94,7 @@ fn step_section(step: &RunbookStep, heading: &'static str, sheet: &Sheet) -> Htm
                     </a>
                 </p>
             }
-        </section>
+        </>
     }
 }
 
@@ -80,6 +118,6 @@ fn note(label: &'static str, text: &str) -> Html {
     html! { <div class="runbook-note"><strong>{ label }</strong>{ paragraph(text) }</div> }
 }
 
-fn paragraph(text: &str) -> Html {
+pub(crate) fn paragraph(text: &str) -> Html {
     html! { <p>{ marked_up(text) }</p> }
 }

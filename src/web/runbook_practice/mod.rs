@@ -1,0 +1,78 @@
+//! The pane that shows a runbook beside its practice lab. It loads on demand with `Chunk::Teaching`.
+//!
+//! Its check marks are the lab's own progress, and its values come from the lab, so it never reads
+//! or writes what the reader has saved on the real runbook.
+
+mod ending;
+mod step;
+mod terminals;
+
+use yew::prelude::*;
+
+use self::ending::Ending;
+pub(super) use self::terminals::open_buttons;
+use super::{
+    addresses,
+    elements::{bool_attribute, marked_up},
+    lesson::{MoreBelow, StepBody, header, step_list_with, undo_controls},
+    state::LabHandle,
+    ui::{Callout, Tone},
+};
+use crate::{course::Step, runbook::Runbook};
+
+const OVERVIEW: &str = "This lab meets the runbook's prerequisites. Run each step, compare the \
+    output with its pass condition, and check it off. Nothing is graded, and your own values and \
+    check marks on the runbook don't change.";
+
+fn runbook(handle: &LabHandle) -> Option<Runbook> {
+    Runbook::find(handle.address().practiced_runbook()?)
+}
+
+pub(super) fn pane(handle: &LabHandle) -> Html {
+    let Some(runbook) = runbook(handle) else {
+        return Html::default();
+    };
+    let lab = handle.model().lab();
+    let link = ("Runbook", addresses::runbook_hash(&runbook.id));
+    let is_unread = bool_attribute(lab.tally().has_no_activity());
+    let body = StepBody {
+        render: listed_step,
+        is_always_available: true,
+    };
+    html! {
+        <section id="pane-lesson" tabindex="-1" class="pane pane-lesson runbook-practice" aria-label="Runbook">
+            { header(handle, &format!("Practice: {}", runbook.title), Some(link)) }
+            <div id="lesson-body" class="lesson-body">
+                <section id="overview" class="overview" aria-label="Overview" data-unread={is_unread}>
+                    <div class="prose">
+                        <p>{ OVERVIEW }</p>
+                        if let Some(warning) = &runbook.warning {
+                            <Callout tone={Tone::Warning}><p>{ marked_up(warning) }</p></Callout>
+                        }
+                    </div>
+                </section>
+                <div class="lesson-now">
+                    <span id="current-step" />
+                    <span id="step-start" />
+                    if let Some(current) = lab.current_step() {
+                        { step::current(handle, &runbook, &current.id) }
+                    } else {
+                        <Ending handle={handle.clone()} />
+                    }
+                    <span id="step-end" />
+                    <div class="lesson-outline">{ step_list_with(handle, body) }</div>
+                </div>
+            </div>
+            <MoreBelow has_feedback=false on_hint={None::<Callback<MouseEvent>>} />
+            { undo_controls(handle) }
+        </section>
+    }
+}
+
+fn listed_step(handle: &LabHandle, listed: &Step) -> Html {
+    let render = |runbook: Runbook| {
+        let found = runbook.steps().find(|it| it.id == listed.id)?;
+        Some(step::instructions(handle, &runbook, found))
+    };
+    runbook(handle).and_then(render).unwrap_or_default()
+}

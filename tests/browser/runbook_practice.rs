@@ -1,0 +1,127 @@
+//! A runbook beside its practice lab.
+
+use hsm_dojo::web::{addresses::Route, browser};
+use wasm_bindgen::JsCast;
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::support::{
+    TestPage, all_records, assert_contains, read_record, wait_for_lab, wait_for_render,
+    wait_for_text, wait_until,
+};
+
+const PRACTICE: &str = "#/lesson/practice-activate-cloudhsm-cli-linux";
+
+/// Runs each of the current step's commands.
+async fn run_step(page: &TestPage) {
+    let run = ".current-step button[aria-label^='Run: ']";
+    let blocks = page.get(".current-step").query_selector_all(run).unwrap();
+    for index in 0..blocks.length() {
+        let button: web_sys::HtmlElement = blocks.get(index).unwrap().unchecked_into();
+        button.click();
+        wait_for_render().await;
+        wait_until("the prompt", || page.is_ready()).await;
+    }
+}
+
+async fn finish_step(page: &TestPage, answers: &[&str]) {
+    run_step(page).await;
+    page.submit_all(answers).await;
+    page.click("Check off").await;
+}
+
+#[wasm_bindgen_test]
+async fn practice_runs_to_the_end_without_touching_the_runbook_or_the_progress() {
+    let key = "hsm-dojo.1.runbook.activate-cloudhsm-cli-linux";
+    let record = r#"{"format":1,"value":{"values":{"HSM_IP":"192.0.2.7"},"checked":["quit-cli"]}}"#;
+    let page = TestPage::with_record("#/runbook/activate-cloudhsm-cli-linux", key, record).await;
+    page.click_element(&format!("a[href='{PRACTICE}']")).await;
+    wait_for_lab(&page).await;
+
+    finish_step(&page, &["yes"]).await;
+    finish_step(&page, &[]).await;
+    assert_contains(&page.text(".current-step"), "HSM_IP='10.0.1.12'");
+    for _ in 0..4 {
+        finish_step(&page, &[]).await;
+    }
+    let page = page.reload().await;
+    wait_for_lab(&page).await;
+    assert_eq!(page.step_state("activate"), "current");
+    assert_eq!(page.step_state("quit-cli"), "todo");
+    assert_contains(&page.text(".current-step"), "enter Kiyomizu7 twice");
+
+    finish_step(&page, &["Own-Passw0rd", "Own-Passw0rd"]).await;
+    assert_contains(&page.text(".current-step"), "enter <AdminPassword>");
+    finish_step(&page, &["Own-Passw0rd"]).await;
+    finish_step(&page, &["Nanzenji4", "Nanzenji4"]).await;
+    finish_step(&page, &["Nanzenji4"]).await;
+    finish_step(&page, &[]).await;
+
+    wait_for_text(&page, "Practice complete").await;
+    assert_contains(&page.text(".practice-changes"), "Added user deputy");
+    assert!(page.find(".lesson-summary .review").is_some());
+    assert_eq!(read_record(key).as_deref(), Some(record));
+    for (key, _) in all_records() {
+        assert!(
+            !key.contains(".attempt.") && !key.ends_with(".progress"),
+            "{key}"
+        );
+    }
+}
+
+#[wasm_bindgen_test]
+async fn a_command_is_never_entered_as_an_answer() {
+    let page = TestPage::fresh(PRACTICE).await;
+    run_step(&page).await;
+    let before = page.output();
+    run_step(&page).await;
+    assert_eq!(page.output(), before);
+    assert_contains(&page.notes(), "isn't ready for a command");
+}
+
+#[wasm_bindgen_test]
+async fn a_terminal_opens_on_either_machine() {
+    let page = TestPage::fresh(PRACTICE).await;
+    finish_step(&page, &["yes"]).await;
+    page.click("+ Local").await;
+    page.click("+ Instance").await;
+    wait_for_text(&page, "3: Client instance").await;
+    assert_contains(&page.text(".terminal-tabs"), "2: Local computer");
+}
+
+#[wasm_bindgen_test]
+async fn a_command_runs_only_in_the_terminal_that_its_step_names() {
+    let page = TestPage::fresh("#/lesson/practice-activate-linux").await;
+    finish_step(&page, &["yes"]).await;
+    while page.step_state("test-officer") != "current" {
+        page.click("Check off").await;
+    }
+    run_step(&page).await;
+    assert_contains(&page.notes(), "belongs in another terminal");
+    assert!(!page.output().contains("cloudhsm_mgmt_util"));
+
+    page.click("Open that terminal").await;
+    run_step(&page).await;
+    wait_for_text(&page, "E2E enabled on server 0").await;
+}
+
+#[wasm_bindgen_test]
+async fn practice_has_no_result_or_exam_and_is_closed_during_one() {
+    for address in [
+        "#/result/practice-tear-down",
+        "#/lesson/practice-tear-down?exam=30",
+    ] {
+        assert!(
+            matches!(Route::parse(address), Route::Unknown(_)),
+            "{address}"
+        );
+    }
+
+    let exam = "#/lesson/activate-cloudhsm-cli-linux?exam=30";
+    let page = TestPage::fresh(exam).await;
+    page.click("Start exam").await;
+    wait_for_lab(&page).await;
+    page.close().await;
+    let page = TestPage::open(PRACTICE).await;
+    wait_for_lab(&page).await;
+    assert_eq!(browser::hash(), exam);
+}
