@@ -210,9 +210,8 @@ impl Operator {
     }
 
     fn perform(&mut self, step: &RunbookStep) -> Result<(), Stopped> {
-        let step = step.clone();
         let is_judged = step.expected.is_some() || step.entries.is_empty();
-        match self.reader.perform(&step) {
+        match self.reader.perform(step) {
             Ok(output) if is_judged || !self.has_failed(&output) => {
                 if step.id == "check-secrets" {
                     self.kept = output;
@@ -220,9 +219,9 @@ impl Operator {
                 Ok(())
             }
             Ok(output) | Err(output) => Err(Stopped {
-                step: step.id,
+                step: step.id.clone(),
                 output,
-                advice: step.on_failure.unwrap_or_default(),
+                advice: step.on_failure.clone().unwrap_or_default(),
             }),
         }
     }
@@ -232,7 +231,15 @@ impl Operator {
         let says = |advice| stopped.advice.contains(advice);
         let mut step = step.clone();
         let passwords = self.reader.new_passwords.clone();
-        if says("If `mtls` already exists") {
+        // An admin has no keys, but may have a file from an earlier runbook.
+        let leftover = ["admin.keys", "deputy.keys"].into_iter().find(|file| {
+            stopped
+                .output
+                .contains(&format!(r#"{{"outdated":"{file}"}}"#))
+        });
+        if let Some(file) = leftover.filter(|_| says("remove the file if they have none")) {
+            self.run(&format!("rm {file}"));
+        } else if says("If `mtls` already exists") {
             self.run("mv mtls mtls-old");
         } else if says("If the directory already exists, choose a new one") {
             self.reader
