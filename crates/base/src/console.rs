@@ -7,6 +7,7 @@ use crate::{
     clock::LabTime,
     crypto::{Job, keys::Hash},
     event::{Clue, ToolEvent},
+    record::Record,
     text::{Meaning, Text, escape_control},
 };
 
@@ -167,9 +168,22 @@ impl Prompt {
 pub struct Console {
     effects: Vec<Effect>,
     events: Vec<ToolEvent>,
+    record: Option<Box<Record>>,
 }
 
 impl Console {
+    /// Starts or stops adding to a record, and returns the previous one.
+    #[doc(hidden)]
+    pub fn replace_record(&mut self, record: Option<Box<Record>>) -> Option<Box<Record>> {
+        std::mem::replace(&mut self.record, record)
+    }
+
+    /// Returns the record of what's running, if anyone asked for one.
+    #[doc(hidden)]
+    pub fn record(&mut self) -> Option<&mut Record> {
+        self.record.as_deref_mut()
+    }
+
     /// Prints `text` without adding a line break. Control characters other than tabs and newlines
     /// are escaped.
     pub fn print(&mut self, text: &str) {
@@ -189,29 +203,34 @@ impl Console {
 
     /// Shows a message from the simulator itself, set apart from program output.
     pub fn notice(&mut self, text: impl Into<String>) {
-        self.effects.push(Effect::Notice(text.into()));
+        self.emit(Effect::Notice(text.into()));
     }
 
     /// Shows a notice unless the same one is already queued, so that a loop doesn't repeat it.
     pub fn notice_once(&mut self, text: impl Into<String>) {
         let notice = Effect::Notice(text.into());
         if !self.effects.contains(&notice) {
-            self.effects.push(notice);
+            self.emit(notice);
         }
     }
 
     /// Shows a notice explaining the `cause` of a tool's error. Does nothing if `cause` is `None`.
     pub fn explain(&mut self, cause: Option<String>) {
-        self.effects.extend(cause.map(Effect::Notice));
+        if let Some(cause) = cause {
+            self.notice(cause);
+        }
     }
 
     /// Tells the learner that a feature of the real tools isn't simulated.
     pub fn not_simulated(&mut self, text: impl Into<String>) {
-        self.effects.push(Effect::NotSimulated(text.into()));
+        self.emit(Effect::NotSimulated(text.into()));
     }
 
     /// Queues an effect for the front end. Consecutive [`Effect::Print`]s are merged into one.
     pub fn emit(&mut self, effect: Effect) {
+        if let Some(record) = &mut self.record {
+            record.add_effect(&effect);
+        }
         match (self.effects.last_mut(), effect) {
             (Some(Effect::Print(last)), Effect::Print(text)) => {
                 for span in text.0 {
@@ -240,6 +259,9 @@ impl Console {
 
     /// Records an event so that the lesson can check its goals and trigger coaching messages.
     pub fn report(&mut self, event: ToolEvent) {
+        if let Some(record) = &mut self.record {
+            record.add_event(&event);
+        }
         self.events.push(event);
     }
 

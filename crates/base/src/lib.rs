@@ -26,6 +26,8 @@ pub mod diagnosis;
 pub mod event;
 pub mod program;
 pub mod reason;
+#[doc(hidden)]
+pub mod record;
 pub mod replay;
 pub mod saved;
 pub mod text;

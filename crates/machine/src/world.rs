@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 
 use crate::{
     Flavour, InstalledProgram, LINUX_CODE, Machine, MachineId, OTHER_CODE, Package, ProgramCode,
-    Service, WINDOWS_CODE, programs::registry::INSTALLED,
+    Service, WINDOWS_CODE, kernel::installed, programs::registry::INSTALLED,
 };
 
 /// The state that all terminals share: the machines, the clock, and anything the simulator adds.
@@ -109,6 +109,15 @@ impl Extension {
         accounts: &[],
         key_file: "key.pem",
     };
+
+    /// Returns `true` if `name` is a simulated program or built-in on either operating system.
+    #[doc(hidden)]
+    pub fn simulates(&self, name: &str) -> bool {
+        Flavour::ALL.into_iter().any(|flavour| {
+            installed::is_built_in(flavour, name)
+                || installed::find(self, name, flavour, MachineId::Laptop, false).is_some()
+        })
+    }
 
     /// Returns this crate's programs, followed by the extension's.
     pub(crate) fn installed(&self) -> impl Iterator<Item = &'static InstalledProgram> + use<> {

@@ -11,6 +11,9 @@ impl Lab {
         while self.session(id).is_some_and(|session| session.is_paused()) {
             // Only programs see the real time. Goals have to be the same in a replay.
             self.state.world.real_time = None;
+            if console.record().is_some() {
+                self.wait_for_aws();
+            }
             self.between_commands(id, console);
             self.state.world.real_time = self.real_time;
             if let Some(session) = self.state.sessions.get_mut(&id) {

@@ -14,6 +14,7 @@ mod between_commands;
 mod blocking;
 mod chunked;
 pub mod chunks;
+mod command_record;
 mod copy_mistakes;
 mod custom_lesson;
 mod damage;
@@ -50,6 +51,7 @@ use dojo_base::{
     console::Console,
     crypto::{Job, JobOutput},
     event::ToolEvent,
+    record::Record,
 };
 use dojo_cluster::assets::Certificates;
 pub use dojo_cluster::cloud::Fault;
@@ -112,6 +114,8 @@ pub struct Lab {
     run_job: Option<fn(&Job) -> JobOutput>,
     /// The events since the last [`Lab::collect_events`], or `None` if no one has asked for them.
     events: Option<Vec<ToolEvent>>,
+    /// What has run since [`Lab::restart_record`]. The console holds it during an input.
+    record: Option<Box<Record>>,
 }
 
 impl Lab {
@@ -158,6 +162,7 @@ impl Lab {
             run_job: RUN_JOB,
             failures: FailureLog::default(),
             events: None,
+            record: None,
         }
     }
 

@@ -268,7 +268,8 @@ impl Lab {
         world.certificates.clone_from(&self.certificates);
         world.real_time = self.real_time;
         let had_token = has_token(session, world);
-        session.pause_between_commands(self.lesson.is_some());
+        session.pause_between_commands(self.lesson.is_some() || self.record.is_some());
+        console.replace_record(self.record.take());
 
         match input {
             Input::Line(_) | Input::Show(_) if prompt.is_none() => {
@@ -325,6 +326,7 @@ impl Lab {
         }
 
         self.run_remaining_commands(id, console);
+        self.record = console.replace_record(None);
         self.state.world.certificates = None;
         self.state.world.real_time = None;
         let lacks_token = |session| !has_token(session, self.world());

@@ -18,7 +18,7 @@ use crate::{
 const STATUS_NOT_EXECUTABLE: i32 = 126;
 
 /// The exit status of a command that wasn't found.
-pub(super) const STATUS_NOT_FOUND: i32 = 127;
+pub(crate) const STATUS_NOT_FOUND: i32 = 127;
 
 /// The length limit for one component of a path.
 const NAME_BYTES_MAX: usize = 255;

@@ -31,6 +31,9 @@ impl Session {
         f: impl FnOnce(&mut Program, &mut ProgramContext) -> T,
     ) -> Option<T> {
         let index = self.processes.index(id)?;
+        if let Some(record) = console.record() {
+            record.enter(id);
+        }
         let location = self.location(id, world);
         let (variables, derived) = self.variables(id, world);
         let version = BashVersion::on(world.machine(location.machine));

@@ -43,7 +43,11 @@ impl Session {
             });
             return false;
         }
+        let count = stages.len();
         self.start(Some(parent), stages, clear_env, world);
+        if let Some(record) = console.record() {
+            self.record_fork(parent, count, record);
+        }
         true
     }
 
@@ -159,6 +163,10 @@ impl Session {
         world: &dyn World,
         console: &mut Console,
     ) {
+        if let Some(record) = console.record() {
+            record.enter(id);
+            record.finish(0, status);
+        }
         self.report_skipped_traps(id, console);
         self.report_script_status(id, status, world, console);
         self.discard_pending_output(id, world, console);

@@ -4,7 +4,8 @@
 //! processes, moves bytes through pipes, serves file requests, and propagates exit statuses. This
 //! file handles input, [`scheduler`] runs the processes in the order that [`priority`] picks,
 //! [`lifecycle`] starts and removes them, [`pipelines`] handles full and closed pipes, [`signals`]
-//! delivers Ctrl-C, [`pauses`] stops between commands, and [`status`] has the read-only queries.
+//! delivers Ctrl-C, [`pauses`] stops between commands, [`recording`] keeps track of what ran, and
+//! [`status`] has the read-only queries.
 //!
 //! After each input, the session runs until every program is idle or its [`budget`] is spent. If
 //! there's work left, it asks to be woken immediately, which gives the front end a chance to render
@@ -16,6 +17,7 @@ mod lifecycle;
 mod pauses;
 mod pipelines;
 mod priority;
+mod recording;
 mod scheduler;
 mod signals;
 mod status;

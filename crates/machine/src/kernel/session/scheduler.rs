@@ -346,6 +346,9 @@ impl Session {
         world: &mut dyn World,
         console: &mut Console,
     ) {
+        if let Event::Line(line) = &event {
+            self.record_line(id, line, world, console);
+        }
         self.run_in_process(id, world, console, |program, context| {
             deliver(event, program, context)
         });

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use dojo_base::SIMULATOR;
+use dojo_base::{SIMULATOR, record::Kind};
 
 use super::{
     Expander, Halt, Shell, Version,
@@ -11,6 +11,7 @@ use super::{
     command_words::{check_subscripts, expand_assignments, expand_words, warn_about_array_order},
     frame::Frame,
     interpreter::{FRAMES_MAX, Flow},
+    recording,
     script::{Assignment, CommandStep, Script},
     variables::Variable,
 };
@@ -49,6 +50,10 @@ impl Shell {
         let variables = expand_assignments(&mut expander, &command.assignments, words.is_empty())?;
         let substitutions_used = expander.substitutions_used;
         self.bash.is_expanding_words = false;
+        recording::describe(context, |recorded| {
+            recorded.words.clone_from(&words);
+            recorded.assignments.clone_from(&variables);
+        });
         if self.bash.has_option('x') {
             self.trace(&variables, &words, context);
         }
@@ -155,6 +160,7 @@ impl Shell {
         streams: Streams,
         context: &mut ProgramContext,
     ) {
+        recording::describe(context, |recorded| recorded.kind = Kind::Call);
         let arguments = invocation.arguments.to_vec();
         let mut frame = Frame::restoring(body, std::mem::replace(&mut context.streams, streams));
         frame.saved_arguments = Some(std::mem::replace(&mut self.bash.arguments, arguments));

@@ -145,7 +145,9 @@ impl Shell {
     /// Applies `set -e` without running the `ERR` trap or checking for a condition.
     pub(super) fn exit_immediately(&mut self, status: i32, context: &mut ProgramContext) {
         if self.bash.is_interactive() {
-            context.console.notice(INTERACTIVE_ERREXIT);
+            if !self.record_exit(context) {
+                context.console.notice(INTERACTIVE_ERREXIT);
+            }
             return self.abort(status, context);
         }
         self.status = status;

@@ -200,13 +200,18 @@ impl Frame {
         }
     }
 
-    /// Returns `true` if the step that ran last is part of a condition.
-    pub fn is_in_condition(&self) -> bool {
+    /// Returns the steps of the outermost condition around the step that ran last.
+    pub fn current_condition(&self) -> Option<&Range<usize>> {
         let last = self.next.saturating_sub(1);
-        // Scripts in older saves have no `Step::Condition`.
         self.condition
             .as_ref()
-            .is_some_and(|steps| steps.contains(&last))
+            .filter(|steps| steps.contains(&last))
+    }
+
+    /// Returns `true` if the step that ran last is part of a condition.
+    pub fn is_in_condition(&self) -> bool {
+        // Scripts in older saves have no `Step::Condition`.
+        self.current_condition().is_some()
             || matches!(self.script.get(self.next), Some(Step::JumpUnless(..)))
     }
 

@@ -37,6 +37,7 @@ impl Shell {
             if context.launch.is_some() || self.bash.pending_read.is_some() {
                 return Outcome::Running;
             }
+            self.record_status(context);
             if self.join_readers(context) {
                 return Outcome::Running;
             }
@@ -99,6 +100,7 @@ impl Shell {
                 Step::Group(..) | Step::Test(_) | Step::CheckStatus | Step::Arithmetic(_)
             );
         self.report_untraced(&step, context);
+        self.record_step(&step, context);
         let depth = self.bash.frames.len();
         let had_error_trap = self.has_error_trap();
         let random = self.bash.random;

@@ -38,6 +38,7 @@ mod predefined;
 mod process;
 mod prompt;
 pub mod quoting;
+mod recording;
 mod recovery;
 mod redirections;
 mod regex;

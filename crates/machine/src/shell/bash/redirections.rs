@@ -2,7 +2,7 @@
 
 use dojo_base::{event::ToolEvent, reason::Reason};
 
-use super::{Expander, Halt, Shell, Version};
+use super::{Expander, Halt, Shell, Version, recording};
 use crate::{
     files::FileError,
     kernel::{
@@ -54,6 +54,7 @@ impl Shell {
                     let Some(path) = expand_target(&mut expander, file)? else {
                         return Ok(None);
                     };
+                    recording::describe(expander.context, |it| it.inputs.push(path.clone()));
                     if path == "/dev/stdin" {
                         if let Source::Pipe(pipe) = streams.input
                             && expander.context.pipes.has_read_from_file(pipe)
@@ -84,6 +85,7 @@ impl Shell {
                     let Some(path) = expand_target(&mut expander, file)? else {
                         return Ok(None);
                     };
+                    recording::describe(expander.context, |it| it.outputs.push(path.clone()));
                     let sink = match path.as_str() {
                         "/dev/stdout" => Ok(streams.output.clone()),
                         "/dev/stderr" => Ok(streams.errors.clone()),
@@ -129,10 +131,12 @@ impl Shell {
                         text.clone()
                     };
                     expander.context.console.report(ToolEvent::HereDocument);
+                    recording::describe(expander.context, |it| it.document.clone_from(&text));
                     streams.input = open_text(text, expander.context);
                 }
                 Redirection::HereString(word) => {
                     let text = expander.expand_here_string(word)? + "\n";
+                    recording::describe(expander.context, |it| it.document.clone_from(&text));
                     streams.input = open_text(text, expander.context);
                 }
             }

@@ -27,7 +27,7 @@ impl Shell {
     /// Returns `None` if there's nothing to do.
     pub(super) fn handle_failure(&mut self, context: &mut ProgramContext) -> Option<Flow> {
         let applies = std::mem::take(&mut self.bash.errexit_applies);
-        if !applies || self.status == 0 {
+        if !applies || self.status == 0 || self.defers_failure(context) {
             return None;
         }
         self.warn_about_error_trap_count(context);

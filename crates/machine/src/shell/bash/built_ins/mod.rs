@@ -370,6 +370,10 @@ impl Shell {
 
         // The operating system keeps only the low byte of an exit status.
         self.status = (status & 0xff) as i32;
+        if self.record_exit(context) {
+            self.abort(self.status, context);
+            return Flow::Continue;
+        }
         Flow::Exit
     }
 

@@ -1,0 +1,41 @@
+//! Keeps a record of what a terminal runs, for a rehearsal.
+
+use dojo_base::record::Record;
+use dojo_cluster::service::Account;
+
+use super::{Lab, TerminalId};
+
+impl Lab {
+    /// Starts a new record, and returns the previous one. All of a record's input must go to the
+    /// same terminal. While there's a record, the lab waits for AWS between a script's commands.
+    #[doc(hidden)]
+    pub fn restart_record(&mut self) -> Record {
+        *self.record.replace(Box::default()).unwrap_or_default()
+    }
+
+    /// Returns what has run since [`Self::restart_record`].
+    #[doc(hidden)]
+    pub fn command_record(&self) -> Option<&Record> {
+        self.record.as_deref()
+    }
+
+    /// Enters the first `lines` of a Bash command all at once. Returns `false`, and does nothing,
+    /// unless the terminal is at Bash's prompt.
+    #[doc(hidden)]
+    pub fn type_ahead(&mut self, terminal: TerminalId, lines: &str) -> bool {
+        let session = self.state.sessions.get_mut(&terminal);
+        session.is_some_and(|session| session.type_ahead(lines))
+    }
+
+    /// Advances the clock until AWS has finished what it's doing.
+    #[doc(hidden)]
+    pub fn wait_for_aws(&mut self) {
+        // Finishing one change can start another, such as the backup of a deleted HSM.
+        for _ in 0..3 {
+            let Some(due) = self.world().account().and_then(Account::last_due_time) else {
+                break;
+            };
+            self.set_clock(due);
+        }
+    }
+}
