@@ -71,7 +71,7 @@ pub struct Command {
     pub outputs: Vec<String>,
     /// The expanded here-document or here-string.
     pub document: String,
-    /// The words, values, and redirections before expansion, or a tool's whole line.
+    /// The assignments, words, and redirections before expansion, or a tool's whole line.
     pub source: String,
     /// The line within what was typed, or within what defined `function`, counting from 1. It's
     /// `None` for text from anywhere else, such as a file or `eval`.

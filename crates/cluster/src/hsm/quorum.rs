@@ -102,7 +102,7 @@ impl MValues {
         }
     }
 
-    fn set(&mut self, service: Service, value: u32) {
+    pub(super) fn set(&mut self, service: Service, value: u32) {
         match service {
             Service::Users => self.users = value,
             Service::Quorum => self.quorum = value,

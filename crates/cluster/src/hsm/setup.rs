@@ -10,7 +10,7 @@ use dojo_base::clock::LabTime;
 
 use super::{
     AuditLog, AuditResponse, Card, Client, FIRST_SESSION, Hsm, HsmError, Opcode, Operation,
-    PublicKey, SETUP_SESSION, Session, User, UserType,
+    PublicKey, SETUP_SESSION, Service, Session, User, UserType,
     perform::{AuditSubject, audit_identity},
 };
 use crate::secret::Secret;
@@ -68,6 +68,12 @@ impl Hsm {
         };
         user.register_quorum_key(key);
         true
+    }
+
+    /// Sets a service's M value without checking that there are enough approvers.
+    #[doc(hidden)]
+    pub fn require_approvals(&mut self, service: Service, count: u32) {
+        self.m_values.set(service, count);
     }
 
     /// Creates a new HSM as if restored from a backup of this one

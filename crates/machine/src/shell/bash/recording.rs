@@ -142,8 +142,14 @@ fn outline(step: &Step, frame: &Frame) -> Option<Command> {
 }
 
 fn source(step: &CommandStep) -> String {
-    let values = step.assignments.iter().map(|it| it.value.as_str());
-    let parts: Vec<_> = values
+    let assignments: Vec<_> = step
+        .assignments
+        .iter()
+        .map(|it| format!("{}={}", it.name, it.value))
+        .collect();
+    let parts: Vec<_> = assignments
+        .iter()
+        .map(String::as_str)
         .chain(step.words.iter().map(String::as_str))
         .chain(step.redirections.iter().filter_map(target))
         .collect();

@@ -103,7 +103,7 @@ pub fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             delete_hsm(world, &address)?;
             configure_client(world, 1)
         }
-        Stage::KeyStore => create_key_store(world),
+        Stage::KeyStore => create_key_store(world, "payments", "password1"),
         Stage::KeyStoreConnected => {
             let store = &world.account()?.key_stores.first()?.id;
             let request = json!({ "CustomKeyStoreId": store });
@@ -143,12 +143,13 @@ fn configure_client(world: &mut World, count: usize) -> Option<()> {
     Some(())
 }
 
-fn create_key_store(world: &mut World) -> Option<()> {
+/// Creates a disconnected key store for the current cluster. `password` is for `kmsuser`.
+pub fn create_key_store(world: &mut World, name: &str, password: &str) -> Option<()> {
     let request = json!({
-        "CustomKeyStoreName": "payments",
+        "CustomKeyStoreName": name,
         "CloudHsmClusterId": world.cluster.current().id(),
         "TrustAnchorCertificate": world.cluster.current().trust_anchor(),
-        "KeyStorePassword": "password1",
+        "KeyStorePassword": password,
     });
     call(world, Service::Kms, "CreateCustomKeyStore", &request)
 }
