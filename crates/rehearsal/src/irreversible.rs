@@ -1,44 +1,34 @@
 //! Recognizes commands that can't be undone on a real cluster.
 
-pub(super) fn reason(command: &str) -> Option<&'static str> {
-    [
-        (
-            regex!(r"\bcreate-cluster\b"),
-            "You can't change a cluster's mode or subnets later.",
-        ),
-        (
-            regex!(r"\binitialize-cluster\b"),
-            "You can't replace the cluster's certificate or trust anchor later.",
-        ),
-        (
-            regex!(r"\bcluster activate\b|\bchangePswd PRECO\b"),
-            "Activation happens once, and AWS can't recover the password.",
-        ),
-        (
-            regex!(r"\bdelete-(cluster|hsm)\b"),
-            "Once the last HSM is deleted, the keys exist only in backups.",
-        ),
-        (
-            regex!(r"\bdelete-backup\b"),
-            "A deleted backup is gone permanently after seven days.",
-        ),
-        (
-            regex!(r"\buser delete\b|\bdeleteUser\b"),
-            "You lose a deleted user and any keys that they own.",
-        ),
-        (
-            regex!(r"\bkey delete\b|\bdeleteKey\b"),
-            "You can recover a deleted key only from a backup.",
-        ),
-        (
-            regex!(r"\bset-quorum-value\b|\bsetMValue\b"),
-            "Changing the quorum again requires that many approvals.",
-        ),
-        (
-            regex!(r"^(sudo )?(rm|del|shred) .*\.key\b"),
-            "You can't recover a deleted key file without a copy.",
-        ),
-    ]
-    .into_iter()
-    .find_map(|(pattern, reason)| pattern.is_match(command).then_some(reason))
+use crate::invocation::Invocation;
+
+/// `is_in_tool` is `true` for a line that's typed at an HSM tool's prompt.
+pub(crate) fn reason(call: &Invocation, is_in_tool: bool) -> Option<&'static str> {
+    let is_key_file = |word: &String| word.rsplit_once('.').is_some_and(|(_, it)| it == "key");
+    if ["rm", "del", "shred"].contains(&call.program()) && call.arguments().iter().any(is_key_file)
+    {
+        return Some("You can't recover a deleted key file without a copy.");
+    }
+    if !(is_in_tool || call.is_cloudhsm()) || call.has_any(&["help", "--help", "-h"]) {
+        return None;
+    }
+    Some(if call.is_api("create-cluster") {
+        "You can't change a cluster's mode or subnets later."
+    } else if call.is_api("initialize-cluster") {
+        "You can't replace the cluster's certificate or trust anchor later."
+    } else if call.has_pair("cluster", "activate") || call.has_pair("changePswd", "PRECO") {
+        "Activation happens once, and AWS can't recover the password."
+    } else if call.is_api("delete-cluster") || call.is_api("delete-hsm") {
+        "Once the last HSM is deleted, the keys exist only in backups."
+    } else if call.is_api("delete-backup") {
+        "A deleted backup is gone permanently after seven days."
+    } else if call.has_pair("user", "delete") || call.has("deleteUser") {
+        "You can recover a deleted user only from a backup."
+    } else if call.has_pair("key", "delete") || call.has("deleteKey") {
+        "You can recover a deleted key only from a backup."
+    } else if call.has_any(&["set-quorum-value", "setMValue"]) {
+        "Changing the quorum again requires that many approvals."
+    } else {
+        return None;
+    })
 }

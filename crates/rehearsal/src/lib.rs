@@ -14,6 +14,8 @@ macro_rules! regex {
 }
 
 mod document;
+mod invocation;
+mod irreversible;
 mod offers;
 mod outcome;
 mod placeholders;
@@ -21,6 +23,7 @@ mod rehearsal;
 mod report;
 mod run;
 mod secrets;
+mod spelling;
 mod start;
 mod syntax;
 

@@ -13,7 +13,7 @@ use dojo_world::host::{Preset, World};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Correction, Document, Kind, Outcome, Placeholder, Status, Step,
+    Correction, Document, Kind, Outcome, Placeholder, Status, Step, document,
     offers::Offer,
     placeholders::Placeholders,
     run::{State, StepRecord, StepRun},
@@ -42,6 +42,20 @@ pub struct Plan {
     pub values: Values,
     /// What was done with each step so far.
     pub actions: Vec<Action>,
+}
+
+impl Plan {
+    /// Returns the actions by [`Step::offset`], for a plan from the first release that had
+    /// rehearsals. Returns `None` if there are too many for that release to have written them.
+    pub fn original_actions(&self) -> Option<BTreeMap<usize, Action>> {
+        let offsets = document::original_offsets(&self.source);
+        (self.actions.len() <= offsets.len()).then(|| {
+            offsets
+                .into_iter()
+                .zip(self.actions.iter().copied())
+                .collect()
+        })
+    }
 }
 
 /// Why a step couldn't be attempted. The rehearsal is unchanged.
@@ -185,7 +199,11 @@ impl Rehearsal {
     }
 
     pub(crate) fn mask(&self, text: &str) -> String {
-        secrets::mask(text, &self.plan.values, &self.placeholders)
+        secrets::mask(
+            &self.state().secrets.mask(text),
+            &self.plan.values,
+            &self.placeholders,
+        )
     }
 
     /// Returns the lab after the last finished step.
@@ -223,7 +241,18 @@ impl Rehearsal {
             .filter_map(|index| self.placeholders.by_step.get(index))
             .flatten()
             .filter(|key| seen.insert(*key))
+            .filter(|key| {
+                !self.placeholders.near_misses.contains(*key) || self.plan.values.contains_key(*key)
+            })
             .filter_map(|key| self.placeholders.public.get(key))
+            .collect()
+    }
+
+    /// Returns the variables that the runbook never sets, but that resemble one that it does. They
+    /// aren't placeholders unless you [give them a value](Self::set_value).
+    pub fn misspelled_variables(&self) -> Vec<&Placeholder> {
+        let keys = self.placeholders.near_misses.iter();
+        keys.filter_map(|key| self.placeholders.public.get(key))
             .collect()
     }
 
@@ -245,12 +274,12 @@ impl Rehearsal {
     }
 
     fn offer_for(&self, placeholder: &Placeholder) -> Option<Offer> {
-        Offer::of(
-            self.placeholders
-                .by_key
-                .get(&placeholder.key())
-                .unwrap_or(placeholder),
-        )
+        let key = placeholder.key();
+        if self.placeholders.by_key.contains_key(&key) {
+            self.placeholders.offer(&key)
+        } else {
+            Offer::of(placeholder)
+        }
     }
 
     /// Returns the lab's own value, if the resource exists yet.
@@ -344,14 +373,37 @@ impl Rehearsal {
         self.plan.actions.get(self.position()).copied()
     }
 
+    /// Returns the plan's actions by [`Step::offset`], which is how to save them. A later release
+    /// might find other steps, and that would shift their indexes.
+    pub fn actions_by_offset(&self) -> BTreeMap<usize, Action> {
+        let offsets = self.steps().iter().map(Step::offset);
+        offsets.zip(self.plan.actions.iter().copied()).collect()
+    }
+
+    /// Starts over with saved actions, which become [pending](Self::pending_action).
+    pub fn restore_actions(&mut self, actions: &BTreeMap<usize, Action>) {
+        self.rewind(0);
+        let steps = &self.document.steps;
+        for (index, step) in steps.iter().enumerate() {
+            let Some((offset, action)) = actions.range(step.offset()..).next() else {
+                break;
+            };
+            // A step can replace a manual one, whose offset was the end of the same instruction.
+            let is_own = *offset == step.offset()
+                || steps
+                    .get(index + 1)
+                    .is_none_or(|next| *offset < next.offset());
+            self.plan.actions.push(if is_own {
+                *action
+            } else {
+                default_action(step)
+            });
+        }
+    }
+
     /// Returns what to do with the next step unless the user says otherwise, or `None` at the end.
     pub fn default_action(&self) -> Option<Action> {
-        let step = self.steps().get(self.position())?;
-        Some(if step.is_on_request {
-            Action::Skip
-        } else {
-            Action::Run
-        })
+        self.steps().get(self.position()).map(default_action)
     }
 
     /// Runs or skips the next step, if there is one.
@@ -413,6 +465,14 @@ impl Rehearsal {
             .filter(|span| span.meaning == Meaning::Output)
             .map(|span| span.text.as_str())
             .collect()
+    }
+}
+
+const fn default_action(step: &Step) -> Action {
+    if step.is_on_request {
+        Action::Skip
+    } else {
+        Action::Run
     }
 }
 

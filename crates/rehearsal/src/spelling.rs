@@ -12,11 +12,11 @@ pub(crate) fn is_near(one: &str, other: &str) -> bool {
     }
     let (one, other) = (key(one), key(other));
     let typos = if one.len().min(other.len()) < 8 { 1 } else { 2 };
-    strsim::osa_distance(&one, &other) <= typos
+    one.len().abs_diff(other.len()) <= typos && strsim::osa_distance(&one, &other) <= typos
 }
 
 /// Returns `true` for members of a series, such as `officer1` and `officer2`.
-pub(super) fn is_series(one: &str, other: &str) -> bool {
+pub(crate) fn is_series(one: &str, other: &str) -> bool {
     fn stem(name: &str) -> &str {
         match name.rsplit_once(['_', '-']) {
             Some((stem, suffix)) if suffix.len() == 1 => stem,

@@ -1,6 +1,10 @@
 //! `hsm-dojo rehearse`.
 
-use crate::support::{native::NativeEnv, root};
+use std::collections::BTreeSet;
+
+use dojo_cluster::secret::Salt;
+
+use crate::support::{effort, native::NativeEnv, root};
 
 #[test]
 fn exit_status_tells_the_results_apart() {
@@ -87,4 +91,88 @@ fn the_manuals_example_prints_its_report() {
     let runbook = fenced("markdown");
     let script = format!("cat > add-user.md <<'END'\n{runbook}END\n{}", &command[2..]);
     assert_eq!(NativeEnv::new().bash(&script).stdout, report);
+}
+
+/// Returns a statement that's nested up to `depth` deep. `functions` gets any that it defines.
+fn statement(
+    random: &mut impl FnMut(usize) -> usize,
+    depth: usize,
+    functions: &mut Vec<String>,
+) -> String {
+    const COMMANDS: [&str; 6] = [
+        "cloudhsm-cli user list",
+        "cloudhsm-cli user create --username payments --role crypto-user --password Made-up-1",
+        "cloudhsm-cli user delete --username bob --role crypto-user",
+        "cloudhsm-cli user delete --username nobody --role crypto-user",
+        "echo working",
+        "test -d /nowhere",
+    ];
+    const FORMS: [&str; 11] = [
+        "@ || true",
+        "{ @; } || @",
+        "{ @; } && @",
+        "@ || exit 1",
+        "if @; then @; fi",
+        "if ! { @; }; then @; else @; fi",
+        "for round in 1 2; do @; done",
+        "while @; do @; break; done",
+        "{ @; @; }",
+        "( @; @ )",
+        "call",
+    ];
+    if depth == 0 || random(4) == 0 {
+        return COMMANDS[random(COMMANDS.len())].to_owned();
+    }
+    let form = FORMS[random(FORMS.len())];
+    if form == "call" {
+        let body = [(); 2]
+            .map(|()| statement(random, depth - 1, functions))
+            .join("\n");
+        let name = format!("step{}", functions.len());
+        functions.push(format!("{name}() {{\n{body}\n}}\n"));
+        return name;
+    }
+    let mut parts = form.split('@');
+    let first = parts.next().unwrap().to_owned();
+    parts.fold(first, |text, part| {
+        text + &statement(random, depth - 1, functions) + part
+    })
+}
+
+#[test]
+fn the_verdict_on_a_script_agrees_with_real_bash() {
+    let mut verdicts = BTreeSet::new();
+    for seed in effort::quick_sample((0..40).collect::<Vec<u64>>(), 8) {
+        let mut draws = 0;
+        let mut random = |bound: usize| {
+            draws += 1;
+            usize::from(Salt::from_seed(seed).random_bytes(&draws.to_string())[0]) % bound
+        };
+        let mut functions = Vec::new();
+        let body = [(); 2]
+            .map(|()| statement(&mut random, 3, &mut functions))
+            .join("\n");
+        let script = format!(
+            "#!/bin/bash\nset -e\nexport CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345\n\
+             cloudhsm-cli user list\n{}{body}\n",
+            functions.concat()
+        );
+        let output = NativeEnv::new().bash(&format!(
+            r#"cat > real.sh <<'END'
+{script}END
+            sed 's,cloudhsm-cli,/opt/cloudhsm/bin/&,g' real.sh > rehearsed.sh
+            hsm-dojo init lab --preset active-cluster > /dev/null
+            hsm-dojo install tools --state lab > /dev/null
+            hsm-dojo rehearse rehearsed.sh --state lab --dry-run >&2; echo -n $?
+            PATH=$PWD/tools:$PATH bash real.sh > /dev/null 2>&1 && echo -n 0 || echo -n 1"#
+        ));
+        assert!(
+            ["00", "11"].contains(&&*output.stdout),
+            "{}\n{script}\n{}",
+            output.stdout,
+            output.stderr
+        );
+        verdicts.insert(output.stdout);
+    }
+    assert_eq!(verdicts.len(), 2);
 }

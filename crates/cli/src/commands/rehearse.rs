@@ -139,6 +139,7 @@ fn set_values(rehearsal: &mut Rehearsal, assignments: &[String]) -> Result<(), F
     let placeholders: Vec<_> = rehearsal
         .placeholders(rehearsal.indexes())
         .into_iter()
+        .chain(rehearsal.misspelled_variables())
         .cloned()
         .collect();
     for assignment in assignments {

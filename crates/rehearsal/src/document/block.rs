@@ -10,7 +10,7 @@ use super::{
     shape,
     vocabulary::{self, Target},
 };
-use crate::syntax::{self, Invocation};
+use crate::{invocation::Invocation, syntax};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Command {
@@ -46,6 +46,20 @@ impl Command {
     pub fn is_cloudhsm(&self) -> bool {
         matches!(self.target, Target::Tool(_))
             || self.invocations().iter().any(Invocation::is_cloudhsm)
+    }
+
+    /// Returns `true` if the command starts by saving or testing the previous one's exit status.
+    pub fn tests_status(&self) -> bool {
+        let first = syntax::invocations(self.text.lines().next().unwrap_or_default())
+            .into_iter()
+            .next();
+        first.is_some_and(|call| {
+            let is_test = ["[", "[[", "case", "test"].contains(&call.program());
+            let values = call.assignments.iter().map(|(_, value)| value);
+            values
+                .chain(call.words.iter().filter(|_| is_test))
+                .any(|it| it == "$?")
+        })
     }
 
     pub fn connects(&self) -> bool {
@@ -167,6 +181,9 @@ pub(super) fn classify(code: &str, info: &str, follows_output_cue: bool) -> (Kin
         _ if (is_shell || is_plain) && is_known(first) => (Kind::Commands, follows_output_cue),
         _ if (is_shell || is_plain) && opens_group(first, lines.clone().nth(1)) => {
             (Kind::Commands, false)
+        }
+        _ if (is_shell || is_plain) && syntax::functions(first).next().is_some() => {
+            (Kind::Commands, follows_output_cue)
         }
         _ if follows_output_cue && language != "shell" => (Kind::Output, is_shell),
         _ if is_shell && !vocabulary::is_output(first) => (Kind::Commands, false),

@@ -51,9 +51,13 @@ struct Reader<'a> {
 }
 
 /// Returns `None` as soon as there are too many steps.
-pub(super) fn steps(source: &str) -> Option<Vec<Step>> {
+pub(super) fn steps(source: &str, finds_unfenced: bool) -> Option<Vec<Step>> {
     let mut masked = masking::without_wrappers(source);
-    let unfenced = unfenced::steps(source, &masked);
+    let unfenced = if finds_unfenced {
+        unfenced::steps(source, &masked)
+    } else {
+        Vec::new()
+    };
     if unfenced.len() > STEPS_MAX {
         return None;
     }

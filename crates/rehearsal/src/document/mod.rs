@@ -3,7 +3,6 @@
 mod block;
 mod distribution;
 mod format;
-mod irreversible;
 mod markdown;
 mod masking;
 mod prose;
@@ -32,8 +31,10 @@ pub use self::format::decode;
 pub(crate) use self::{
     block::{Answer, Command},
     rewrite::fenced,
+    unread::STRAY_OPTION,
     vocabulary::Target,
 };
+use crate::{irreversible, syntax::Preview};
 
 const BYTES_MAX: usize = 1_000_000;
 const COMMANDS_MAX: usize = 5_000;
@@ -118,7 +119,7 @@ pub struct Step {
     pub place: Place,
     /// Whether the step is for rollback, cleanup, or troubleshooting, and runs only on request.
     pub is_on_request: bool,
-    /// Why the step can't be undone on a real cluster, if it can't.
+    /// Why the step can't be undone on a real cluster, going by its text.
     pub irreversible: Option<&'static str>,
     pub(crate) commands: Vec<Command>,
     /// The lines that look like a command, or part of one, but aren't in `commands`.
@@ -173,6 +174,11 @@ impl Step {
             .collect()
     }
 
+    /// Returns `true` if the step is part of a shell script, as opposed to something a person types.
+    pub(crate) fn is_script(&self) -> bool {
+        self.form == Form::Script
+    }
+
     /// Returns the unread lines, unless the step is for the other operating system.
     pub(crate) fn unread_on(&self, flavour: Flavour) -> &[UnreadLine] {
         let applies = if self.commands.is_empty() {
@@ -207,10 +213,6 @@ impl Step {
             last.answers
                 .extend(self.prose_answers.iter().map(|text| Answer::bare(text)));
         }
-        self.irreversible = self
-            .commands
-            .iter()
-            .find_map(|command| irreversible::reason(&command.text));
     }
 }
 
@@ -227,18 +229,16 @@ impl Document {
         if source.contains('\0') {
             return Err("the runbook contains a NUL character, so save it as UTF-8 text".into());
         }
-        let source = source
-            .trim_start_matches('\u{feff}')
-            .replace("\r\n", "\n")
-            .replace('\r', "\n");
+        let source = normalize(source);
         format::check_markup(&source)?;
         let steps = if script::is_script(&source) {
             script::steps(&source)
         } else {
-            markdown::steps(&source)
+            markdown::steps(&source, true)
         };
         let mut steps = steps.ok_or("the runbook has more than the limit of 2,000 steps")?;
         let mut commands = 0;
+        let mut preview = Preview::default();
         for step in &mut steps {
             if let Some(correction) = corrections.get(&step.offset()) {
                 step.code.clone_from(&correction.code);
@@ -251,6 +251,13 @@ impl Document {
                 }
             }
             step.read_commands();
+            for command in &step.commands {
+                let calls = preview.read(&command.text, command.target, None);
+                let mut reasons = calls
+                    .iter()
+                    .filter_map(|it| irreversible::reason(it, it.tool.is_some()));
+                step.irreversible = step.irreversible.or_else(|| reasons.next());
+            }
             commands += step.commands.len();
             if commands > COMMANDS_MAX {
                 return Err(
@@ -280,6 +287,20 @@ impl Document {
     pub(crate) fn assumes_path(&self) -> bool {
         regex!(r"\b(on|in|to) (the|your) `?\$?PATH\b").is_match(&self.source)
     }
+}
+
+fn normalize(source: &str) -> String {
+    source
+        .trim_start_matches('\u{feff}')
+        .replace("\r\n", "\n")
+        .replace('\r', "\n")
+}
+
+/// Returns each step's offset according to the first release that had rehearsals. It read only
+/// Markdown, and only the commands in code blocks or after "Run."
+pub(crate) fn original_offsets(source: &str) -> Vec<usize> {
+    let steps = markdown::steps(&normalize(source), false).unwrap_or_default();
+    steps.iter().map(Step::offset).collect()
 }
 
 /// Marks the commands that have a version for the other operating system. Only those can be skipped

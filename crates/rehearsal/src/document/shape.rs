@@ -1,7 +1,7 @@
 //! Tells commands from prose and output where no prompt or fence settles the question.
 
 use super::vocabulary::{self, Target};
-use crate::syntax::{self, Invocation};
+use crate::{invocation::Invocation, syntax};
 
 /// Returns `true` if the line reads like a sentence, apart from its quotations and comments.
 pub(super) fn is_sentence(line: &str) -> bool {

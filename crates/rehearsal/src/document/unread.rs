@@ -2,7 +2,7 @@
 
 use super::{Form, Kind, Step, UnreadLine, block, shape, vocabulary};
 
-const OPTION: &str =
+pub(crate) const STRAY_OPTION: &str =
     "This option isn't part of a command. End the line before it with a backslash.";
 const CAPITAL: &str = "This looks like a command, but it starts with a capital letter. Commands \
                        are case-sensitive.";
@@ -59,7 +59,7 @@ pub(super) fn lines(step: &Step) -> Vec<UnreadLine> {
         let bare = vocabulary::prompted(text).map_or(text, |it| it.command);
         follows_command &= shape::is_option(text.trim_start_matches(['>', ' ']));
         let reason = if follows_command {
-            OPTION
+            STRAY_OPTION
         } else if shape::is_synopsis(bare, &step.title) {
             continue;
         } else if is_capitalized(text) {

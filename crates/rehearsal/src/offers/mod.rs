@@ -30,6 +30,10 @@ enum Resource {
     LastSubnet,
     KeyHandle(Option<Class>),
     KeyReference(Option<Class>),
+    KeyStore,
+    /// A made-up username, label, or tag. Any valid one behaves the same way.
+    Name(String),
+    /// Any other made-up value, such as the name of a file that might not exist.
     MadeUp(String),
 }
 
@@ -81,11 +85,7 @@ impl Offer {
                 .chain([&placeholder.name])
         };
         let own = placeholder.key();
-        let made_up = || Self {
-            resource: Resource::MadeUp(made_up(&placeholder.name, role)),
-            index: 0,
-            is_restored: false,
-        };
+        let made_up = || Self::stand_in(placeholder);
         let is_free = |name: &str| {
             regex!(
                 r"(?i)(user|officer|label|file|path|tag|alias|description)[ _-]?(name|key|value)?",
@@ -103,6 +103,57 @@ impl Offer {
                 .or_else(|| Some(made_up())),
             None => by_name.or_else(|| names().any(|name| is_free(name)).then(made_up)),
         }
+    }
+
+    /// Makes up a value.
+    pub fn stand_in(placeholder: &Placeholder) -> Self {
+        /// Keeps a password within an HSM's limit of 32 characters.
+        const PASSWORD_SUFFIX_MAX: usize = 24;
+        let role = placeholder.role();
+        let value = made_up(&placeholder.name, role);
+        let own = key(placeholder
+            .variable
+            .as_ref()
+            .filter(|_| role.is_none())
+            .unwrap_or(&placeholder.name));
+        let is_name = match role {
+            Some(role) => ["user", "admin", "label"].contains(&role),
+            None => {
+                ["user", "officer", "label", "owner"]
+                    .iter()
+                    .any(|it| own.contains(it))
+                    && !own.contains("file")
+            }
+        };
+        let resource = if placeholder.is_secret {
+            Resource::MadeUp(format!(
+                "Fetched-{}",
+                &value[value.len().saturating_sub(PASSWORD_SUFFIX_MAX)..]
+            ))
+        } else if is_name {
+            Resource::Name(value)
+        } else {
+            Resource::MadeUp(value)
+        };
+        Self {
+            resource,
+            index: 0,
+            is_restored: false,
+        }
+    }
+
+    /// Returns `true` if a real value could make a command behave differently.
+    pub const fn is_arbitrary(&self) -> bool {
+        matches!(self.resource, Resource::MadeUp(_))
+    }
+
+    /// Returns `true` if the lab picks one of several resources that aren't interchangeable.
+    pub const fn is_pick(&self) -> bool {
+        use Resource as R;
+        matches!(
+            self.resource,
+            R::Subnet | R::Subnets | R::LastSubnet | R::Zone | R::KeyHandle(_) | R::KeyReference(_)
+        )
     }
 
     /// Finds the resource that `kind` names. The placeholder's `key` says which one of several.
@@ -143,6 +194,7 @@ impl Offer {
             ),
             (regex!("^admin(user)?(name)?$"), Resource::Fixed("admin")),
             (regex!("^hsmid$"), Resource::HsmId),
+            (regex!("^(custom)?(key)?storeid$"), Resource::KeyStore),
             (
                 regex!("^(client|instance|ec|private|public)+ip(address)?$"),
                 Resource::ClientAddress,
@@ -177,7 +229,7 @@ impl Offer {
     /// Returns the value if it doesn't depend on the lab, as with a made-up username.
     pub fn made_up_value(self) -> Option<String> {
         match self.resource {
-            Resource::MadeUp(value) => Some(value),
+            Resource::Name(value) | Resource::MadeUp(value) => Some(value),
             Resource::Fixed(value @ "admin") => Some(value.to_owned()),
             _ => None,
         }
@@ -213,7 +265,8 @@ impl Offer {
             Resource::Fixed(value) if self.index == 0 => value.to_owned(),
             Resource::Region if self.index == 0 => region.to_owned(),
             Resource::Fixed(_) | Resource::Region => return None,
-            Resource::MadeUp(ref value) => value.clone(),
+            Resource::Name(ref value) | Resource::MadeUp(ref value) => value.clone(),
+            Resource::KeyStore => account.key_stores.last()?.id.clone(),
             Resource::HsmType if world.era() == Era::Y2023 => "hsm1.medium".into(),
             Resource::HsmType => "hsm2m.medium".into(),
             Resource::HsmAddresses => {

@@ -1,42 +1,16 @@
 //! Works out what a placeholder stands for from its position in a parsed command.
 
-use crate::{placeholders::names_secret, syntax::Invocation};
+use crate::{invocation::Invocation, placeholders::names_secret};
 
 /// The role of a value that only a program outside the lab receives.
 pub(crate) const UNUSED: &str = "unused";
 pub(crate) const PASSWORD: &str = "password";
 
-/// Returns `true` if the lab does something with the arguments of `invocation`.
-fn is_simulated(invocation: &Invocation) -> bool {
-    let programs = regex!(
-        r"^(|\$.*|\[+|[A-Z]\w+-\w+|awk|base64|basename|(ba)?sh|case|cat|cd|ch(mod|own)|cmp|copy|cp|",
-        r"curl|cut|date|declare|del|diff|dir(name)?|dnf|echo|exit|expr|file|find|for|grep|head|",
-        r"certutil|column|df|findstr|icacls|id|mktemp|net|nl|paste|powershell|ps|ren|sc|uniq|which|",
-        r"[ef]grep|erase|fc|gawk|md|more|ncat|printenv|rd|readlink|realpath|rename|rev|tac|where|",
-        r"journalctl|jq|kill|less|local|ls|mkdir|move|msiexec|mstsc|mv|nc|od|openssl|printf|",
-        r"read(only)?|rm(dir)?|rpm|scp|sed|seq|service|setx?|\w+sum|sleep|sort|source|ssh|stat|su|",
-        r"systemctl|tail|tee|test|timeout|touch|tr|type|unzip|watch|wc|wget|xargs|xxd|yum|-.*)$",
-    );
-    let services = [
-        "ec2",
-        "kms",
-        "sts",
-        "logs",
-        "cloudwatch",
-        "cloudtrail",
-        "configure",
-    ];
-    invocation.is_cloudhsm()
-        || programs.is_match(invocation.program())
-        || invocation.program() == "aws" && services.iter().any(|service| invocation.has(service))
-}
-
 /// Returns the role of each word of `invocation`, as a name that [`super::Offer`] understands.
 pub(crate) fn roles(invocation: &Invocation, is_for_tool: bool) -> Vec<Option<&'static str>> {
-    let is_used = is_for_tool || is_simulated(invocation);
-    let has_any = |words: &[&str]| words.iter().any(|word| invocation.has(word));
-    let is_admin_login =
-        has_any(&["login", "loginHSM"]) && has_any(&["admin", "CO", "PRECO", "PCO"]);
+    let is_used = is_for_tool || invocation.is_simulated();
+    let is_admin_login = invocation.has_any(&["login", "loginHSM"])
+        && invocation.has_any(&["admin", "CO", "PRECO", "PCO"]);
     let program = if invocation.has("loginHSM") {
         "loginHSM"
     } else {
@@ -97,6 +71,7 @@ fn option_role(program: &str, option: &str, is_for_tool: bool) -> Option<&'stati
         (_, "--eni-ip") => "HSM IP",
         (_, "--cluster-id" | "--cloud-hsm-cluster-id" | "clusterIds") => "cluster ID",
         (_, "--hsm-id") => "HSM ID",
+        (_, "--custom-key-store-id") => "custom store ID",
         (_, "--hsm-type") => "HSM type",
         (_, "--backup-id" | "--source-backup-id" | "backupIds") => "backup ID",
         (_, "--subnet-ids" | "--subnet-id") => "subnet",

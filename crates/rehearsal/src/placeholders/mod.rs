@@ -1,5 +1,7 @@
 //! Finds the values that a runbook leaves to its reader, and puts them into commands.
 
+mod fetched;
+
 use std::{
     collections::{BTreeMap, BTreeSet},
     ops::Range,
@@ -13,7 +15,9 @@ use crate::{
         Command, Target,
         quoting::{Quoting, Scanner},
     },
+    invocation::Invocation,
     offers::{Offer, usage},
+    spelling::{is_near, is_series},
     syntax,
 };
 
@@ -34,6 +38,21 @@ pub(crate) fn key(name: &str) -> String {
         .filter(|c| c.is_alphanumeric())
         .flat_map(char::to_lowercase)
         .collect()
+}
+
+/// Returns the names of the variables that `text` reads.
+pub(crate) fn variables(text: &str) -> impl Iterator<Item = &str> {
+    text.split(['$', '%']).skip(1).filter_map(|rest| {
+        let rest = rest
+            .trim_start_matches(['{', '#'])
+            .trim_start_matches("env:");
+        let name = rest
+            .split(|c: char| !c.is_alphanumeric() && c != '_')
+            .next()?;
+        (!name.is_empty())
+            .then_some(name)
+            .or(rest.starts_with('?').then_some("?"))
+    })
 }
 
 pub(crate) fn names_secret(name: &str) -> bool {
@@ -82,18 +101,37 @@ impl Placeholder {
 /// One use of a placeholder.
 pub(crate) struct Slot {
     pub placeholder: Placeholder,
+    pub form: Form,
     range: Range<usize>,
     quoting: Quoting,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Form {
+    /// Text that the value replaces.
+    Blank,
+    /// An unset variable that resembles the one named here. Only the user can give it a value.
+    NearMiss(String),
+    /// The place where an untested program would supply a variable's value.
+    Fetch,
+    /// A use of such a variable, which only shows what the value is for.
+    Use,
 }
 
 /// A document's placeholders on one operating system.
 #[derive(Debug, Default)]
 pub(crate) struct Placeholders {
     flavour: Flavour,
-    /// The variables that the runbook sets.
+    /// Every name that the runbook might set as a variable.
     assigned: BTreeSet<String>,
-    /// The shell functions that the runbook defines.
-    functions: BTreeSet<String>,
+    /// The names that it certainly does set.
+    variables: BTreeSet<String>,
+    /// The shell functions that the runbook defines, and whether each only runs untested programs.
+    functions: BTreeMap<String, bool>,
+    /// The placeholder's key for each variable that an untested program fills.
+    pub fetched: BTreeMap<String, String>,
+    /// The keys that are only ever [near misses](Form::NearMiss).
+    pub near_misses: BTreeSet<String>,
     pub by_key: BTreeMap<String, Placeholder>,
     /// The same placeholders without their roles, for callers outside this crate.
     pub public: BTreeMap<String, Placeholder>,
@@ -108,7 +146,7 @@ impl Placeholders {
             ..Self::default()
         };
         let assignment = regex!(
-            r"\b(\w+)(?:[+:]?=| = )|\bfor (\w+)|\b(?:read|mapfile|local|declare|printf -v) ([^;\n]*)"
+            r"\b(\w+)(?:[+:]?=| = )|\bfor (\w+)|\b(?:read|mapfile|local|declare|getopts|printf -v) ([^;\n]*)"
         );
         for command in document
             .steps
@@ -116,11 +154,7 @@ impl Placeholders {
             .flat_map(|step| &step.commands)
             .filter(|it| it.runs_on(flavour))
         {
-            all.functions.extend(
-                regex!(r"^(?:function )?([\w-]+) *(?:\(\)|\{)")
-                    .captures(&command.text)
-                    .map(|found| found[1].to_owned()),
-            );
+            all.learn_names(command);
             for found in assignment.captures_iter(&command.text) {
                 let names = found
                     .iter()
@@ -130,6 +164,7 @@ impl Placeholders {
                 all.assigned.extend(names.map(str::to_owned));
             }
         }
+        let mut blanks = BTreeSet::new();
         for step in &document.steps {
             let mut keys = Vec::new();
             for command in step
@@ -144,7 +179,15 @@ impl Placeholders {
                         slot
                     }));
                 }
-                for Slot { placeholder, .. } in slots {
+                for Slot {
+                    placeholder, form, ..
+                } in slots
+                {
+                    if matches!(form, Form::NearMiss(_)) {
+                        all.near_misses.insert(placeholder.key());
+                    } else {
+                        blanks.insert(placeholder.key());
+                    }
                     keys.push(placeholder.key());
                     let known = all
                         .by_key
@@ -159,6 +202,7 @@ impl Placeholders {
             }
             all.by_step.push(keys);
         }
+        all.near_misses.retain(|key| !blanks.contains(key));
         for placeholder in all.by_key.values_mut() {
             if placeholder.is_secret && placeholder.role().is_some() {
                 placeholder.variable = None;
@@ -171,31 +215,79 @@ impl Placeholders {
         all
     }
 
+    fn learn_names(&mut self, command: &Command) {
+        let calls = command.invocations();
+        for call in &calls {
+            let read = call.words.last().filter(|_| call.program() == "read");
+            let names = call.assignments.iter().map(|(name, _)| name).chain(read);
+            self.variables.extend(names.cloned());
+        }
+        let functions: Vec<_> = syntax::functions(&command.text).collect();
+        let is_untested = functions.len() == 1
+            && !calls.iter().any(Invocation::is_cloudhsm)
+            && self.is_untested(&command.text);
+        self.functions
+            .extend(functions.into_iter().map(|name| (name, is_untested)));
+        if self.is_bash(command.target) {
+            for fetch in self.fetches(&command.text) {
+                self.fetched.insert(fetch.variable, key(&fetch.name));
+            }
+        }
+    }
+
+    pub fn is_bash(&self, target: Target) -> bool {
+        self.flavour == Flavour::Linux && !matches!(target, Target::Tool(_))
+    }
+
+    /// Returns what the lab can supply for the placeholder `key`.
+    pub fn offer(&self, key: &str) -> Option<Offer> {
+        let placeholder = self
+            .by_key
+            .get(key)
+            .filter(|_| !self.near_misses.contains(key))?;
+        Offer::of(placeholder)
+            .or_else(|| self.is_fetched(key).then(|| Offer::stand_in(placeholder)))
+    }
+
+    pub fn is_fetched(&self, key: &str) -> bool {
+        self.fetched.values().any(|other| other == key)
+    }
+
     pub fn in_command(&self, command: &Command) -> Vec<Slot> {
-        let mut slots = self.find(
-            &command.text,
-            self.flavour == Flavour::Linux && !matches!(command.target, Target::Tool(_)),
-        );
+        self.in_text(&command.text, command.target)
+    }
+
+    pub fn in_text(&self, text: &str, target: Target) -> Vec<Slot> {
+        let mut slots = self.find(text, self.is_bash(target));
+        if self.is_bash(target) {
+            slots.extend(self.fetches(text).into_iter().map(|fetch| Slot {
+                placeholder: describe(&fetch.name, "", ""),
+                form: Form::Fetch,
+                range: fetch.range.start..fetch.range.start,
+                quoting: fetch.quoting,
+            }));
+            slots.sort_by_key(|slot| slot.range.start);
+        }
         if !slots.is_empty() {
-            self.add_roles(command, &mut slots);
+            self.add_roles(text, target, &mut slots);
         }
         slots
     }
 
-    /// Parses `command` with a numbered marker for each slot, to see where each one ends up.
-    fn add_roles(&self, command: &Command, slots: &mut [Slot]) {
+    /// Parses `text` with a numbered marker for each slot, to see where each one ends up.
+    fn add_roles(&self, text: &str, target: Target, slots: &mut [Slot]) {
         let mut marked = String::new();
         let mut position = 0;
         for (index, slot) in slots.iter().enumerate() {
             marked.extend([
-                &command.text[position..slot.range.start],
+                &text[position..slot.range.start],
                 "\0",
                 &index.to_string(),
                 "\0",
             ]);
             position = slot.range.end;
         }
-        marked += &command.text[position..];
+        marked += &text[position..];
         let mut assign = |word: &str, role: &str| {
             for index in word
                 .split('\0')
@@ -215,7 +307,13 @@ impl Placeholders {
                 }
             }
         };
-        for invocation in syntax::invocations(&marked) {
+        let invocations = syntax::invocations(&marked);
+        let typed = invocations.iter().flat_map(|call| {
+            let lines = call.document.lines();
+            lines.filter_map(|line| Some((syntax::tool_command(call.started_tool()?, line), true)))
+        });
+        let in_shell = invocations.iter().map(|call| (call.clone(), false));
+        for (invocation, is_typed) in in_shell.chain(typed) {
             for (name, value) in &invocation.assignments {
                 let is_login = name == "CLOUDHSM_PIN" || name == "n3fips_password";
                 if let Some((user, password)) = value.split_once(':').filter(|_| is_login) {
@@ -225,11 +323,11 @@ impl Placeholders {
                     assign(value, usage::PASSWORD);
                 }
             }
-            let is_own = self.functions.contains(invocation.program())
+            let is_own = self.functions.contains_key(invocation.program())
                 || invocation.program().contains('\0');
             let roles = usage::roles(
                 &invocation,
-                is_own || matches!(command.target, Target::Tool(_)),
+                is_own || is_typed || matches!(target, Target::Tool(_)),
             );
             for (word, role) in invocation.words.iter().zip(roles) {
                 if let Some(role) = role {
@@ -287,15 +385,23 @@ impl Placeholders {
                     Some('%') => self.flavour == Flavour::Windows && self.is_unset(name),
                     // Outside Bash, a dollar sign in the middle of a word is likely part of a password.
                     Some('$') => {
-                        self.is_unset(name)
+                        (self.is_unset(name) || self.fetched.get(name) == Some(&key(name)))
                             && !matches!(quoting, Quoting::Single | Quoting::Literal)
                             && (is_bash || before.is_empty() || before.ends_with([' ', '=', '"']))
                     }
                     _ => true,
                 };
                 if is_placeholder && quoting != Quoting::Comment && !key(name).is_empty() {
+                    let form = match whole.as_str() {
+                        text if !text.starts_with(['$', '%']) => Form::Blank,
+                        _ if !self.is_unset(name) => Form::Use,
+                        // This syntax declares an input.
+                        text if text.contains('?') => Form::Blank,
+                        _ => self.near_miss(name).map_or(Form::Blank, Form::NearMiss),
+                    };
                     slots.push(Slot {
                         placeholder: describe(name, before, after),
+                        form,
                         range: offset + whole.start()..offset + whole.end(),
                         quoting,
                     });
@@ -304,6 +410,20 @@ impl Placeholders {
             offset += line.len() + 1;
         }
         slots
+    }
+
+    /// Returns the variable that the unset `name` could be a typo for.
+    fn near_miss(&self, name: &str) -> Option<String> {
+        const LENGTH_MIN: usize = 4;
+        let found = self.variables.iter().find(|other| {
+            // By convention, a lowercase variable is a script's own copy of an uppercase input.
+            let is_copy = !other.contains(char::is_uppercase) && !name.contains(char::is_lowercase);
+            name.len().min(other.len()) >= LENGTH_MIN
+                && !is_copy
+                && is_near(name, other)
+                && !is_series(name, other)
+        });
+        found.cloned()
     }
 
     fn is_unset(&self, name: &str) -> bool {
@@ -358,12 +478,18 @@ fn describe(name: &str, before: &str, after: &str) -> Placeholder {
     }
 }
 
-/// Replaces each slot in `text` with its value, given its key.
-pub(crate) fn fill<'a>(text: &str, slots: &[Slot], value_of: impl Fn(&str) -> &'a str) -> String {
+/// Replaces each slot in `text` with its value. A slot that has none stays as it's written.
+pub(crate) fn fill<'a>(
+    text: &str,
+    slots: &[Slot],
+    value_of: impl Fn(&Slot) -> Option<&'a str>,
+) -> String {
     let mut filled = String::new();
     let mut position = 0;
-    for slot in slots {
-        let value = value_of(&slot.placeholder.key());
+    for slot in slots.iter().filter(|slot| slot.form != Form::Use) {
+        let Some(value) = value_of(slot) else {
+            continue;
+        };
         let escaped = value.replace('\'', r"'\''");
         let is_plain = regex!(r"^(~/)?[\w.,:/=@+*-]*$").is_match(value);
         filled += &text[position..slot.range.start];
@@ -375,6 +501,7 @@ pub(crate) fn fill<'a>(text: &str, slots: &[Slot], value_of: impl Fn(&str) -> &'
             Quoting::None
                 if !is_plain
                     && (slot.placeholder.is_secret
+                        || slot.form == Form::Fetch
                         || slot.placeholder.variable.is_some()
                             && slot.placeholder.role().is_none()) =>
             {

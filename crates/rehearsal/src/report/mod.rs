@@ -71,7 +71,9 @@ impl<'a> Report<'a> {
             steps: Vec::new(),
             totals: BTreeMap::new(),
         };
+        let mut records = rehearsal.records();
         for (index, step) in rehearsal.steps().iter().enumerate() {
+            let record = records.next();
             let outcome = rehearsal.outcome(index);
             let status = outcome.map(|it| it.status).unwrap_or_default();
             let mut notes = Vec::new();
@@ -93,7 +95,10 @@ impl<'a> Report<'a> {
                 read_as: step.kind,
                 guessed: step.is_guess,
                 status,
-                irreversible: step.irreversible,
+                irreversible: match record.filter(|_| status >= Status::Ran) {
+                    Some(record) => record.irreversible.first().map(|(_, reason)| *reason),
+                    None => step.irreversible,
+                },
                 findings: outcome.map_or(&[], |it| &it.findings),
                 notes,
             });
@@ -134,6 +139,9 @@ impl<'a> Report<'a> {
                 let value = match rehearsal.value(placeholder) {
                     Some(_) if placeholder.is_secret => MASK.to_owned(),
                     Some(value) => rehearsal.mask(value),
+                    None if placeholder.is_secret => {
+                        rehearsal.offer(placeholder).map(|_| MASK.to_owned())?
+                    }
                     None => rehearsal.offer(placeholder)?,
                 };
                 Some((placeholder.name.as_str(), value))

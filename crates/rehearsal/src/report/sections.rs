@@ -78,6 +78,15 @@ impl RootCause<'_> {
         }
     }
 
+    fn has_line(&self, line: usize) -> bool {
+        [
+            Some(&self.problem.finding.line),
+            self.repeats.last(),
+            self.dependents.last(),
+        ]
+        .contains(&Some(&line))
+    }
+
     fn item(&self) -> Item {
         let finding = &self.problem.finding;
         let mut item = item(format!("Line {}", finding.line), &finding.explanation);
@@ -105,7 +114,13 @@ impl Report<'_> {
         let causes = self.root_causes();
         let problems = |id, title| {
             let causes = causes.iter().filter(|cause| cause.section() == id);
-            (id, title, causes.map(RootCause::item).collect())
+            // A later step can show that something in an earlier one is a password.
+            let items = causes.map(RootCause::item).map(|item| Item {
+                command: self.rehearsal.mask(&item.command),
+                output: self.rehearsal.mask(&item.output),
+                ..item
+            });
+            (id, title, items.collect())
         };
         let before = self.rehearsal.starting_world();
         let after = &self.rehearsal.final_world();
@@ -160,6 +175,7 @@ impl Report<'_> {
             let root: Option<usize> = problem.cause.and_then(|line| by_line.get(&line).copied());
             let index = root.unwrap_or_else(|| *by_error.entry(error).or_insert(causes.len()));
             match causes.get_mut(index) {
+                Some(cause) if cause.has_line(finding.line) => {}
                 Some(cause) if root.is_some() => cause.dependents.push(finding.line),
                 Some(cause) => cause.repeats.push(finding.line),
                 None => causes.push(RootCause {
@@ -181,8 +197,8 @@ impl Report<'_> {
     }
 
     fn irreversible_steps(&self) -> Vec<Item> {
-        let attempted = self.steps.iter().filter(|step| step.status >= Status::Ran);
-        merge(attempted.filter_map(|step| Some((step.line, step.irreversible?))))
+        let records = self.rehearsal.records();
+        merge(records.flat_map(|record| record.irreversible.iter().copied()))
     }
 
     fn new_findings(&self) -> Vec<Item> {
@@ -236,7 +252,8 @@ impl Report<'_> {
 fn merge<'a>(remarks: impl Iterator<Item = (usize, &'a str)>) -> Vec<Item> {
     let mut lines = BTreeMap::<_, Vec<_>>::new();
     for (line, text) in remarks {
-        lines.entry(text).or_default().push(line);
+        let lines = lines.entry(text).or_default();
+        lines.extend((lines.last() != Some(&line)).then_some(line));
     }
     let mut remarks: Vec<_> = lines.into_iter().collect();
     remarks.sort_by_key(|(_, lines)| lines[0]);

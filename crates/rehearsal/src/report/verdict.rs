@@ -42,10 +42,11 @@ impl Tally {
     reason = "the compatibility check compares this header with the released one"
 )]
 impl<'a> Report<'a> {
-    /// Returns the line and status of each CloudHSM command so far. A loop or pipeline is one command.
+    /// Returns the line and status of each CloudHSM command so far. A loop that repeats the same
+    /// command counts it once.
     pub fn cloudhsm_commands(&self) -> impl Iterator<Item = (usize, Status)> {
         let commands = self.rehearsal.records().flat_map(|record| &record.cloudhsm);
-        commands.map(|(line, status)| (*line, *status))
+        commands.map(|((_, line, _), status)| (*line, *status))
     }
 
     /// Counts the [CloudHSM commands](Self::cloudhsm_commands).
@@ -112,6 +113,12 @@ impl<'a> Report<'a> {
         sentences.extend(conclusion.map(str::to_owned));
         if verdict == Verdict::Succeeded && (has(Status::Manual) || has(Status::Skipped)) {
             sentences.push("Manual and skipped steps weren't tested.".to_owned());
+        }
+        if self.rehearsal.records().any(|it| it.needs_retired_type) {
+            sentences.push(
+                "The runbook works only with hsm1.medium, an HSM type that AWS has retired."
+                    .to_owned(),
+            );
         }
         (verdict, sentences.join(" "))
     }

@@ -8,11 +8,11 @@ use super::{StepRun, needs};
 use crate::{
     Stop,
     document::Answer,
+    invocation::Invocation,
     placeholders::{key, names_secret},
-    syntax::{self, Invocation},
 };
 
-const PROMPTS_MAX: usize = 40;
+const PROMPTS_MAX: usize = 200;
 
 /// The passwords that users have in the presets.
 const PRESET_PASSWORDS: [&str; 3] = ["co12345", "password1", "password"];
@@ -39,14 +39,6 @@ fn fits(answer: &Answer, prompt: &Prompt) -> bool {
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Answers prompts until the terminal is ready for another command line.
     pub(super) async fn answer_prompts(&mut self, answers: &mut Vec<Answer>) -> Result<(), Stop> {
-        let calls = syntax::invocations(&self.trace.text);
-        if let Some(passphrase) = calls
-            .iter()
-            .find_map(|call| call.option("-passout")?.strip_prefix("pass:"))
-        {
-            self.state.passphrase = Some(passphrase.to_owned());
-        }
-        let is_openssl = calls.iter().any(|call| call.program() == "openssl");
         let mut last_password = None;
         for _ in 0..PROMPTS_MAX {
             let Some(prompt) = self.state.lab.prompt(self.state.terminal) else {
@@ -55,6 +47,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             if prompt.kind == PromptKind::Command || self.is_continuing() {
                 return Ok(());
             }
+            let (index, call) = self.waiting_command();
+            let is_openssl = call.program() == "openssl";
+            // Only the same command can be asking for confirmation, unless a script does the asking.
+            let repeated = last_password
+                .take()
+                .filter(|(asker, _)| *asker == index || call.program() == "read");
             let answer = if prompt.kind == PromptKind::Key {
                 "q".to_owned()
             } else if let Some(password) = self.password_of_named_user(&prompt, answers) {
@@ -63,18 +61,19 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             } else if let Some(index) = answers.iter().position(|answer| fits(answer, &prompt)) {
                 answers.remove(index).text
             } else if !prompt.echoes() {
-                last_password
-                    .take()
-                    .unwrap_or_else(|| self.choose_password(&calls, is_openssl))
+                repeated.map_or_else(
+                    || self.choose_password(index, &call),
+                    |(_, password)| password,
+                )
             } else if let Some(answer) = self.usual_answer(&prompt, is_openssl) {
                 answer.to_owned()
             } else {
                 break;
             };
             if !prompt.echoes() {
-                last_password = Some(answer.clone());
+                last_password = Some((index, answer.clone()));
                 if is_openssl {
-                    self.state.passphrase.clone_from(&last_password);
+                    self.state.passphrase = Some(answer.clone());
                 }
             }
             self.enter(&answer, &self.mask(&answer)).await?;
@@ -141,24 +140,25 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 
     /// Returns the user's current password if it's known, or else makes one up.
-    fn choose_password(&mut self, calls: &[Invocation], is_openssl: bool) -> String {
+    fn choose_password(&mut self, index: usize, call: &Invocation) -> String {
         self.outcome
             .note("The runbook doesn't name the password, so the rehearsal supplied one.");
-        if is_openssl {
-            self.trace.has_guessed_password = true;
+        if call.program() == "openssl" {
+            self.trace.guessed_passwords.insert(index);
             return self
                 .state
                 .passphrase
                 .clone()
                 .unwrap_or_else(|| "Rehearsal-passphrase".into());
         }
-        let named = calls.iter().find_map(needs::username);
-        if !calls.iter().any(needs::sets_password) {
+        let named = needs::username(call);
+        if !needs::sets_password(call) {
             let current = self.current_password(named.unwrap_or("admin"));
             // A wrong guess mustn't count against the runbook, but a missing user does.
             let cluster = self.state.lab.world().cluster.current();
-            self.trace.has_guessed_password =
-                named.is_none_or(|name| current.is_none() && cluster.has_user(name));
+            if named.is_none_or(|name| current.is_none() && cluster.has_user(name)) {
+                self.trace.guessed_passwords.insert(index);
+            }
             if let Some(password) = current {
                 return password;
             }

@@ -1,244 +1,216 @@
-//! Decides whether the runbook is to blame for a failure, and records the result.
+//! Records each command's result, and traces a failure to an earlier line that could explain it.
+
+use std::rc::Rc;
 
 use dojo_base::{
-    event::{Clue, Rejection, ToolEvent},
+    event::Rejection,
     reason::Reason,
+    record::{Kind, ROOT},
 };
-use dojo_lab::lab::{Lab, ReplayRunner, TerminalId};
-use dojo_machine::files::FileError;
+use dojo_lab::lab::ReplayRunner;
+use dojo_world::host::Tool;
 
 use super::{
-    StepRun, coach,
-    indirect::function_name,
-    judge,
+    StepRun, coach, excerpt,
     ledger::{Problem, Subject},
     needs::{self, Need},
-    proofreading,
+    site::Site,
+    tree::Tree,
 };
-use crate::{
-    Finding, Status, secrets,
-    syntax::{self, Invocation},
-};
-
-/// Returns `true` if `path` is a file with something in it.
-pub(super) fn has_file(lab: &Lab, terminal: TerminalId, path: &str) -> bool {
-    matches!(size(lab, terminal, path), Ok(1..) | Err(FileError::Denied))
-}
-
-pub(super) fn has_directory(lab: &Lab, terminal: TerminalId, path: &str) -> bool {
-    matches!(
-        size(lab, terminal, path),
-        Err(FileError::IsADirectory | FileError::Denied)
-    )
-}
-
-fn size(lab: &Lab, terminal: TerminalId, path: &str) -> Result<usize, FileError> {
-    let machine = lab.world().machine(lab.machine_of(terminal));
-    let directory = lab
-        .session(terminal)
-        .and_then(|session| session.directory(lab.world()));
-    let style = machine.files.style();
-    let path = match (path.strip_prefix("~/"), directory) {
-        (None, Some(directory)) => style.resolve(&style.resolve(&machine.home, &directory), path),
-        (in_home, _) => style.resolve(&machine.home, in_home.unwrap_or(path)),
-    };
-    Ok(machine.files.read(&path, &machine.user)?.len())
-}
+use crate::{Finding, Status, invocation::Invocation, irreversible};
 
 impl<R: ReplayRunner> StepRun<'_, R> {
-    /// Lists what could explain the current command's failure, most specific first.
-    pub(super) fn needs(&self, calls: &[Invocation], rejection: Option<&Rejection>) -> Vec<Need> {
-        if rejection.is_some_and(coach::is_misspelled) {
-            return Vec::new();
+    /// Takes note of what a command does, whatever its result.
+    pub(super) fn observe(&mut self, tree: &Tree, index: usize, site: &Site) {
+        let call = &tree.calls[index];
+        match tree[index].kind {
+            Kind::Definition => self.define_function(tree, index),
+            Kind::Simple | Kind::ToolLine => {
+                self.note_irreversible(site.line, call, site.tool.is_some());
+                self.expect_wait(site, call, tree.has_failed(index));
+            }
+            _ => {}
         }
-        let mut found: Vec<_> = needs::variables(&self.trace.text).collect();
-        let is_general = |it: &Rejection| ["shell", "openssl"].contains(&it.program);
+        if let Some(passphrase) = call
+            .option("-passout")
+            .and_then(|it| it.strip_prefix("pass:"))
+        {
+            self.state.passphrase = Some(passphrase.to_owned());
+        }
+        if self.made_up_value.is_none() {
+            self.made_up_value = self.made_up_value_in(call);
+        }
+        let is_sdk_3 = matches!(
+            site.tool.or(call.started_tool()),
+            Some(Tool::Cmu | Tool::Kmu)
+        );
+        let creates_old_type = call.is_api("create-cluster")
+            && call.option("--hsm-type") == Some("hsm1.medium")
+            && !self.state.offered.values().any(|it| it == "hsm1.medium");
+        if (is_sdk_3 || creates_old_type) && index != ROOT && !tree.has_failed(index) {
+            self.state.ledger.current.needs_retired_type = true;
+        }
+    }
+
+    fn define_function(&mut self, tree: &Tree, index: usize) {
+        let name = tree.calls[index].program().to_owned();
+        let source = self.source_of(tree, index).cloned().unwrap_or_default();
+        Rc::make_mut(&mut self.state.functions).insert(name, source);
+    }
+
+    pub(super) fn note_irreversible(&mut self, line: usize, call: &Invocation, is_in_tool: bool) {
+        if let Some(reason) = irreversible::reason(call, is_in_tool) {
+            self.state
+                .ledger
+                .current
+                .irreversible
+                .insert((line, reason));
+        }
+    }
+
+    /// Lists what could explain the failure of `index`, most specific first.
+    pub(super) fn needs(&self, tree: &Tree, index: usize, site: &Site) -> Vec<Need> {
+        let (call, rejection) = (&tree.calls[index], tree.rejection(index));
+        let mut found: Vec<_> = match index {
+            ROOT => needs::variables(&site.written).collect(),
+            _ => tree
+                .lineage(index)
+                .flat_map(|at| needs::variables(&tree[at].source))
+                .collect(),
+        };
         if rejection.is_some_and(|it| coach::is_always_wrong(it) && it.program != "openssl") {
             return found;
         }
-        let reason = rejection.and_then(|it| Reason::from_id(it.reason));
-        let in_clues = self.trace.events.iter().filter_map(|event| match event {
-            ToolEvent::Clue(Clue::Login { user, .. }) => Some(user.as_str()),
-            _ => None,
-        });
-        let users = calls
-            .iter()
-            .filter_map(needs::username)
-            .chain(in_clues)
-            .chain(
-                calls
-                    .iter()
-                    .filter(|call| call.program() == "grep")
-                    .flat_map(needs::paths),
-            )
-            .chain(rejection.and_then(|it| it.user.as_deref()));
+        let searched = needs::paths(call).filter(|_| call.program() == "grep");
+        let users = needs::users(call, &tree[index].events).chain(searched);
         found.extend(users.map(|name| Need::User(name.to_lowercase())));
 
         // OpenSSL's missing key or certificate is a file, not something on an HSM.
-        if let Some(state) = reason.and_then(needs::of_rejection)
-            && !rejection.is_some_and(is_general)
+        let is_general = |it: &Rejection| ["shell", "openssl"].contains(&it.program);
+        if let Some(rejection) = rejection.filter(|it| !is_general(it))
+            && let Some(state) = Reason::from_id(rejection.reason).and_then(needs::of_rejection)
         {
             found.extend(state);
             return found;
         }
-        let paths: Vec<_> = calls.iter().flat_map(needs::paths).collect();
+        let paths: Vec<_> = site.calls.iter().flat_map(needs::paths).collect();
         found.extend(paths.iter().map(|path| needs::file(path)));
-        let outputs = calls
-            .iter()
-            .flat_map(|call| &call.outputs)
-            .map(String::as_str);
         let directories = paths
             .iter()
             .copied()
-            .chain(outputs)
+            .chain(call.outputs.iter().map(String::as_str))
             .flat_map(|path| path.rsplit('/').skip(1).take(1));
         found.extend(directories.filter(|name| name.len() > 1).map(needs::file));
 
-        let words = || calls.iter().flat_map(|call| &call.words);
         if rejection.is_none_or(is_general)
-            && (self.is_cloudhsm
-                || words().any(|word| word.contains("/opt/cloudhsm") || word == "cloudhsm-client"))
+            && (site.is_cloudhsm || call.mentions("/opt/cloudhsm") || call.has("cloudhsm-client"))
         {
             found.push(Need::Client);
         }
         let is_missing = |path: &&str| {
-            (!self.is_cloudhsm || path.contains(['.', '/']))
-                && !has_file(&self.state.lab, self.state.terminal, path)
+            (!site.is_cloudhsm || path.contains(['.', '/'])) && !self.state.has_file(path)
         };
         if paths.iter().any(is_missing) {
             found.extend([Need::WorkingDirectory, Need::DescribedFiles]);
-            found.extend((!self.is_cloudhsm).then_some(Need::ProjectFiles));
+            found.extend((!site.is_cloudhsm).then_some(Need::ProjectFiles));
         }
         found
     }
 
-    /// Reports a failure, unless an earlier step should have supplied one of `needs`.
-    pub(super) fn report_failure(&mut self, explanation: String, needs: &[Need]) {
-        self.report_unless_caused(Status::Failed, explanation, needs);
-    }
-
-    /// Like [`Self::report_failure`], with the `status` to use if no earlier step is involved.
+    /// Reports a problem with `status`, unless an earlier line should have supplied one of `needs`.
     pub(super) fn report_unless_caused(
         &mut self,
+        site: &Site,
         status: Status,
         explanation: String,
         needs: &[Need],
     ) {
-        let gap = self.state.ledger.find_gap(needs);
-        if self.is_cloudhsm
-            && (gap.is_some() || status != Status::Failed)
-            && let Some(mistake) = proofreading::mistake_in(&self.trace.text, self.tool, self.state)
-        {
-            self.trace.output.clear();
-            return self.report(Status::Failed, mistake);
+        if let Some((need, line)) = self.state.ledger.find_gap(needs) {
+            self.report_dependent(site, &need.describe(), line);
+        } else if status == Status::Failed || !self.report_misspelling(site) {
+            self.report(site, status, explanation);
         }
-        let Some((need, line)) = gap else {
-            return self.report(status, explanation);
-        };
-        let need = self.mask(&need.describe());
-        let explanation =
-            format!("This needs {need} from line {line}, which the rehearsal couldn't complete.");
-        self.record(Status::Inconclusive, explanation, Some(line));
     }
 
-    pub(super) fn report(&mut self, status: Status, explanation: String) {
-        self.record(status, explanation, None);
+    /// Reports a command that couldn't be tested for lack of something from `line`.
+    pub(super) fn report_dependent(&mut self, site: &Site, need: &str, line: usize) {
+        if !self.report_misspelling(site) {
+            let need = self.mask(need);
+            let explanation = match self.state.unknown_inputs.get(&line) {
+                Some(text) => (*text).to_owned(),
+                None => format!(
+                    "This needs {need} from line {line}, which the rehearsal couldn't complete."
+                ),
+            };
+            self.record(site, Status::Inconclusive, explanation, Some(line));
+        }
     }
 
-    fn record(&mut self, status: Status, explanation: String, cause: Option<usize>) {
-        let line = self.trace.line;
-        let calls = syntax::invocations(&self.trace.text);
-        let state = &mut *self.state;
-        if self.is_cloudhsm
-            && let Some((_, input)) = self.trace.text.split_once("<<")
-        {
-            let typed = syntax::invocations(input);
-            state.ledger.set_gaps(
-                Some(line),
-                typed.iter().flat_map(needs::of_cloudhsm_command),
-            );
-        }
-        let indirect = state.indirect.cloudhsm_calls(&self.trace.text);
-        state.ledger.set_gaps(
-            Some(line),
-            indirect.iter().flat_map(needs::of_cloudhsm_command),
-        );
-        state
-            .ledger
-            .leave_undone(line, &calls, self.tool.is_some(), |path| {
-                has_file(&state.lab, state.terminal, path)
-            });
+    pub(super) fn report(&mut self, site: &Site, status: Status, explanation: String) {
+        self.record(site, status, explanation, None);
+    }
 
-        self.set_status(status);
-        let output = if status == Status::NotSimulated {
-            String::new()
+    fn record(&mut self, site: &Site, status: Status, explanation: String, cause: Option<usize>) {
+        let missing = |path: &str| !self.state.has_file(path);
+        let undone = needs::left_undone(&site.calls, site.tool.is_some(), missing);
+        self.state.ledger.set_gaps(Some(site.line), undone);
+        self.set_status(site, status);
+
+        // A loop repeats a problem, and one problem often affects the rest of its line.
+        let subject = if site.is_cloudhsm {
+            Subject::CloudHsm
         } else {
-            judge::excerpt(&self.mask(&self.trace.output))
+            Subject::OtherProgram
         };
-        let finding = Finding {
-            line,
-            status,
-            explanation,
-            output,
+        let problems = &self.state.ledger.current.problems;
+        let mut on_line = problems.iter().filter(|it| it.finding.line == site.line);
+        if on_line.any(|it| {
+            it.finding.explanation == explanation || (cause.is_some() && !site.is_cloudhsm)
+        }) {
+            return;
+        }
+        let output = match status {
+            Status::NotSimulated => String::new(),
+            _ => excerpt::of_error(&self.mask(&site.output)),
         };
-        let command = self.mask(&secrets::redact(&self.trace.written));
-        self.state.ledger.current.problems.push(Problem {
-            finding,
-            command: judge::abridge(command.lines()),
-            subject: if self.is_cloudhsm {
-                Subject::CloudHsm
-            } else {
-                Subject::OtherProgram
+        let problem = Problem {
+            finding: Finding {
+                line: site.line,
+                status,
+                explanation,
+                output,
             },
+            command: excerpt::abridge(self.mask(&site.written).lines()),
+            subject,
             cause,
-        });
+        };
+        self.state.ledger.current.problems.push(problem);
     }
 
     /// Records a success. What the command wrote is only as reliable as what it read.
-    pub(super) fn report_success(&mut self, calls: &[Invocation]) {
-        // A function's commands haven't run yet, and may never.
-        if function_name(&self.trace.text).is_some() {
-            if let Some(mistake) = proofreading::mistake_in(&self.trace.text, None, self.state) {
-                return self.report(Status::Failed, mistake);
-            }
-            self.is_cloudhsm = false;
+    pub(super) fn report_success(&mut self, site: &Site, call: &Invocation, doubt: Option<usize>) {
+        self.set_status(site, Status::Ran);
+        for need in needs::replaced_by(call) {
+            // A tool is running and logged in, whatever its files were.
+            let is_sound = matches!(need, Need::RunningTool | Need::Login)
+                || self.has_sound_placeholder(&need);
+            self.state
+                .ledger
+                .set_gaps(doubt.filter(|_| !is_sound), [need]);
         }
-        self.set_status(Status::Ran);
-        let replaced: Vec<_> = calls.iter().flat_map(needs::replaced_by).collect();
-        let mut inputs: Vec<_> = needs::variables(&self.trace.text).collect();
-        let files = calls.iter().flat_map(needs::paths).map(needs::file);
-        inputs.extend(files.filter(|file| !replaced.contains(file)));
-        if calls
-            .iter()
-            .any(|call| call.has("describe-clusters") || call.has("describe-backups"))
-        {
-            inputs.push(Need::Cluster);
-        }
-        let ledger = &mut self.state.ledger;
-        let doubt = ledger.find_gap(&inputs).filter(|_| self.tool.is_none());
-        let is_guess =
-            self.trace.has_guessed_password && calls.iter().any(|call| call.program() == "read");
-        let line = doubt
-            .map(|(_, line)| line)
-            .or(is_guess.then_some(self.trace.line));
-        ledger.set_gaps(line, replaced);
     }
 
-    fn set_status(&mut self, status: Status) {
+    pub(super) fn set_status(&mut self, site: &Site, status: Status) {
         self.outcome.status = self.outcome.status.max(status);
-        if self.is_cloudhsm {
-            let worst = self
-                .state
-                .ledger
-                .current
-                .cloudhsm
-                .entry(self.trace.line)
-                .or_default();
+        if site.is_cloudhsm {
+            let words = site.calls.first().map(|call| call.words.clone());
+            let key = (self.trace.line, site.line, words.unwrap_or_default());
+            let worst = self.state.ledger.current.cloudhsm.entry(key).or_default();
             *worst = status.max(*worst);
         }
     }
 
-    /// Points out something that the rehearsal did for the reader.
+    /// Points out something that doesn't change the verdict.
     pub(super) fn warn(&mut self, line: usize, text: &str) {
         self.outcome.note(text);
         self.state

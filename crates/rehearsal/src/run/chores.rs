@@ -7,14 +7,12 @@ use dojo_cluster::{
     service::network::{INSTANCE, REGION},
 };
 use dojo_lab::lab::ReplayRunner;
-use dojo_world::host::Flavour;
 
 use super::{
-    StepRun, Trace,
-    blame::has_file,
+    StepRun,
     needs::{self, Need},
 };
-use crate::{Stop, syntax};
+use crate::Stop;
 
 const TRUST_ANCHOR: &str = "/opt/cloudhsm/etc/customerCA.crt";
 
@@ -26,13 +24,13 @@ struct Chore {
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {
-    /// Does whichever chores the shell command `text` is about to depend on.
-    pub(super) async fn do_chores(&mut self, text: &str) -> Result<(), Stop> {
-        let is_linux = self.state.lab.world().instance.flavour == Flavour::Linux;
+    /// Does whichever chores the current statement is about to depend on.
+    pub(super) async fn do_chores(&mut self) -> Result<(), Stop> {
+        let is_linux = self.state.is_linux();
         if !self.state.is_inferred || !is_linux || self.tool.is_some() || self.is_continuing() {
             return Ok(());
         }
-        for chore in self.chores(text) {
+        for chore in self.chores() {
             let ledger = &self.state.ledger;
             let Some((_, line)) = ledger
                 .find_gap(&chore.needs)
@@ -48,15 +46,14 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 "The rehearsal {}, assuming that line {line} does.",
                 chore.description
             ));
-            self.trace = Trace::default();
         }
         Ok(())
     }
 
-    fn chores(&self, text: &str) -> Vec<Chore> {
+    fn chores(&self) -> Vec<Chore> {
         let lab = &self.state.lab;
         let cluster = lab.world().cluster.current();
-        let exists = |path: &str| has_file(lab, self.state.terminal, path);
+        let exists = |path: &str| self.state.has_file(path);
         let fetch_csr = || {
             format!(
                 "aws cloudhsmv2 describe-clusters --region {REGION} --filters clusterIds={} \
@@ -65,7 +62,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             )
         };
         let mut chores = Vec::new();
-        for call in syntax::invocations(text) {
+        for call in &self.trace.preview {
             if cluster.state() == ClusterState::Uninitialized
                 && call.has("-req")
                 && let Some(path) = call
@@ -78,7 +75,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                     description: "downloaded the cluster's CSR",
                 });
             }
-            if call.program() == "aws" || !(call.is_cloudhsm() || call.is_script()) {
+            let connects =
+                call.is_cloudhsm() || call.is_script() || ["nc", "ncat"].contains(&call.program());
+            if call.program() == "aws" || !connects {
                 continue;
             }
             if !exists(TRUST_ANCHOR) && exists("customerCA.crt") {

@@ -1,203 +1,352 @@
-//! Decides whether a command succeeded, and explains why if it didn't.
+//! Decides what happened to each command in the record of a statement.
 
-use dojo_base::{console::TIME_SKIPPED, event::Rejection, reason::Reason};
-use dojo_cluster::{cmu, kmu};
-use dojo_lab::{course::Scene, lab::ReplayRunner};
+use std::{collections::BTreeMap, rc::Rc};
 
-use super::{StepRun, blame::has_file, coach, outside};
-use crate::{
-    Status,
-    syntax::{self, Invocation},
+use dojo_base::record::{Check, Kind, ROOT};
+use dojo_lab::lab::ReplayRunner;
+
+use super::{
+    StepRun, coach,
+    needs::{self, Need},
+    outside,
+    site::Site,
+    tree::Tree,
 };
+use crate::{Status, invocation::Invocation};
 
-const EXCERPT_LINES: usize = 8;
-const EXCERPT_COLUMNS: usize = 400;
+/// The status of a command that was stopped with Ctrl-C.
+const INTERRUPTED: i32 = 130;
 
-/// Returns the part of a command's output that's most likely to show its error.
-pub(super) fn excerpt(output: &str) -> String {
-    let lines: Vec<_> = output
-        .lines()
-        .filter(|line| !line.trim().is_empty())
-        .collect();
-    let error = lines.iter().position(|line| {
-        ["error", "Error:", " : ", "failed:"]
-            .iter()
-            .any(|word| line.contains(word))
-    });
-    let start = error.unwrap_or(lines.len().saturating_sub(EXCERPT_LINES));
-    abridge(lines[start..].iter().copied())
+/// What a command passes on to the one that ran it.
+#[derive(Clone, Copy, Default)]
+struct Effects {
+    /// Whether the command's failure, or a descendant's, is already accounted for.
+    is_settled: bool,
+    /// The line that makes the command's results unreliable.
+    doubt: Option<usize>,
+    /// The line that makes its arguments or input unreliable.
+    input_doubt: Option<usize>,
+    /// The descendant whose failure became the command's exit status.
+    culprit: Option<usize>,
 }
 
-/// Joins the first few `lines`, with an ellipsis wherever something is left out.
-pub(super) fn abridge<'a>(mut lines: impl Iterator<Item = &'a str>) -> String {
-    let shorten = |line: &str| match line.char_indices().nth(EXCERPT_COLUMNS) {
-        Some((end, _)) => format!("{}…", &line[..end]),
-        None => line.to_owned(),
-    };
-    let mut kept: Vec<_> = lines.by_ref().take(EXCERPT_LINES).map(shorten).collect();
-    kept.extend(lines.next().map(|_| "…".to_owned()));
-    kept.join("\n")
-}
-
-/// Returns `true` if the script tests the rejected command's exit status, so it expects failures.
-fn is_handled(rejection: &Rejection, calls: &[Invocation]) -> bool {
-    // These tools exit with 0 after an error, so a script can't have noticed it.
-    if [cmu::PROGRAM, kmu::PROGRAM].contains(&rejection.program)
-        || coach::is_always_wrong(rejection)
-    {
-        return false;
-    }
-    let is_direct =
-        |call: &&Invocation| [rejection.program, &rejection.command].contains(&call.program());
-    let mut suspects: Vec<_> = calls
-        .iter()
-        .filter(|call| !call.words.is_empty())
-        .filter(is_direct)
-        .collect();
-    if suspects.is_empty() {
-        suspects.extend(calls.iter().filter(|call| call.is_script()));
-    }
-    !suspects.is_empty() && suspects.iter().all(|call| call.is_tested)
-}
-
-/// `[ -f old ] && rm old` may do nothing, but `[ -f new ] && echo ok` is a check.
-fn is_guard(calls: &[Invocation]) -> bool {
-    let is_test =
-        |call: &Invocation| ["[", "[[", "test"].contains(&call.program()) && call.separator == "&&";
-    let is_report =
-        |call: &Invocation| ["echo", "printf"].contains(&call.program()) || call.separator == "||";
-    calls.iter().any(is_test) && !calls.iter().any(is_report)
+/// The progress through one statement's record.
+struct Judgment<'r> {
+    tree: Tree<'r>,
+    effects: Vec<Effects>,
+    was_cut_short: bool,
+    /// The latest failure that the script tested for, which explains an `exit 1` after it.
+    last_handled: Option<usize>,
+    /// The CloudHSM commands whose failure the script tested for, and has so far survived.
+    handled: BTreeMap<usize, Site>,
+    /// The line that makes the latest condition unreliable.
+    condition_doubt: Option<usize>,
+    /// Like `condition_doubt`, for any condition or list that decided what to run.
+    flow_doubt: Option<usize>,
 }
 
 /// Returns `true` if a pass condition asks for an error, instead of just sharing a word with one.
-fn names_an_error(condition: &str) -> bool {
+fn names_an_error(condition: &str, call: &Invocation) -> bool {
+    let values = call
+        .arguments()
+        .iter()
+        .flat_map(|word| word.split(['=', ',']));
+    let values: Vec<_> = values.collect();
+    let words = condition.split_whitespace();
+    let rest: Vec<_> = words
+        .filter(|it| {
+            !values
+                .iter()
+                .any(|value| value.contains(it.trim_matches(['\'', '"'])))
+        })
+        .collect();
     regex!(
-        r#"(?i)\berror\b|error_code": 1|exception|fail|denied|invalid|incorrect|disconnected|"#,
-        r"\b(not|no|cannot|already|must)\b|n't|\b(RET|CKR)_",
+        r#"(?i)error_code": 1|exception\b|n't|\b(RET|CKR)_|\b(error|fail(s|ed|ure)?|denied|"#,
+        r"invalid|incorrect|disconnected|not|no|cannot|already|must)\b",
     )
-    .is_match(condition)
+    .is_match(&rest.join(" "))
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {
-    /// Judges the command that just ran. `expected` is the step's pass condition.
-    pub(super) fn judge(&mut self, expected: Option<&str>) {
+    /// Judges the statement that just ran.
+    pub(super) fn judge(&mut self) {
         self.trace.has_failed |= self.session().is_some_and(|session| session.has_failed());
-        let calls = syntax::invocations(&self.trace.text);
-        let trace = &self.trace;
-        let rejections = || coach::rejections(&trace.events);
-        // One misspelled program fails the line, even if the lab lacks another one in the pipeline.
-        let misspelled = rejections().find(|it| {
-            let is_wrong = coach::is_misspelled(it)
-                || (coach::is_always_wrong(it) && !trace.text.contains('$'));
-            is_wrong && self.is_cloudhsm && it.program != "shell"
-        });
-        let is_simulated = |it: &&Rejection| {
-            trace.unsimulated.is_none()
-                || rejections().any(|other| {
-                    other.reason == Reason::NotSimulated.id() && other.program != it.program
+        let record = self.state.lab.restart_record();
+        let tree = Tree::new(&record, self.is_status_read_next);
+        let secrets = Rc::make_mut(&mut self.state.secrets);
+        for secret in record.secrets() {
+            secrets.add(secret);
+        }
+        for call in &tree.calls {
+            secrets.add_used(call);
+        }
+        if record.is_full() {
+            self.trace.stopped = Some("This runs too many commands for a rehearsal to check.");
+        }
+
+        let mut judgment = Judgment {
+            effects: vec![Effects::default(); tree.calls.len()],
+            tree,
+            was_cut_short: record.was_cut_short() || self.trace.has_exited,
+            last_handled: None,
+            handled: BTreeMap::new(),
+            condition_doubt: None,
+            flow_doubt: None,
+        };
+        for index in judgment.tree.post_order() {
+            self.judge_command(&mut judgment, index);
+        }
+        for (index, site) in &judgment.handled {
+            self.report_handled(&judgment.tree, *index, site);
+        }
+
+        self.outcome.status = self.outcome.status.max(Status::Ran);
+        self.state.lab.wait_for_aws();
+        self.check_key_store(&judgment.tree);
+        let Judgment { tree, effects, .. } = &judgment;
+        let doubt = effects[ROOT].doubt;
+        let is_unfinished = judgment.was_cut_short || self.trace.has_failed;
+        self.judge_unreached(
+            tree,
+            judgment.flow_doubt.or(doubt.filter(|_| is_unfinished)),
+            doubt,
+        );
+        self.state
+            .ledger
+            .set_gaps(doubt, [Need::Variable("?".into())]);
+        if judgment.was_cut_short && !self.trace.has_failed && judgment.flow_doubt.is_none() {
+            self.finish_early();
+        }
+        if doubt.is_none()
+            && let Some(warning) = tree[ROOT].events.iter().find_map(coach::copy_mistake)
+        {
+            self.warn(self.trace.line, warning);
+        }
+    }
+
+    fn judge_command(&mut self, judgment: &mut Judgment, index: usize) {
+        let tree = &judgment.tree;
+        let command = &tree[index];
+        let (kind, parent) = (command.kind, command.parent);
+        let site = self.site(tree, index);
+        let input_doubt = tree
+            .lineage(index)
+            .find_map(|at| judgment.effects[at].input_doubt)
+            .or_else(|| self.note_unknown_input(tree, index, site.line));
+        let mut effects = judgment.effects[index];
+        let has_failed = if index == ROOT {
+            self.trace.has_failed
+        } else {
+            tree.has_failed(index)
+        };
+        self.observe(tree, index, &site);
+
+        let problem = if let Some(notice) = self.why_not_simulated(tree, index) {
+            Some(self.report_untested(tree, index, site.clone(), &notice))
+        } else {
+            self.judge_result(judgment, index, &site, has_failed, input_doubt)
+        };
+        let tree = &judgment.tree;
+        let call = &tree.calls[index];
+        effects.is_settled = judgment.effects[index].is_settled || problem.is_some();
+        effects.doubt = problem.or(effects.doubt);
+        if problem.is_none() && index != ROOT {
+            let inputs = needs::inputs(call, &tree[index].source);
+            let gap = self
+                .state
+                .ledger
+                .find_gap(&inputs)
+                .filter(|_| kind != Kind::ToolLine);
+            let is_guess =
+                call.program() == "read" && self.trace.guessed_passwords.contains(&index);
+            effects.doubt = gap
+                .map(|(_, line)| line)
+                .or(input_doubt)
+                .or(effects.doubt)
+                .or(is_guess.then_some(site.line));
+            self.report_success(&site, call, effects.doubt);
+        } else if problem.is_some() {
+            // The problem might be reported on a command inside this one.
+            self.state.ledger.set_gaps(problem, needs::assigned(call));
+        }
+
+        let is_condition = tree.checks[index] != Check::None || kind == Kind::Header;
+        if is_condition {
+            let doubt = effects
+                .doubt
+                .or(self.made_up_value_in(call).map(|_| site.line));
+            judgment.condition_doubt =
+                doubt.or(judgment.condition_doubt.filter(|it| *it == site.line));
+            judgment.flow_doubt = judgment.flow_doubt.or(doubt);
+        } else if call.is_launcher() {
+            judgment.flow_doubt = judgment.flow_doubt.or(input_doubt);
+        }
+        judgment.effects[index] = effects;
+        if index == ROOT {
+            return;
+        }
+        let culprit = has_failed.then(|| culprit(judgment, index));
+        let outer = &mut judgment.effects[parent];
+        outer.is_settled |= effects.is_settled;
+        outer.doubt = outer.doubt.or(effects.doubt);
+        if matches!(kind, Kind::Stage | Kind::Substitution) {
+            outer.input_doubt = outer.input_doubt.or(effects.doubt);
+        }
+        if has_failed || kind != Kind::Stage {
+            outer.culprit = culprit;
+        }
+    }
+
+    /// Reports the failure of `index` if it counts, and returns the line that it's reported on.
+    fn judge_result(
+        &mut self,
+        judgment: &mut Judgment,
+        index: usize,
+        site: &Site,
+        has_failed: bool,
+        input_doubt: Option<usize>,
+    ) -> Option<usize> {
+        let tree = &judgment.tree;
+        let command = &tree[index];
+        let rejection = tree.rejection(index);
+        let has_error = rejection.is_some()
+            || command
+                .events
+                .iter()
+                .any(|it| coach::silent_failure(it).is_some());
+        if let Some(reason) = self.trace.stopped.filter(|_| !has_error) {
+            if index == ROOT && self.outcome.status < Status::Failed {
+                self.report(site, Status::Inconclusive, reason.to_owned());
+            }
+            if index == ROOT
+                || command.status.is_none_or(|it| it == INTERRUPTED)
+                    && command.kind != Kind::ToolLine
+            {
+                return Some(site.line);
+            }
+        }
+        if !has_error && (!has_failed || judgment.effects[index].is_settled) {
+            judgment.last_handled = judgment.last_handled.filter(|_| !site.is_cloudhsm);
+            return None;
+        }
+        if self.is_excused(tree, index) {
+            judgment.effects[index].is_settled = true;
+            return None;
+        }
+
+        let counts = if has_error || site.is_cloudhsm && index != ROOT {
+            // A tool can report an error and still exit with 0, which no script would notice.
+            !has_failed
+                || rejection.is_some_and(|it| {
+                    coach::is_always_wrong(it)
+                        || (outside::is_launch_failure(it) && self.expected.is_none())
                 })
+                || match tree.check(index) {
+                    Check::And => !tree.exits_on_error(index),
+                    check => check == Check::None,
+                }
+        } else {
+            self.counts_without_error(judgment, index)
         };
-        let misspelled = misspelled.filter(is_simulated);
-        if misspelled.is_none()
-            && let Some(notice) = self.why_not_simulated(&calls)
-        {
-            return self.report_unless_caused(Status::NotSimulated, self.mask(&notice), &[]);
-        }
-        let rejection = misspelled
-            .or_else(|| rejections().find(|it| trace.has_failed || !is_handled(it, &calls)));
-        if let Some(reason) = trace.stopped
-            && rejection.is_none()
-        {
-            return self.report(Status::Inconclusive, reason.to_owned());
+        if !counts {
+            if tree.children[index].is_empty() && !passes_on_failure(&tree.calls[index])
+                || has_error
+            {
+                judgment.last_handled = Some(index);
+            }
+            if !site.is_cloudhsm || index == ROOT {
+                return None;
+            }
+            // The script might take another branch only because of what the lab lacks.
+            if self.report_if_in_doubt(tree, index, site, input_doubt) {
+                return Some(site.line);
+            }
+            judgment.handled.insert(index, site.clone());
+            return None;
         }
 
-        let silent_failure = trace.events.iter().find_map(coach::silent_failure);
-        let miscopied = trace.events.iter().find_map(coach::copy_mistake);
-        let is_expected_error =
-            expected.is_some_and(|text| names_an_error(text) && trace.output.contains(text));
+        let cause = if has_error {
+            index
+        } else {
+            culprit(judgment, index)
+        };
+        judgment.handled.remove(&cause);
+        let follows_condition = cause != index || passes_on_failure(&tree.calls[index]);
+        let doubt = input_doubt.or(judgment.condition_doubt.filter(|_| follows_condition));
+        let site = self.site(tree, cause);
+        if !self.report_if_in_doubt(tree, cause, &site, doubt) {
+            let explanation = self.explain(tree, cause);
+            self.report(&site, Status::Failed, explanation);
+        }
+        Some(site.line)
+    }
+
+    /// Decides about a nonzero exit status that came with no error, such as the status of `grep`.
+    fn counts_without_error(&self, judgment: &Judgment, index: usize) -> bool {
+        let tree = &judgment.tree;
+        let is_inner = |at| matches!(tree[at].kind, Kind::Stage | Kind::Substitution);
+        if tree.check(index) != Check::None || tree.lineage(index).any(is_inner) {
+            return false;
+        }
+        if index == ROOT && judgment.was_cut_short {
+            return true;
+        }
         // A pass condition replaces the exit status.
-        let ignores_status = (is_guard(&calls) || expected.is_some()) && trace.output.is_empty();
-        let is_clean = rejection.is_none() && silent_failure.is_none();
-        if is_expected_error
-            || (is_clean && (!trace.has_failed || ignores_status || self.is_reinstall(&calls)))
-        {
-            if let Some(warning) = miscopied {
-                self.warn(self.trace.line, warning);
-            }
-            return self.report_success(&calls);
+        if self.expected.is_some() && self.trace.output.is_empty() {
+            return false;
         }
-
-        if let Some(mistake) = miscopied {
-            return self.report(Status::Failed, mistake.to_owned());
+        if index != ROOT && !self.state.is_linux() {
+            return false;
         }
-        let needs = self.needs(&calls, rejection);
-        let wrong_password = [Reason::LoginFailure, Reason::WrongPassphrase].map(Reason::id);
-        if trace.has_guessed_password
-            && rejection.is_some_and(|it| wrong_password.contains(&it.reason))
-        {
-            let explanation =
-                "The runbook doesn't give this password, and the rehearsal doesn't know it.";
-            return self.report_unless_caused(Status::Inconclusive, explanation.into(), &needs);
+        if tree.exits_on_error(index) {
+            // `set -e` has let this statement go, but a script exits with the status of its last.
+            return index != ROOT || self.is_last_in_script;
         }
-        if let Some(explanation) = outside::taken_for_granted(self.state, rejection, &calls) {
-            return self.report_unless_caused(
-                Status::NotSimulated,
-                self.mask(&explanation),
-                &needs,
-            );
+        if index == ROOT && self.is_status_read_next {
+            return false;
         }
-        let explanation =
-            silent_failure.map_or_else(|| self.explain(rejection, &calls), str::to_owned);
-        self.report_failure(explanation, &needs);
+        // `[ -f old ] && rm old` may do nothing, but a person reads `[ -f new ] && echo ok` as a check.
+        let cause = culprit(judgment, index);
+        let is_test = ["[", "[[", "test"].contains(&tree.calls[cause].program());
+        let is_report = ["echo", "printf"].contains(&&*tree[cause].guarded);
+        let is_guard = tree[cause].check == Check::And
+            && tree.rejection(cause).is_none()
+            && (self.state.is_script || (is_test && !is_report));
+        !is_guard
     }
 
-    fn why_not_simulated(&self, calls: &[Invocation]) -> Option<String> {
-        let trace = &self.trace;
-        let outside = |rejection| {
-            outside::missing_from_lab(rejection, calls)
-                .or_else(|| outside::foreign_id(rejection, self.state, &trace.output))
+    /// Returns `true` for a failure that the runbook asks for, or that has no effect.
+    fn is_excused(&self, tree: &Tree, index: usize) -> bool {
+        let call = &tree.calls[index];
+        let output = match &*tree[index].output {
+            "" => &self.trace.output,
+            own => own,
         };
-        trace
-            .unsimulated
-            .clone()
-            .or_else(|| coach::rejections(&trace.events).find_map(outside))
-            .or_else(|| {
-                calls
-                    .iter()
-                    .find_map(|call| outside::foreign_address(call, self.state.lab.world()))
-            })
+        let is_expected = |text: &str| output.contains(text) && names_an_error(text, call);
+        // A tool that fails before it asks for confirmation reads the answer as a command.
+        let is_leftover = tree.tool(index).is_some()
+            && tree[index].parent != ROOT
+            && call.words == ["y"]
+            && tree.rejection(index - 1).is_some();
+        self.expected.is_some_and(is_expected)
+            || is_leftover
+            || (tree.rejection(index).is_none() && outside::is_reinstall(call, self.state))
     }
+}
 
-    /// Returns `true` if yum had nothing to do because the lab started with the package.
-    fn is_reinstall(&self, calls: &[Invocation]) -> bool {
-        let lab = &self.state.lab;
-        calls
-            .last()
-            .and_then(|call| outside::reinstalled_package(call, lab.world()))
-            .is_some_and(|path| {
-                path.starts_with("https://") || has_file(lab, self.state.terminal, path)
-            })
-    }
+/// Returns `true` for a command whose status only passes on an earlier failure.
+fn passes_on_failure(call: &Invocation) -> bool {
+    ["exit", "false", "return"].contains(&call.program())
+}
 
-    fn explain(&self, rejection: Option<&Rejection>, calls: &[Invocation]) -> String {
-        let scene = Scene::new(self.state.lab.world(), self.session());
-        let diagnosis = rejection.and_then(|it| coach::explain(it, &self.trace.events, &scene));
-        // A notice can add details that the catalog doesn't have, such as a file's encoding.
-        let mut notices = self.trace.notices.iter();
-        let details = notices
-            .rfind(|notice| !notice.starts_with(TIME_SKIPPED) && !notice.contains("set +e"))
-            .filter(|_| diagnosis.is_none() || !rejection.is_some_and(coach::is_always_wrong))
-            .map(|notice| self.mask(notice));
-        match (diagnosis, details, calls) {
-            (Some(diagnosis), Some(details), _) => format!("{diagnosis} {details}"),
-            (Some(text), None, _) | (None, Some(text), _) => text,
-            _ if rejection.is_some_and(|it| it.reason == Reason::Syntax.id()) => {
-                "The shell can't parse this command.".into()
-            }
-            (None, None, [call]) => {
-                self.mask(&format!("`{}` exited with an error.", call.program()))
-            }
-            (None, None, _) => "The command exited with an error.".into(),
-        }
+/// Returns the command that best explains why `index` failed.
+fn culprit(judgment: &Judgment, index: usize) -> usize {
+    let tree = &judgment.tree;
+    if tree.rejection(index).is_some() {
+        index
+    } else if passes_on_failure(&tree.calls[index]) {
+        judgment.last_handled.unwrap_or(index)
+    } else {
+        judgment.effects[index].culprit.unwrap_or(index)
     }
 }

@@ -1,21 +1,26 @@
 //! Records each step's problems, and what it left undone.
 
-use std::{collections::BTreeMap, rc::Rc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    rc::Rc,
+};
 
 use dojo_world::host::Flavour;
 
 use super::needs::{self, Need};
-use crate::{Finding, Status, Step, syntax::Invocation};
+use crate::{Finding, Status, Step, secrets::Secrets, syntax};
 
 /// What a report needs to know about a step beyond its [`Outcome`](crate::Outcome).
 #[derive(Clone, Debug, Default)]
 pub(crate) struct StepRecord {
-    /// The status of each CloudHSM command, by line.
-    pub cloudhsm: BTreeMap<usize, Status>,
+    /// The status of each CloudHSM command, by its statement's line, its own line, and its words.
+    pub cloudhsm: BTreeMap<(usize, usize, Vec<String>), Status>,
     pub problems: Vec<Problem>,
     pub warnings: BTreeMap<usize, String>,
-    /// The line that should have supplied each thing, or `None` if a later line did supply it.
-    gaps: BTreeMap<Need, Option<usize>>,
+    /// The line of each command that can't be undone, with the reason.
+    pub irreversible: BTreeSet<(usize, &'static str)>,
+    /// Whether a command worked only because the lab has an HSM type that AWS has retired.
+    pub needs_retired_type: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -32,6 +37,7 @@ pub(crate) struct Problem {
 pub(crate) enum Subject {
     CloudHsm,
     OtherProgram,
+    /// A line, or a variable in one, whose meaning is unclear.
     UnreadLine,
 }
 
@@ -40,6 +46,8 @@ pub(crate) enum Subject {
 pub(crate) struct Ledger {
     finished: Vec<Rc<StepRecord>>,
     pub current: StepRecord,
+    /// The line that should have supplied each thing that's missing.
+    gaps: Rc<BTreeMap<Need, usize>>,
 }
 
 impl Ledger {
@@ -54,13 +62,9 @@ impl Ledger {
 
     /// Finds the first of `needs` that an earlier line failed to supply, along with that line.
     pub(super) fn find_gap<'n>(&self, needs: &'n [Need]) -> Option<(&'n Need, usize)> {
-        needs.iter().find_map(|need| {
-            let latest = self
-                .records()
-                .rev()
-                .find_map(|record| record.gaps.get(need));
-            Some((need, (*latest?)?))
-        })
+        needs
+            .iter()
+            .find_map(|need| Some((need, *self.gaps.get(need)?)))
     }
 
     pub(super) fn has_failed(&self, line: usize) -> bool {
@@ -70,35 +74,12 @@ impl Ledger {
 
     /// Records that `line` didn't supply `needs`, or with `None`, that they've now been supplied.
     pub(super) fn set_gaps(&mut self, line: Option<usize>, needs: impl IntoIterator<Item = Need>) {
-        self.current
-            .gaps
-            .extend(needs.into_iter().map(|need| (need, line)));
-    }
-
-    /// Records that `calls` didn't do their work. `exists` says whether a file is already there, in
-    /// which case they presumably only read it.
-    pub(super) fn leave_undone(
-        &mut self,
-        line: usize,
-        calls: &[Invocation],
-        is_in_tool: bool,
-        exists: impl Fn(&str) -> bool,
-    ) {
-        for call in calls {
-            let mut supplies = if is_in_tool || call.is_cloudhsm() {
-                needs::of_cloudhsm_command(call)
-            } else {
-                needs::of_other_program(call)
-            };
-            supplies.extend(needs::replaced_by(call));
-            let is_editor = ["vi", "vim", "nano", "notepad"].contains(&call.program());
-            let paths = needs::paths(call).filter(|path| is_editor || !exists(path));
-            supplies.extend(
-                paths
-                    .filter(|path| !is_in_tool || path.contains(['.', '/']))
-                    .map(needs::file),
-            );
-            self.set_gaps(Some(line), supplies);
+        for need in needs {
+            if let Some(line) = line {
+                Rc::make_mut(&mut self.gaps).insert(need, line);
+            } else if self.gaps.contains_key(&need) {
+                Rc::make_mut(&mut self.gaps).remove(&need);
+            }
         }
     }
 
@@ -114,33 +95,33 @@ impl Ledger {
             self.set_gaps(Some(step.line), needs::of_prose(&prose));
         }
         for command in step.commands.iter().filter(|_| is_skipped) {
-            self.leave_undone(
-                command.line,
-                &command.invocations(),
-                command.is_cloudhsm(),
-                |_| false,
-            );
+            let undone =
+                needs::left_undone(&command.invocations(), command.is_cloudhsm(), |_| true);
+            self.set_gaps(Some(command.line), undone);
         }
         for unread in step.unread_on(flavour) {
-            self.leave_undone(
-                unread.line,
-                &crate::syntax::invocations(&unread.text),
-                true,
-                |_| false,
-            );
+            let undone = needs::left_undone(&syntax::invocations(&unread.text), true, |_| true);
+            self.set_gaps(Some(unread.line), undone);
             if !is_skipped {
-                self.current.problems.push(Problem {
-                    finding: Finding {
-                        line: unread.line,
-                        status: Status::Inconclusive,
-                        explanation: unread.reason.to_owned(),
-                        output: String::new(),
-                    },
-                    command: crate::secrets::redact(&unread.text),
-                    subject: Subject::UnreadLine,
-                    cause: None,
-                });
+                self.add_unclear(unread.line, &unread.text, unread.reason.to_owned());
             }
         }
+    }
+
+    /// Records a line that keeps the rehearsal from passing, but isn't known to be wrong.
+    pub(super) fn add_unclear(&mut self, line: usize, text: &str, explanation: String) {
+        let mut secrets = Secrets::default();
+        secrets.add_written(text);
+        self.current.problems.push(Problem {
+            finding: Finding {
+                line,
+                status: Status::Inconclusive,
+                explanation,
+                output: String::new(),
+            },
+            command: secrets.mask(text),
+            subject: Subject::UnreadLine,
+            cause: None,
+        });
     }
 }

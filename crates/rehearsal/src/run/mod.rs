@@ -1,17 +1,28 @@
 //! Runs one step's commands, standing in for the person at the keyboard.
+//!
+//! The lab records what each statement ran, and [`judge`] goes by that record alone. The statement's
+//! text is read only to find the commands that never ran.
 
 mod answers;
 mod blame;
 mod chores;
 mod coach;
-mod indirect;
+mod excerpt;
+mod explaining;
+mod filling;
+mod guesses;
 mod judge;
 mod ledger;
 mod needs;
 mod outside;
 mod proofreading;
 mod routing;
+mod site;
+mod state;
+mod tree;
 mod typing;
+mod unreached;
+mod untested;
 mod waiting;
 
 use std::{
@@ -19,66 +30,49 @@ use std::{
     rc::Rc,
 };
 
-use dojo_base::{event::ToolEvent, program::InputKind, text::MASK};
-use dojo_lab::lab::{Input, Lab, LineError, ReplayRunner, TerminalId};
+use dojo_base::program::InputKind;
+use dojo_lab::lab::{Input, LineError, ReplayRunner};
 use dojo_world::host::Tool;
 
-pub(crate) use self::ledger::{Problem, StepRecord, Subject};
-use self::{indirect::Indirect, ledger::Ledger, needs::Need, outside::Created};
+use self::{filling::Filled, needs::Need, site::Source};
+pub(crate) use self::{
+    ledger::{Problem, StepRecord, Subject},
+    state::State,
+};
 use crate::{
-    Outcome, Place, Status, Step, Stop,
-    document::{Answer, Command, Target},
-    offers::Offer,
-    placeholders::{self, Placeholders},
-    secrets, syntax,
+    Outcome, Status, Step, Stop,
+    document::{Command, Target},
+    placeholders::Placeholders,
+    secrets,
+    syntax::Call,
 };
 
 /// How often to run a step that says to repeat it until it passes.
 const REPEATS_MAX: usize = 10;
 
-/// Everything that carries over from one step to the next. Undo restores a copy.
-#[derive(Clone, Debug)]
-pub(crate) struct State {
-    pub lab: Lab,
-    /// The lab's values that have been used, by key. They don't change afterward.
-    pub offered: Rc<BTreeMap<String, String>>,
-    pub ledger: Ledger,
-    /// Whether the starting point was inferred, and so lacks the reader's own keys and directories.
-    is_inferred: bool,
-    created: Rc<Created>,
-    indirect: Rc<Indirect>,
-    /// The line and name of a slow AWS operation that the runbook hasn't waited for yet.
-    unawaited: Option<(usize, &'static str)>,
-    place: Place,
-    terminal: TerminalId,
-    source: Rc<str>,
-    assumes_path: bool,
-    assumes_region: bool,
-    aliases: crate::start::Aliases,
-    has_started_tool: bool,
-    /// How many commands had to be stopped because they didn't finish.
-    timeouts: u32,
-    /// The passwords that the runbook has typed, for answering a login prompt that it leaves blank.
-    passwords: Rc<BTreeSet<String>>,
-    passphrase: Option<String>,
-}
+/// The most lines of a statement that are typed one by one. Bash parses all of them after each.
+const TYPED_LINES_MAX: usize = 30;
 
-/// What the current command has done so far.
+/// The current statement, and what's known about it beyond the lab's record.
 #[derive(Default)]
 struct Trace {
-    /// The command, with its placeholders filled in.
+    /// The statement, with its placeholders filled in.
     text: String,
-    /// The command as the runbook has it.
-    written: String,
+    source: Source,
     line: usize,
+    /// The commands that the text seems to have.
+    preview: Vec<Call>,
     output: String,
-    events: Vec<ToolEvent>,
-    notices: Vec<String>,
-    unsimulated: Option<String>,
-    /// Why the command was interrupted.
+    /// Why the statement was interrupted.
     stopped: Option<&'static str>,
     has_failed: bool,
-    has_guessed_password: bool,
+    has_exited: bool,
+    /// The commands that opened an editor, by their index in the record.
+    edits: BTreeSet<usize>,
+    /// The commands whose password the rehearsal had to guess.
+    guessed_passwords: BTreeSet<usize>,
+    /// How many commands have been checked in a separate lab.
+    proofread: usize,
 }
 
 pub(crate) struct StepRun<'a, R> {
@@ -86,13 +80,19 @@ pub(crate) struct StepRun<'a, R> {
     runner: &'a mut R,
     placeholders: &'a Placeholders,
     values: &'a BTreeMap<String, String>,
+    /// The step's pass condition.
+    expected: Option<&'a str>,
     outcome: Outcome,
     trace: Trace,
     /// The HSM tool that the current command is typed into.
     tool: Option<Tool>,
-    is_cloudhsm: bool,
+    is_last_in_script: bool,
+    /// Whether the step's next command tests `$?`.
+    is_status_read_next: bool,
     /// Whether the step's previous command left a tool waiting for input.
     has_open_tool: bool,
+    /// The name of a placeholder whose made-up value the step has used.
+    made_up_value: Option<String>,
     /// Everything that the step has printed, for checking a pass condition.
     output: String,
     transcript_bytes: usize,
@@ -111,159 +111,168 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             runner,
             placeholders,
             values,
+            expected: None,
             outcome: Outcome::default(),
             trace: Trace::default(),
             tool: None,
-            is_cloudhsm: false,
+            is_last_in_script: false,
+            is_status_read_next: false,
             has_open_tool: false,
+            made_up_value: None,
             output: String::new(),
             transcript_bytes: 0,
         }
     }
 
     /// Runs `step`. `earlier_output` is what the steps before it in the same section printed.
-    pub async fn run(mut self, step: &Step, earlier_output: String) -> Result<Outcome, Stop> {
+    pub async fn run(mut self, step: &'a Step, earlier_output: String) -> Result<Outcome, Stop> {
         self.output = earlier_output;
+        self.expected = step.expected.as_deref();
         self.outcome.status = Status::Skipped;
         for _ in 0..if step.repeats { REPEATS_MAX } else { 1 } {
-            for command in &step.commands {
+            self.state.exit_line.take_if(|_| !self.state.is_script);
+            for (index, command) in step.commands.iter().enumerate() {
+                if self.is_past_exit() {
+                    break;
+                }
+                self.is_status_read_next = step
+                    .commands
+                    .get(index + 1)
+                    .is_some_and(Command::tests_status);
+                self.is_last_in_script =
+                    self.state.is_script && command.line == self.state.overview.last_line;
                 self.run_command(command, step).await?;
             }
             if self.is_continuing() {
                 self.interrupt().await?;
-                self.report(Status::Failed, "The command is incomplete. Check its quotation marks, backslashes, and closing line.".into());
+                let explanation = "The command is incomplete. Check its quotation marks, backslashes, and closing line.";
+                self.report(&self.statement(), Status::Failed, explanation.into());
             }
-            if self.missing_output(step).is_none() || self.outcome.status != Status::Ran {
+            if self.missing_output().is_none() || self.outcome.status != Status::Ran {
                 break;
             }
         }
-        if self.outcome.status == Status::Ran
-            && let Some(expected) = self.missing_output(step)
-        {
-            let needs: Vec<_> = step
-                .commands
-                .iter()
-                .flat_map(needs::of_check)
-                .chain([Need::User(expected.to_lowercase())])
-                .collect();
-            self.report_failure(
-                format!("The step passes only if the output shows `{expected}`."),
-                &needs,
-            );
-        }
+        self.check_output(step);
         self.state.lab.clear_undo_history();
+        for span in &mut self.outcome.transcript.0 {
+            span.text = self.state.secrets.mask(&span.text);
+        }
         Ok(self.outcome)
     }
 
-    fn missing_output<'s>(&self, step: &'s Step) -> Option<&'s str> {
+    fn missing_output(&self) -> Option<&'a str> {
         let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
-        step.expected
-            .as_deref()
+        self.expected
             .filter(|expected| !words(&self.output).contains(&words(expected)))
+    }
+
+    fn check_output(&mut self, step: &Step) {
+        let Some(expected) = self
+            .missing_output()
+            .filter(|_| self.outcome.status == Status::Ran)
+        else {
+            return;
+        };
+        let mut explanation = format!("The step passes only if the output shows `{expected}`.");
+        let mut status = Status::Failed;
+        if let Some(guess) = self.guess_behind_check(step) {
+            explanation += &format!(" {guess}");
+            status = Status::Inconclusive;
+        }
+        let needs = step.commands.iter().flat_map(needs::of_check);
+        let needs: Vec<_> = needs.chain([Need::User(expected.to_lowercase())]).collect();
+        let site = self.statement();
+        // The statement's commands are already counted, so the last one takes this result.
+        let last = self.state.ledger.current.cloudhsm.last_entry();
+        if let Some(entry) = last.filter(|it| site.is_cloudhsm && it.key().0 == site.line) {
+            entry.remove();
+        }
+        self.report_unless_caused(&site, status, self.mask(&explanation), &needs);
     }
 
     fn is_continuing(&self) -> bool {
         self.input_kind() == Some(InputKind::Continuation)
     }
 
-    fn begin_command(&mut self, command: &Command) {
+    /// Starts a statement at the line `offset` of `command`.
+    fn begin_statement(&mut self, command: &Command, offset: usize) {
+        let line = command.line + offset;
         self.trace = Trace {
-            line: command.line,
-            text: command.text.clone(),
-            written: command.text.clone(),
+            line,
+            source: Source::new(line, command.text.lines().skip(offset)),
             ..Trace::default()
         };
-        self.tool = match self.target_of(command) {
-            Target::Tool(tool) => Some(tool),
-            Target::Foreground => self.state.open_tool(),
-            _ => None,
-        };
-        self.is_cloudhsm = self.tool.is_some() || self.state.indirect.uses_cloudhsm(&command.text);
+        self.state.lab.restart_record();
+    }
+
+    /// Reads `text` as the statement that's about to run.
+    fn preview(&mut self, text: &str) {
+        let target = self.tool.map_or(Target::Shell, Target::Tool);
+        self.trace.preview = Rc::make_mut(&mut self.state.preview).read(text, target, None);
+        Rc::make_mut(&mut self.state.secrets).add_written(text);
+    }
+
+    /// Reports a command that the rehearsal can't even type.
+    fn report_unrun(
+        &mut self,
+        command: &Command,
+        status: Status,
+        explanation: String,
+        needs: &[Need],
+    ) {
+        self.preview(&command.text);
+        self.report_unless_caused(&self.statement(), status, explanation, needs);
     }
 
     async fn run_command(&mut self, command: &Command, step: &Step) -> Result<(), Stop> {
-        if !self.is_continuing() {
-            self.begin_command(command);
+        let is_new = !self.is_continuing();
+        if is_new {
+            self.begin_statement(command, 0);
+            self.tool = match self.target_of(command) {
+                Target::Tool(tool) => Some(tool),
+                Target::Foreground => self.state.open_tool(),
+                _ => None,
+            };
         }
         if !command.runs_on(self.state.lab.world().instance.flavour) {
             if command.has_alternative {
                 self.outcome
                     .note("Skipped the commands for the other operating system.");
             } else {
-                self.report(
-                    Status::NotSimulated,
-                    "This command is written for the other operating system.".into(),
+                let explanation = "This command is written for the other operating system.";
+                self.report_unrun(command, Status::NotSimulated, explanation.into(), &[]);
+            }
+            return Ok(());
+        }
+        let filled = match self.fill(command) {
+            Ok(filled) => filled,
+            Err(name) => {
+                let explanation = format!(
+                    "The lab has no value for `{name}` yet. Create the resource first, or supply a value."
                 );
+                self.report_unrun(
+                    command,
+                    Status::Inconclusive,
+                    explanation,
+                    &[Need::Cluster, Need::Key],
+                );
+                return Ok(());
             }
+        };
+        if let Some(error) = filled.text.lines().find_map(LineError::check) {
+            self.report_unrun(command, Status::NotSimulated, error.to_string(), &[]);
             return Ok(());
         }
-        if !self.is_cloudhsm
-            && let Some(notice) = outside::required_program(command, self.state.lab.world())
-        {
-            self.report(Status::NotSimulated, notice);
-            return Ok(());
-        }
-        if let Err(name) = self.take_offers(command) {
-            let explanation = format!(
-                "The lab has no value for `{name}` yet. Create the resource first, or supply a value."
-            );
-            self.report_unless_caused(
-                Status::Inconclusive,
-                explanation,
-                &[Need::Cluster, Need::Key],
-            );
-            return Ok(());
-        }
-        let slots = self.placeholders.in_command(command);
-        let text = placeholders::fill(&command.text, &slots, |key| self.value(key));
-        let shown = placeholders::fill(&command.text, &slots, |key| {
-            if self.is_secret(key) {
-                MASK
-            } else {
-                self.value(key)
+        if is_new {
+            self.preview(&filled.text);
+            if !self.route(command, step.place).await? {
+                return Ok(());
             }
-        });
-        let text = self.with_own_login(text);
-        if let Some(error) = text.lines().find_map(LineError::check) {
-            self.report(Status::NotSimulated, error.to_string());
-            return Ok(());
+            // Routing may have returned to a terminal where a tool is open.
+            self.tool = self.tool.or(self.state.open_tool());
+            self.do_chores().await?;
         }
-        let mut answers = command
-            .answers
-            .iter()
-            .map(|answer| Answer {
-                question: answer.question.clone(),
-                text: placeholders::fill(
-                    &answer.text,
-                    &self.placeholders.in_answer(&answer.text),
-                    |key| self.value(key),
-                ),
-            })
-            .collect();
-        if !self.is_continuing() && !self.route(command, step.place).await? {
-            return Ok(());
-        }
-        // Routing may have returned to a terminal where a tool is open.
-        self.tool = self.tool.or(self.state.open_tool());
-        self.is_cloudhsm |= self.tool.is_some();
-        self.do_chores(&text).await?;
-        for ((line, shown), number) in text.lines().zip(shown.lines()).zip(command.line..) {
-            if !self.is_continuing() {
-                self.trace = Trace {
-                    line: number,
-                    written: command.text.clone(),
-                    ..Trace::default()
-                };
-            }
-            let line: &str = &self.state.translate(line);
-            self.trace.text.extend([line, "\n"]);
-            self.enter(line, shown).await?;
-            self.answer_prompts(&mut answers).await?;
-            if !self.is_continuing() {
-                self.judge(step.expected.as_deref());
-                self.wait_for_aws();
-            }
-        }
+        self.type_command(command, filled).await?;
         self.has_open_tool = self.state.open_tool().is_some();
         if command.connects()
             && !self.session().is_some_and(|session| session.is_connected())
@@ -274,58 +283,59 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         Ok(())
     }
 
-    /// Looks up the lab's values for `command`. Fails with the name of one that doesn't exist.
-    fn take_offers(&mut self, command: &Command) -> Result<(), String> {
-        let in_answers = command
-            .answers
-            .iter()
-            .flat_map(|answer| self.placeholders.in_answer(&answer.text));
-        for slot in self
-            .placeholders
-            .in_command(command)
-            .into_iter()
-            .chain(in_answers)
+    async fn type_command(&mut self, command: &Command, filled: Filled) -> Result<(), Stop> {
+        let Filled {
+            text,
+            shown,
+            mut answers,
+        } = filled;
+        let shown: Vec<_> = shown.lines().collect();
+        let lines: Vec<_> = text
+            .lines()
+            .map(|line| self.state.translate(line))
+            .collect();
+        let mut preview = std::mem::take(&mut self.trace.preview);
+        for word in preview
+            .iter_mut()
+            .flat_map(|call| &mut call.invocation.words)
         {
-            let key = slot.placeholder.key();
-            if !self.values.contains_key(&key) && !self.state.offered.contains_key(&key) {
-                let offer = self.placeholders.by_key.get(&key).and_then(Offer::of);
-                let value = offer
-                    .and_then(|offer| offer.value(self.state.lab.world()))
-                    .ok_or(slot.placeholder.name)?;
-                Rc::make_mut(&mut self.state.offered).insert(key, value);
+            *word = self.state.translate(word);
+        }
+        if !self.is_continuing() {
+            self.begin_statement(command, 0);
+        }
+
+        let last = lines.len().min(shown.len()).saturating_sub(1);
+        let is_ahead = last > TYPED_LINES_MAX && self.type_ahead(&lines[..last], &shown[..last]);
+        for (offset, (line, shown)) in lines.iter().zip(shown).enumerate() {
+            if offset > 0 && !self.is_continuing() {
+                self.begin_statement(command, offset);
+            }
+            self.trace.text.extend([line, "\n"]);
+            if is_ahead && offset < last {
+                continue;
+            }
+            if offset == last {
+                self.trace.preview = std::mem::take(&mut preview);
+                // The commands of the statements before this one would seem not to have run.
+                self.trace
+                    .preview
+                    .retain(|_| self.trace.line == command.line);
+            }
+            self.enter(line, shown).await?;
+            self.answer_prompts(&mut answers).await?;
+            if !self.is_continuing() {
+                self.judge();
             }
         }
         Ok(())
     }
 
-    /// Replaces Ubuntu's default user with Amazon Linux's when a command gives them a file.
-    fn with_own_login(&mut self, text: String) -> String {
-        let is_for_ubuntu = |call: &syntax::Invocation| {
-            call.program() == "chown" && (call.has("ubuntu") || call.has("ubuntu:ubuntu"))
-        };
-        if !self.state.is_inferred || !syntax::invocations(&text).iter().any(is_for_ubuntu) {
-            return text;
-        }
-        self.outcome
-            .note("The user `ubuntu` stands for the lab's `ec2-user`.");
-        text.replace("ubuntu", "ec2-user")
-    }
-
-    fn value(&self, key: &str) -> &str {
-        self.values
-            .get(key)
-            .or(self.state.offered.get(key))
-            .map_or("", String::as_str)
-    }
-
-    fn is_secret(&self, key: &str) -> bool {
-        self.placeholders
-            .by_key
-            .get(key)
-            .is_some_and(|placeholder| placeholder.is_secret)
-    }
-
     fn mask(&self, text: &str) -> String {
-        secrets::mask(text, self.values, self.placeholders)
+        secrets::mask(
+            &self.state.secrets.mask(text),
+            self.values,
+            self.placeholders,
+        )
     }
 }

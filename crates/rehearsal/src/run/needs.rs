@@ -1,13 +1,17 @@
 //! Works out what a failed command needed, and what an untested step could have supplied. A failure
 //! is in doubt only if the two have something in common.
 
-use dojo_base::reason::Reason;
+use dojo_base::{
+    event::{Clue, ToolEvent},
+    reason::Reason,
+};
 
 use super::outside::OTHER_CLIENTS;
 use crate::{
     Step,
     document::Command,
-    syntax::{Invocation, file_name},
+    invocation::{Invocation, USER_COMMANDS, file_name},
+    placeholders,
 };
 
 /// Something that one step supplies and a later one uses.
@@ -40,6 +44,7 @@ impl Need {
     pub fn describe(&self) -> String {
         match self {
             Self::File(name) => return format!("the file `{name}`"),
+            Self::Variable(name) if name == "?" => "an exit status",
             Self::Variable(name) => return format!("the variable `{name}`"),
             Self::User(name) => return format!("the user `{name}`"),
             Self::Csr | Self::DescribedFiles | Self::ProjectFiles => "a file",
@@ -58,13 +63,42 @@ impl Need {
 
 /// Returns the variables that `text` reads.
 pub(super) fn variables(text: &str) -> impl Iterator<Item = Need> {
-    text.split(['$', '%']).skip(1).filter_map(|rest| {
-        let rest = rest.trim_start_matches('{').trim_start_matches("env:");
-        let name = rest
-            .split(|c: char| !c.is_alphanumeric() && c != '_')
-            .next()?;
-        (!name.is_empty()).then(|| Need::Variable(name.to_owned()))
-    })
+    placeholders::variables(text).map(|name| Need::Variable(name.to_owned()))
+}
+
+/// Returns what the results of `call` depend on. `source` is its text before expansion.
+pub(super) fn inputs(call: &Invocation, source: &str) -> Vec<Need> {
+    let replaced = replaced_by(call);
+    let files = paths(call).map(file).filter(|it| !replaced.contains(it));
+    let cluster = call
+        .has_any(&["describe-clusters", "describe-backups"])
+        .then_some(Need::Cluster);
+    variables(source).chain(files).chain(cluster).collect()
+}
+
+/// Returns what `calls` would have supplied. They presumably only read a file that isn't missing.
+pub(super) fn left_undone(
+    calls: &[Invocation],
+    is_in_tool: bool,
+    is_missing: impl Fn(&str) -> bool,
+) -> Vec<Need> {
+    let mut needs = Vec::new();
+    for call in calls {
+        needs.extend(if is_in_tool || call.is_cloudhsm() {
+            of_cloudhsm_command(call)
+        } else {
+            of_other_program(call)
+        });
+        needs.extend(replaced_by(call));
+        let is_editor = ["vi", "vim", "nano", "notepad"].contains(&call.program());
+        let paths = paths(call).filter(|path| is_editor || is_missing(path));
+        needs.extend(
+            paths
+                .filter(|path| !is_in_tool || path.contains(['.', '/']))
+                .map(file),
+        );
+    }
+    needs
 }
 
 /// Returns the words that could be paths. A subcommand or an option's value often isn't one, so
@@ -95,17 +129,26 @@ pub(super) fn file(path: &str) -> Need {
 
 /// Returns the HSM user that a command logs in as or changes.
 pub(super) fn username(call: &Invocation) -> Option<&str> {
-    let commands = ["loginHSM", "createUser", "changePswd", "deleteUser"];
-    match call
-        .words
-        .iter()
-        .position(|word| commands.contains(&word.as_str()))
-    {
-        Some(index) => call
-            .option("-s")
-            .or(call.words.get(index + 2).map(String::as_str)),
-        None => call.option("--username"),
-    }
+    call.option("--username").or_else(|| {
+        let mut words = call.words.iter();
+        let index = words.position(|word| USER_COMMANDS.contains(&word.as_str()))?;
+        call.option("-s")
+            .or(call.words.get(index + 2).map(String::as_str))
+    })
+}
+
+/// Returns the HSM users that a failed command names or logged in as.
+pub(super) fn users<'a>(
+    call: &'a Invocation,
+    events: &'a [ToolEvent],
+) -> impl Iterator<Item = &'a str> {
+    username(call)
+        .into_iter()
+        .chain(events.iter().filter_map(|event| match event {
+            ToolEvent::Clue(Clue::Login { user, .. }) => Some(user.as_str()),
+            ToolEvent::CommandRejected(rejection) => rejection.user.as_deref(),
+            _ => None,
+        }))
 }
 
 /// Returns `true` for a command that creates a user or gives one a new password.
@@ -184,18 +227,20 @@ pub(super) fn of_check(command: &Command) -> Vec<Need> {
     needs
 }
 
+/// Returns the variables that `call` assigns.
+pub(super) fn assigned(call: &Invocation) -> impl Iterator<Item = Need> {
+    let assignments = call.assignments.iter();
+    assignments.map(|(name, _)| Need::Variable(name.clone()))
+}
+
 /// Returns what `call` replaces when it succeeds, so that no earlier step matters anymore.
 pub(super) fn replaced_by(call: &Invocation) -> Vec<Need> {
-    let assigned = call
-        .assignments
-        .iter()
-        .map(|(name, _)| Need::Variable(name.clone()));
     let written = call
         .outputs
         .iter()
         .map(String::as_str)
         .chain(call.option("-out"));
-    let mut needs: Vec<_> = assigned.chain(written.map(file)).collect();
+    let mut needs: Vec<_> = assigned(call).chain(written.map(file)).collect();
     match call.program() {
         "login" | "loginHSM" | "logout" | "logoutHSM" => needs.push(Need::Login),
         "cloudhsm-cli" if !call.has("interactive") => {}
@@ -256,7 +301,6 @@ pub(super) fn of_cloudhsm_command(call: &Invocation) -> Vec<Need> {
 
 /// Like [`of_cloudhsm_command`], for any other program.
 pub(super) fn of_other_program(call: &Invocation) -> Vec<Need> {
-    let has_any = |words: &[&str]| words.iter().any(|word| call.has(word));
     let names_client = call
         .arguments()
         .iter()
@@ -264,7 +308,7 @@ pub(super) fn of_other_program(call: &Invocation) -> Vec<Need> {
         .any(|word| word.to_lowercase().contains("cloudhsm"));
     match call.program() {
         "terraform" | "tofu" | "cdk" | "pulumi" | "sam" | "aws"
-            if has_any(&["apply", "deploy", "up", "create-stack", "update-stack"]) =>
+            if call.has_any(&["apply", "deploy", "up", "create-stack", "update-stack"]) =>
         {
             vec![Need::Cluster, Need::Network, Need::ProjectFiles]
         }

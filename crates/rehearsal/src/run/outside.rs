@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use dojo_base::{event::Rejection, reason::Reason};
 use dojo_world::host::World;
 
-use super::{State, blame::has_directory, needs};
+use super::{State, needs};
 use crate::{
     Document,
-    document::Command,
-    start::spelling::is_near,
-    syntax::{Invocation, file_name},
+    invocation::{Invocation, file_name},
+    spelling::is_near,
+    syntax::Preview,
 };
 
 /// Programs that come with CloudHSM packages but that the lab doesn't have.
@@ -31,7 +31,7 @@ const PACKAGES: [(&str, &str); 4] = [
 ];
 
 /// Explains a rejection that only shows something to be missing from the lab.
-pub(super) fn missing_from_lab(rejection: &Rejection, calls: &[Invocation]) -> Option<String> {
+pub(super) fn missing_from_lab(rejection: &Rejection, call: &Invocation) -> Option<String> {
     let name = rejection.command.as_str();
     let rejected = Invocation {
         words: vec![name.to_owned()],
@@ -41,11 +41,10 @@ pub(super) fn missing_from_lab(rejection: &Rejection, calls: &[Invocation]) -> O
         || ["quit", "cloudhsm_cli"].contains(&name)
         || name.starts_with("/opt/cloudhsm/"))
         && !OTHER_CLIENTS.contains(&rejected.program());
-    let mut arguments = calls.iter().flat_map(Invocation::arguments);
-    let names_client = arguments.any(|word| word.contains("cloudhsm"));
+    let names_client = call.mentions("cloudhsm");
     let text = match (rejection.program, Reason::from_id(rejection.reason)?) {
         (_, Reason::NotSimulated) => "HSM Dojo doesn't simulate this command.",
-        ("shell", Reason::CommandNotFound) if !is_hsm_tool => {
+        ("shell", Reason::CommandNotFound) if !is_hsm_tool && !name.starts_with('-') => {
             return Some(format!("The lab has no program named `{name}`."));
         }
         ("shell", Reason::NoSuchFile) if rejected.is_script() && !is_hsm_tool => {
@@ -57,12 +56,23 @@ pub(super) fn missing_from_lab(rejection: &Rejection, calls: &[Invocation]) -> O
         ("ssh", Reason::TimedOut | Reason::NoSuchHost | Reason::PermissionDenied) => {
             "The lab doesn't have this host or SSH key."
         }
+        ("shell", Reason::PermissionDenied) if name == "su" => {
+            "The lab's accounts have no passwords."
+        }
         ("aws", Reason::NoCredentials | Reason::NoRegion) => {
             "In the lab, the AWS CLI is set up only for your user on the client instance."
         }
         _ => return None,
     };
     Some(text.to_owned())
+}
+
+/// Returns `true` if a program didn't even start, which is rarely the failure that a script tests for.
+pub(super) fn is_launch_failure(rejection: &Rejection) -> bool {
+    let is_tool_path =
+        rejection.reason == Reason::NoSuchFile.id() && rejection.command.contains("/cloudhsm/");
+    rejection.program == "shell"
+        && (rejection.reason == Reason::CommandNotFound.id() || is_tool_path)
 }
 
 /// Explains an AWS error about an ID that the runbook spells out, which can only be a real account's.
@@ -92,52 +102,62 @@ fn foreign_resource(name: &str) -> String {
     )
 }
 
-/// Explains a check such as `command -v kubectl || exit 1`, which would end the lab's shell.
-pub(super) fn required_program(command: &Command, world: &World) -> Option<String> {
-    let calls = command.invocations();
-    let check = calls
-        .first()
-        .filter(|call| call.has_pair("command", "-v") || call.program() == "which")?;
-    let name = check
-        .words
-        .last()
-        .filter(|name| !name.contains(['$', '/']) && !name.contains("cloudhsm"))?;
-    let is_absent = !world.instance.files.has_program(name);
-    let is_required = !check.is_tested || calls.iter().any(|call| call.program() == "exit");
-    (is_absent && is_required).then(|| format!("The lab has no program named `{name}`."))
-}
-
-/// Returns the package file that `call` installs, if the lab already has that software.
-pub(super) fn reinstalled_package<'c>(call: &'c Invocation, world: &World) -> Option<&'c str> {
-    if call.program() != "yum" || !call.has("install") {
-        return None;
+/// Explains the failure of a command that looks for a program, or that switches to another user.
+pub(super) fn missing_prerequisite(call: &Invocation, is_linux: bool) -> Option<String> {
+    let name = call.arguments().last()?;
+    match call.program() {
+        "command" | "hash" | "type" | "which" if is_linux && !name.contains("cloudhsm") => {
+            Some(format!("The lab has no program named `{name}`."))
+        }
+        "su" | "sudo" if call.program() == "su" || call.mentions("-u") || call.mentions("-iu") => {
+            Some("The lab doesn't have this Linux user.".to_owned())
+        }
+        _ => None,
     }
-    call.arguments().iter().map(String::as_str).find(|path| {
-        PACKAGES.iter().any(|(prefix, program)| {
-            file_name(path).starts_with(prefix) && world.instance.files.has_program(program)
-        })
-    })
 }
 
-/// What a runbook creates anywhere. If one of these is missing, it's a typo or a step out of order.
+/// Returns `true` if yum had nothing to do because the lab started with the package.
+pub(super) fn is_reinstall(call: &Invocation, state: &State) -> bool {
+    let files = &state.lab.world().instance.files;
+    let is_installed = |path: &String| {
+        let mut packages = PACKAGES.iter();
+        packages.any(|(prefix, program)| {
+            file_name(path).starts_with(prefix) && files.has_program(program)
+        }) && (path.starts_with("https://") || state.has_file(path))
+    };
+    call.program() == "yum" && call.has("install") && call.arguments().iter().any(is_installed)
+}
+
+/// What a runbook does anywhere. If something that it creates is missing, that's a typo or a step
+/// out of order.
 #[derive(Debug, Default)]
-pub(super) struct Created {
+pub(super) struct Overview {
     has_keys: bool,
+    pub has_cluster: bool,
     directories: BTreeSet<String>,
+    /// The functions that it calls.
+    pub called: BTreeSet<String>,
+    /// The line of the last command.
+    pub last_line: usize,
 }
 
-impl Created {
-    pub fn by(document: &Document) -> Self {
-        let mut created = Self::default();
-        let commands = document.steps.iter().flat_map(|step| &step.commands);
-        for call in commands.flat_map(Command::invocations) {
-            created.has_keys |= call.creates_key();
-            if call.program() == "mkdir" {
-                let names = call.arguments().iter().flat_map(|path| path.split('/'));
-                created.directories.extend(names.map(str::to_owned));
+impl Overview {
+    pub fn of(document: &Document) -> Self {
+        let mut overview = Self::default();
+        let mut preview = Preview::with_values();
+        for command in document.steps.iter().flat_map(|step| &step.commands) {
+            overview.last_line = command.line;
+            for call in preview.read(&command.text, command.target, None) {
+                overview.has_cluster |= call.is_api("create-cluster");
+                overview.has_keys |= call.creates_key();
+                if call.program() == "mkdir" {
+                    let names = call.arguments().iter().flat_map(|path| path.split('/'));
+                    overview.directories.extend(names.map(str::to_owned));
+                }
             }
         }
-        created
+        overview.called = preview.called;
+        overview
     }
 }
 
@@ -145,18 +165,21 @@ impl Created {
 pub(super) fn taken_for_granted(
     state: &State,
     rejection: Option<&Rejection>,
-    calls: &[Invocation],
+    call: &Invocation,
 ) -> Option<String> {
     if !state.is_inferred {
         return None;
     }
     let missing_key = [Reason::NoKey, Reason::NoObject, Reason::BadObjectHandle].map(Reason::id);
     match rejection.filter(|it| !["shell", "openssl"].contains(&it.program)) {
-        Some(rejection) if missing_key.contains(&rejection.reason) => {
-            let mut words = calls.iter().flat_map(Invocation::arguments);
+        Some(rejection)
+            if missing_key.contains(&rejection.reason)
+                && call.selected_labels().next().is_none() =>
+        {
+            let mut words = call.arguments().iter();
             let is_by_handle = rejection.reason == Reason::BadObjectHandle.id()
                 || words.any(|word| word.starts_with("key-reference="));
-            if state.created.has_keys {
+            if state.overview.has_keys {
                 is_by_handle.then(|| "The lab's keys have other handles. Use a label, or a placeholder such as `<key handle>`.".into())
             } else {
                 Some("The runbook doesn't create this key. To test it, start from a state file that has it.".into())
@@ -164,11 +187,11 @@ pub(super) fn taken_for_granted(
         }
         Some(_) => None,
         None => {
-            let directory = calls.iter().flat_map(directories).find(|path| {
-                let mut created = state.created.directories.iter();
+            let directory = directories(call).find(|path| {
+                let mut created = state.overview.directories.iter();
                 !path.contains(['$', ':'])
                     && !path.starts_with("/opt/")
-                    && !has_directory(&state.lab, state.terminal, path)
+                    && !state.has_directory(path)
                     && !created
                         .any(|name| name == file_name(path) || is_near(name, file_name(path)))
             })?;

@@ -4,63 +4,82 @@
 use dojo_base::{clock::Era, reason::Reason};
 use dojo_lab::{
     course::Scene,
-    lab::{Driver, FIRST_TERMINAL, Lab, Start},
+    lab::{Driver, FIRST_TERMINAL, Lab, ReplayRunner, Start},
 };
 use dojo_world::host::{Flavour, Preset, Tool};
 
-use super::{State, coach, routing::start_command};
-use crate::syntax::{self, Invocation};
+use super::{StepRun, coach, routing::start_command, site::Site};
+use crate::{Status, invocation::Invocation};
 
 /// The characters that mark a variable or a placeholder, or that can't be quoted simply.
 const UNKNOWN: [char; 7] = ['$', '<', '%', '[', '{', '\'', '\n'];
 
-/// How many commands of one loop or function are checked. Each one needs a new lab.
+/// How many commands of one statement are checked. Each one needs a new lab.
 const CALLS_MAX: usize = 20;
 
-/// Explains why `text` is wrong as written, if it is. `tool` is `None` for a shell command.
-pub(super) fn mistake_in(text: &str, tool: Option<Tool>, state: &State) -> Option<String> {
-    let era = state.lab.world().era();
-    let calls = match tool {
-        Some(Tool::Cli) => syntax::invocations(&format!("cloudhsm-cli {text}")),
-        Some(_) => {
-            return try_line(
-                text.trim_end(),
-                tool,
-                Era::Y2023,
-                !text.trim_end().contains(UNKNOWN),
-            );
+impl<R: ReplayRunner> StepRun<'_, R> {
+    /// Reports a CloudHSM command that's wrong as written. Returns `false` if it isn't.
+    pub(super) fn report_misspelling(&mut self, site: &Site) -> bool {
+        if !site.is_cloudhsm || !site.is_certain {
+            return false;
         }
-        None => state.indirect.cloudhsm_calls(text),
-    };
-    calls.iter().take(CALLS_MAX).find_map(|call| {
-        let line = known_part(call)?;
-        match tool {
-            Some(_) => try_line(line.strip_prefix("cloudhsm-cli ")?, tool, era, true),
-            None => try_line(&line, None, era, true),
-        }
-    })
+        let era = self.state.lab.world().era();
+        let mut calls = site
+            .calls
+            .iter()
+            .filter(|call| site.tool.is_some() || call.is_cloudhsm());
+        let mistake = calls.find_map(|call| {
+            self.trace.proofread += 1;
+            (self.trace.proofread <= CALLS_MAX).then(|| mistake_in(call, site, era))?
+        });
+        let Some(mistake) = mistake else {
+            return false;
+        };
+        let output = String::new();
+        self.report(
+            &Site {
+                output,
+                ..site.clone()
+            },
+            Status::Failed,
+            mistake,
+        );
+        true
+    }
 }
 
-/// Returns the command, or if some of its values aren't known, a request for help with its
+fn mistake_in(call: &Invocation, site: &Site, era: Era) -> Option<String> {
+    let is_literal = site.is_literal && !call.words.iter().any(|word| word.contains(UNKNOWN));
+    match (site.tool, call.program()) {
+        (Some(Tool::Cli), _) => try_line(
+            &known_part(&call.words, "--help", is_literal),
+            site.tool,
+            era,
+            true,
+        ),
+        (Some(_), _) => try_line(&call.words.join(" "), site.tool, Era::Y2023, is_literal),
+        (None, program @ ("aws" | "cloudhsm-cli")) => {
+            let help = if program == "aws" { "help" } else { "--help" };
+            let arguments = known_part(call.arguments(), help, is_literal);
+            try_line(&format!("{program} {arguments}"), None, era, true)
+        }
+        _ => None,
+    }
+}
+
+/// Quotes `words`. If some of the values aren't known, this instead asks for `help` with the
 /// subcommand, which fails if that's misspelled.
-fn known_part(call: &Invocation) -> Option<String> {
-    let help = match call.program() {
-        "aws" => "help",
-        "cloudhsm-cli" => "--help",
-        _ => return None,
-    };
-    let arguments = call.arguments().iter();
-    let words: Vec<_> = if arguments.clone().any(|word| word.contains(UNKNOWN)) {
-        let subcommands =
-            arguments.take_while(|word| !word.starts_with('-') && !word.contains(UNKNOWN));
-        subcommands
-            .map(|word| format!("'{word}'"))
-            .chain([help.to_owned()])
-            .collect()
-    } else {
-        arguments.map(|word| format!("'{word}'")).collect()
-    };
-    Some(format!("{} {}", call.program(), words.join(" ")))
+fn known_part(words: &[String], help: &str, is_literal: bool) -> String {
+    let is_known =
+        |word: &&String| is_literal || !(word.starts_with('-') || word.contains(UNKNOWN));
+    let quoted = words
+        .iter()
+        .take_while(is_known)
+        .map(|word| format!("'{word}'"));
+    let words: Vec<_> = quoted
+        .chain((!is_literal).then(|| help.to_owned()))
+        .collect();
+    words.join(" ")
 }
 
 fn try_line(line: &str, tool: Option<Tool>, era: Era, has_real_values: bool) -> Option<String> {

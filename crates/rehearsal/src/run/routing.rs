@@ -1,17 +1,14 @@
 //! Chooses the terminal for a command and gets it to the right prompt.
 
-use std::rc::Rc;
-
 use dojo_cluster::{cloudhsm_cli, cmu, hsm::Client, kmu, service::network::REGION};
-use dojo_lab::lab::{Driver, FIRST_TERMINAL, Lab, ReplayRunner, Start, TerminalId};
-use dojo_world::host::{Flavour, MachineId, Preset, Tool, World};
+use dojo_lab::lab::{Driver, FIRST_TERMINAL, ReplayRunner, TerminalId};
+use dojo_world::host::{Flavour, MachineId, Tool};
 
-use super::{Created, Indirect, Ledger, Need, State, StepRun};
+use super::{Need, State, StepRun};
 use crate::{
-    Document, Place, Status, Stop,
+    Place, Status, Stop,
     document::{Command, Target},
-    start::Setup,
-    start::spelling::is_near,
+    spelling::is_near,
 };
 
 const CLI_WORDS: [&str; 10] = [
@@ -25,59 +22,9 @@ const LOCAL_TERMINAL: TerminalId = 3;
 const SPARE_TERMINAL: TerminalId = 4;
 
 /// Keeps the rehearsal's HSM sessions apart from those of other processes that share a state file.
-const CLIENT_BASE: u32 = 1 << 30;
+pub(super) const CLIENT_BASE: u32 = 1 << 30;
 
 impl State {
-    pub fn new(setup: Setup, document: &Document) -> Self {
-        let mut world = setup.world;
-        // Runbooks take working AWS credentials for granted.
-        world.cluster.grant_role();
-        let mut lab = Lab::new(
-            Start::sandbox(Preset::default(), world.instance.flavour, 0),
-            None,
-        );
-        lab.set_world(world);
-        lab.run_jobs_with(None);
-        lab.collect_events();
-        let mut state = Self {
-            lab,
-            offered: Rc::default(),
-            ledger: Ledger::default(),
-            unawaited: None,
-            is_inferred: setup.is_inferred,
-            created: Rc::new(Created::by(document)),
-            indirect: Rc::new(Indirect::of(document)),
-            place: Place::First,
-            terminal: FIRST_TERMINAL,
-            source: Rc::clone(&document.source),
-            assumes_path: setup.has_path,
-            assumes_region: setup.has_region,
-            aliases: setup.aliases,
-            has_started_tool: false,
-            timeouts: 0,
-            passwords: Rc::new(setup.passwords),
-            passphrase: None,
-        };
-        state.open_shell(if document.starts_locally() {
-            MachineId::Laptop
-        } else {
-            MachineId::Instance
-        });
-        state
-    }
-
-    /// Replaces the runbook's own Region, IDs, and HSM IP addresses in `text` with the lab's.
-    pub fn translate(&mut self, text: &str) -> String {
-        self.aliases.translate(text, self.lab.world())
-    }
-
-    /// Returns the world as it would be after closing the rehearsal's terminals.
-    pub fn closed_world(&self) -> World {
-        let mut world = self.lab.world().clone();
-        world.drop_lost_clients(|client| client.0 < CLIENT_BASE);
-        world
-    }
-
     /// Replaces whatever is in the current terminal with a new shell.
     pub(super) fn open_shell(&mut self, machine: MachineId) {
         let client = Client(CLIENT_BASE + self.terminal);
@@ -92,6 +39,9 @@ impl State {
                 Flavour::Windows => format!("set AWS_DEFAULT_REGION={REGION}"),
             };
             Driver::line(&self.lab, self.terminal, &line).finish(&mut self.lab);
+        }
+        if self.is_script && self.is_linux() {
+            Driver::line(&self.lab, self.terminal, "set +H").finish(&mut self.lab);
         }
         if self.assumes_path {
             let line = match self.lab.world().instance.flavour {
@@ -156,7 +106,6 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                     && ["quit", "exit", "logout"].contains(&command.text.trim())
                     && state.ledger.find_gap(&[Need::RunningTool]).is_some() =>
             {
-                self.is_cloudhsm = true;
                 self.report_no_tool();
                 return Ok(false);
             }
@@ -189,6 +138,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             || (["list", "create", "delete", "activate"].contains(&name)
                 && words.next().is_none_or(resembles));
         match command.target {
+            _ if self.state.functions.contains_key(name) && self.state.open_tool().is_none() => {
+                Target::Shell
+            }
             Target::Foreground if !self.has_open_tool && !is_for_tool => Target::Shell,
             target => target,
         }
@@ -199,7 +151,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if self.has_open_tool {
             let explanation = "An HSM tool is still open, so this shell command would be typed at \
                 its prompt. Leave the tool first with `quit`, or `exit` for key_mgmt_util.";
-            self.report(Status::Failed, explanation.into());
+            self.report(&self.statement(), Status::Failed, explanation.into());
         } else {
             let warning = "An HSM tool was still open, so this ran in another terminal.";
             self.warn(self.trace.line, warning);
@@ -211,10 +163,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if !self.state.has_started_tool {
             needs.extend([Need::Client, Need::Network, Need::Cluster]);
         }
-        self.report_failure(
-            "This command is for an HSM tool, but the tool isn't running.".into(),
-            &needs,
-        );
+        let mut site = self.statement();
+        site.is_cloudhsm = true;
+        let explanation = "This command is for an HSM tool, but the tool isn't running.";
+        self.report_unless_caused(&site, Status::Failed, explanation.into(), &needs);
     }
 
     async fn find_tool(&mut self, tool: Tool) -> Result<bool, Stop> {

@@ -5,13 +5,14 @@ use std::rc::Rc;
 use dojo_base::{
     event::ToolEvent,
     program::{FileFailure, InputKind},
+    record::Record,
     text::{Meaning, escape_control},
 };
 use dojo_lab::lab::{Driver, Effect, Input, ReplayRunner};
 use dojo_world::host::Session;
 
-use super::StepRun;
-use crate::Stop;
+use super::{StepRun, tree};
+use crate::{Stop, invocation::Invocation, secrets};
 
 /// How many turns a command gets. Each endless loop halves this for the rest of the rehearsal, down
 /// to [`TURNS_MIN`], so that a runbook full of them still ends soon.
@@ -30,6 +31,37 @@ impl<R: ReplayRunner> StepRun<'_, R> {
 
     pub(super) fn input_kind(&self) -> Option<InputKind> {
         self.session()?.input_kind()
+    }
+
+    /// Returns the index in the record, and the words, of the command that's waiting for input.
+    pub(super) fn waiting_command(&self) -> (usize, Invocation) {
+        let record = self.state.lab.command_record();
+        let waiting = record.zip(self.session()).map(|(record, session)| {
+            let index = session.waiting_command(record, self.state.lab.world());
+            (index, tree::invocation(&record.commands()[index]))
+        });
+        waiting.unwrap_or_default()
+    }
+
+    /// Gives the shell the first `lines` of a long statement at once. Returns `false` if it can't.
+    pub(super) fn type_ahead(&mut self, lines: &[String], shown: &[&str]) -> bool {
+        let prompt = self.state.lab.prompt(self.state.terminal);
+        if !self
+            .state
+            .lab
+            .type_ahead(self.state.terminal, &lines.join("\n"))
+        {
+            return false;
+        }
+        let mut prompt = prompt.map(|it| it.text).unwrap_or_default();
+        for line in shown {
+            self.show(
+                Meaning::Prompt,
+                &self.mask(&std::mem::replace(&mut prompt, "> ".into())),
+            );
+            self.show(Meaning::Typed, &format!("{}\n", escape_control(line)));
+        }
+        true
     }
 
     /// Types `line`. The transcript gets `shown` instead.
@@ -72,6 +104,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let mut output = String::new();
         while turns > 0
             && output.len() < OUTPUT_BYTES_MAX
+            && !self.state.lab.command_record().is_some_and(Record::is_full)
             && let Some(effects) = driver.step(&mut self.state.lab)
         {
             turns -= 1;
@@ -79,13 +112,13 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             for effect in effects {
                 match effect {
                     Effect::Print(text) | Effect::PrintError(text) => output += &text.plain(),
-                    Effect::Notice(text) => self.trace.notices.push(text),
-                    Effect::NotSimulated(text) => _ = self.trace.unsimulated.get_or_insert(text),
-                    Effect::Exit(status) => self.trace.has_failed |= status != 0,
+                    Effect::Exit(status) => {
+                        self.trace.has_exited = true;
+                        self.trace.has_failed |= status != 0;
+                    }
                     Effect::Prompt(prompt) => self.output += &prompt.text,
                     Effect::Edit(_) => {
-                        self.trace.unsimulated =
-                            Some("A rehearsal can't edit a file by hand.".into());
+                        self.trace.edits.insert(self.waiting_command().0);
                         driver.send(now, Input::File(Err(FileFailure)));
                     }
                     Effect::RunJob(job) => {
@@ -105,8 +138,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .iter()
             .any(|event| matches!(event, ToolEvent::ProgramStarted { .. }))
             && self.session().is_some_and(|session| !session.is_at_shell());
-        self.trace.events.extend(events);
-        self.show(Meaning::Output, &self.mask(&output));
+        self.show(
+            Meaning::Output,
+            &secrets::mask(&output, self.values, self.placeholders),
+        );
         self.trace.output += &output;
         if self.output.len() < OUTPUT_BYTES_MAX {
             self.output += &output;

@@ -1,10 +1,9 @@
-//! Waits for AWS after each command, and warns if the runbook doesn't tell its reader to.
+//! Warns if a runbook doesn't wait for AWS. The rehearsal itself waits after every command.
 
-use dojo_cluster::service::Account;
-use dojo_lab::lab::{Input, ReplayRunner};
+use dojo_lab::lab::ReplayRunner;
 
-use super::{State, StepRun};
-use crate::{Step, syntax};
+use super::{State, StepRun, site::Site};
+use crate::{Step, invocation::Invocation};
 
 const SLOW_OPERATIONS: [&str; 6] = [
     "create-cluster",
@@ -26,44 +25,27 @@ impl State {
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {
-    pub(super) fn wait_for_aws(&mut self) {
-        for call in syntax::invocations(&self.trace.text) {
-            let operation = SLOW_OPERATIONS.into_iter().find(|name| call.has(name));
-            let is_poll = call.program() == "sleep"
-                || call.words.iter().any(|word| word.starts_with("describe-"));
-            if is_poll {
-                self.state.unawaited = None;
-            } else if call.is_cloudhsm() {
-                // Several HSMs can be created or deleted at once.
-                if let Some((line, earlier)) = self
-                    .state
-                    .unawaited
-                    .filter(|(_, it)| Some(*it) != operation)
-                {
-                    let text = format!(
-                        "`{earlier}` takes minutes, and the runbook doesn't wait for it before line {}. \
-                         The rehearsal did.",
-                        self.trace.line
-                    );
-                    self.warn(line, &text);
-                }
-                self.state.unawaited = operation
-                    .filter(|_| !self.trace.has_failed)
-                    .map(|name| (self.trace.line, name));
+    pub(super) fn expect_wait(&mut self, site: &Site, call: &Invocation, has_failed: bool) {
+        let operation = SLOW_OPERATIONS.into_iter().find(|name| call.is_api(name));
+        if call.program() == "sleep" || call.keywords().any(|word| word.starts_with("describe-")) {
+            self.state.unawaited = None;
+        } else if call.is_cloudhsm() {
+            // Several HSMs can be created or deleted at once.
+            if let Some((line, earlier)) = self
+                .state
+                .unawaited
+                .filter(|(_, it)| Some(*it) != operation)
+            {
+                let text = format!(
+                    "`{earlier}` takes minutes, and the runbook doesn't wait for it before line {}. \
+                     The rehearsal did.",
+                    site.line
+                );
+                self.warn(line, &text);
             }
-        }
-
-        let lab = &mut self.state.lab;
-        // Finishing one change can start another, such as the backup of a deleted HSM.
-        for _ in 0..3 {
-            let Some(due) = lab.world().account().and_then(Account::last_due_time) else {
-                break;
-            };
-            lab.apply(
-                lab.world().clock,
-                self.state.terminal,
-                Input::WaitUntil(due),
-            );
+            self.state.unawaited = operation
+                .filter(|_| !has_failed)
+                .map(|name| (site.line, name));
         }
     }
 }

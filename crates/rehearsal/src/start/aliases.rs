@@ -16,13 +16,13 @@ use super::{
     SUBJECTS_MAX,
     choices::Decisions,
     script::{Call, Script},
-    spelling::is_near,
 };
+use crate::spelling::is_near;
 
 /// Matches anything that's shaped like an ID, IP address, Region, or Availability Zone.
 fn name_pattern() -> &'static Regex {
     regex!(
-        r"\b(?:(?:cluster|hsm|backup|subnet|sg|vpc|i)-[0-9a-zA-Z]+|\d+\.\d+\.\d+\.\d+|",
+        r"\b(?:(?:cluster|hsm|backup|subnet|sg|vpc|i|cks)-[0-9a-zA-Z]+|\d+\.\d+\.\d+\.\d+|",
         r"[a-z]{2}(?:-gov)?-[a-z]+-\d[0-9a-z]*)",
     )
 }
@@ -37,8 +37,11 @@ fn names(call: &Call) -> impl Iterator<Item = &str> {
 }
 
 fn is_valid_id(name: &str) -> bool {
-    regex!(r"^((cluster|hsm|backup)-[2-7a-zA-Z]{11,16}|(subnet|sg|vpc|i)-[0-9a-f]{8,17})$")
-        .is_match(name)
+    regex!(
+        r"^((cluster|hsm|backup)-[2-7a-zA-Z]{11,16}|(subnet|sg|vpc|i|cks)-[0-9a-f]{8,17}|",
+        r"\w+-[xX]{3,})$"
+    )
+    .is_match(name)
 }
 
 /// Returns the IP addresses that a call uses as an existing HSM's.
@@ -79,6 +82,10 @@ fn candidates<'a>(name: &str, account: &'a Account) -> (&'static str, Vec<&'a st
                 .map(|it| &*it.security_group)
                 .chain([DEFAULT_GROUP])
                 .collect(),
+        ),
+        Some("cks") => (
+            "a key store",
+            account.key_stores.iter().map(|it| &*it.id).collect(),
         ),
         Some("vpc") => ("the VPC", vec![VPC]),
         Some("i") => ("the client instance", vec![INSTANCE]),
@@ -218,7 +225,7 @@ impl Aliases {
 }
 
 /// Returns the first Region that the runbook works in, apart from any that it copies a backup to.
-fn infer_region<'a>(script: &'a Script) -> &'a str {
+fn infer_region(script: &Script) -> &str {
     let destinations: BTreeSet<_> = script
         .calls
         .iter()

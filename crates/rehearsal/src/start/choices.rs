@@ -6,10 +6,12 @@ use dojo_cluster::{hsm::is_valid_user_name, service::network::is_region};
 use dojo_world::host::{Flavour, Preset};
 use serde::{Deserialize, Serialize};
 
+use crate::spelling::{is_near, is_series};
+
 const YES_OR_NO: &[&str] = &["yes", "no"];
 
 /// Each assumption's allowed values. A name that ends in a colon is followed by its subject.
-const OPTIONS: [(&str, &[&str]); 17] = [
+const OPTIONS: [(&str, &[&str]); 21] = [
     ("host", &["linux", "windows"]),
     (
         "cluster",
@@ -25,11 +27,15 @@ const OPTIONS: [(&str, &[&str]); 17] = [
     ("pkcs11", YES_OR_NO),
     ("daemon", &["running", "stopped"]),
     ("path", YES_OR_NO),
+    ("ubuntu", YES_OR_NO),
+    ("quorum", YES_OR_NO),
+    ("key-store", &["connected", "disconnected", "none"]),
     ("region", &[]),
     ("profile:", YES_OR_NO),
     ("id:", YES_OR_NO),
     ("user:", &["admin", "crypto-user", "absent"]),
     ("password:", &["runbook", "lab"]),
+    ("key:", &["aes", "rsa", "ec", "absent"]),
 ];
 
 fn options(name: &str) -> Option<&'static [&'static str]> {
@@ -132,10 +138,39 @@ pub struct Assumption {
     pub text: String,
 }
 
+/// How sure the starting point is about a user, key, or other resource that a runbook mentions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Guess {
+    /// It's as the runbook, the preset, or the user says.
+    Certain,
+    /// It exists, but its details are made up.
+    Invented,
+    /// It's missing or in the wrong state, but a real cluster might differ.
+    Doubtful,
+    /// It's missing, because the name or the order of the steps looks like a mistake.
+    Mistake,
+}
+
+impl Guess {
+    /// Judges a missing `name` against the names that the runbook creates or the cluster has.
+    pub(super) fn by_spelling<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Self {
+        let near: Vec<_> = known.filter(|other| is_near(name, other)).collect();
+        if near.is_empty() {
+            Self::Invented
+        } else if near.iter().all(|other| is_series(name, other)) {
+            Self::Doubtful
+        } else {
+            Self::Mistake
+        }
+    }
+}
+
 /// Collects assumptions, giving the user's choices priority over what's inferred.
 pub(super) struct Decisions<'a> {
     pub choices: &'a Choices,
     pub assumptions: Vec<Assumption>,
+    /// The guesses, by the name of the assumption that would settle each.
+    pub guesses: BTreeMap<String, Guess>,
 }
 
 impl<'a> Decisions<'a> {
@@ -144,6 +179,7 @@ impl<'a> Decisions<'a> {
         Ok(Self {
             choices,
             assumptions: Vec::new(),
+            guesses: BTreeMap::new(),
         })
     }
 

@@ -13,9 +13,8 @@ use dojo_world::host::{
 use super::{
     choices::Decisions,
     script::{Call, Script},
-    spelling::is_near,
 };
-use crate::{Document, syntax::file_name};
+use crate::{Document, invocation::file_name, spelling::is_near};
 
 pub(super) fn host(document: &Document, decisions: &mut Decisions) -> Flavour {
     let written_for = |flavour| {
@@ -55,11 +54,18 @@ fn installs(call: &Call, packages: &[&str]) -> bool {
     is_installer && packages.iter().any(|package| call.mentions(package))
 }
 
-pub(super) fn software(script: &Script, era: Era, decisions: &mut Decisions) -> Software {
-    let simulated: &[&str] = match era {
-        Era::Y2023 => &[".el7.", "*"],
-        Era::Y2026 => &[".amzn2023.", ".msi", "*"],
+pub(super) fn software(
+    script: &Script,
+    era: Era,
+    accepts_ubuntu: bool,
+    decisions: &mut Decisions,
+) -> Software {
+    let mut simulated = match era {
+        Era::Y2023 => vec![".el7.", "*"],
+        Era::Y2026 => vec![".amzn2023.", ".msi", "*"],
     };
+    simulated.extend(accepts_ubuntu.then_some(".04_"));
+    let has_preset = decisions.choices.preset().is_some();
     // The lab's own copy stands in for another distribution's package, unless it's used too early.
     let is_missing = |packages: &[&str], uses: fn(&Call) -> bool| {
         let earlier = script.before(|call| installs(call, packages));
@@ -68,9 +74,10 @@ pub(super) fn software(script: &Script, era: Era, decisions: &mut Decisions) -> 
                 && call.has_any(&["remove", "erase", "stop", "--version", "-q"])
         });
         !is_upgrade
+            && !has_preset
             && script.any(|call| installs(call, packages))
             && (earlier.iter().any(uses)
-                || script.any(|call| installs(call, packages) && installs(call, simulated)))
+                || script.any(|call| installs(call, packages) && installs(call, &simulated)))
     };
     let sdk_3 = [
         "cloudhsm-client-latest",
@@ -244,8 +251,10 @@ fn decide_configuration(world: &mut World, script: &Script, decisions: &mut Deci
         .iter()
         .any(|it| super::aliases::hsms(it).next().is_some());
     let inferred = has_hsms
-        && decisions.choices.preset() != Some(Preset::NewClient)
-        && !files.iter().any(|file| file.1);
+        && match decisions.choices.preset() {
+            Some(preset) => preset != Preset::NewClient,
+            None => !files.iter().any(|file| file.1),
+        };
     let texts = [
         "The client is configured for the cluster.",
         "The client doesn't have an HSM's IP address yet.",
@@ -330,7 +339,7 @@ fn decide_certificate(world: &mut World, script: &Script, decisions: &mut Decisi
     if decisions.either("certificate", (!is_created).then_some(true), texts) {
         let anchor = world.cluster.current().trust_anchor().to_owned();
         add_file(world, source, &anchor);
-        if installed_from.is_some() {
+        if installed_from.is_some() && decisions.choices.preset().is_none() {
             _ = world.put_file(MachineId::Instance, flavour.customer_ca(), None);
         }
     }

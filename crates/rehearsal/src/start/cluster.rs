@@ -11,7 +11,7 @@ use dojo_lesson::Stage;
 use dojo_world::host::{Flavour, Preset, Software, Tool, World, account::complete_stage, keys};
 
 use super::{
-    choices::Decisions,
+    choices::{Decisions, Guess},
     client,
     script::{Call, Script},
 };
@@ -111,6 +111,7 @@ fn needs_active_cluster(call: &Call) -> bool {
     call.tool == Some(Tool::Kmu)
         || call.program() == "pkcs11-tool"
         || call.has_any(&["loginHSM", "ACTIVE"])
+        || call.keywords().any(|word| word.contains(r#""ACTIVE""#))
         || (call.tool.is_some()
             && (call.pin.is_some()
                 || call.mentions("key")
@@ -139,7 +140,14 @@ fn infer_era(script: &Script, phase: Phase) -> Era {
     };
     if script.any(Call::uses_sdk_3) {
         Era::Y2023
-    } else if mentions(&[".amzn2023.", "hsm2m.", "awscloudhsmcli-"]) {
+    } else if mentions(&[
+        ".amzn2023.",
+        "hsm2m.",
+        "awscloudhsmcli-",
+        "_u22.04",
+        "_u24.04",
+        "_u26.04",
+    ]) {
         Era::Y2026
     } else if mentions(&[".el7.", "liquid_security_certificate"])
         || (phase == Phase::Initialized && !script.any(needs_recent_release))
@@ -160,13 +168,7 @@ fn infer_hsms(script: &Script) -> usize {
             .count()
     };
     let deleted = count("delete-hsm").saturating_sub(count("create-hsm"));
-    let earlier = script.before(|call| call.is_api("delete-hsm"));
-    let is_in_loop = earlier
-        .iter()
-        .any(|call| ["for", "xargs"].contains(&call.program()))
-        || earlier
-            .iter()
-            .any(|call| call.program() == "read" && call.is_tested);
+    let is_in_loop = script.any(|call| call.is_api("delete-hsm") && call.repeats);
     if count("delete-cluster") > count("create-cluster") && !is_in_loop {
         return deleted.clamp(1, 3);
     }
@@ -314,12 +316,14 @@ impl StartingCluster {
         if is_wanted || decisions.chosen("backup").is_some() {
             world.ensure_account();
             let account = world.cluster.account_mut()?;
-            // A preset's own backup doesn't have the assumed users.
-            if self.phase.is_none() || !is_wanted {
+            if !is_wanted {
                 account.backups = BackupList::default();
             }
+            // A preset's own backup doesn't have the assumed users and keys.
+            let is_outdated =
+                self.phase.is_none() && decisions.guesses.values().any(|it| *it == Guess::Invented);
             account.clusters.first_mut()?.is_backed_up =
-                !is_wanted || account.backups.iter().next().is_some();
+                !is_wanted || (account.backups.iter().next().is_some() && !is_outdated);
             world.settle();
         }
         Some(())
@@ -327,7 +331,7 @@ impl StartingCluster {
 }
 
 /// Creates a cluster of the era's HSM type. The lessons' stage asks for a type that 2023 lacks.
-fn create_cluster(world: &mut World) -> Option<()> {
+pub(crate) fn create_cluster(world: &mut World) -> Option<()> {
     let era = world.era();
     world.cluster.account_mut()?.era = Era::Y2026;
     complete_stage(world, Stage::ThreeZoneCluster)?;

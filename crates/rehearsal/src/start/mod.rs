@@ -1,28 +1,31 @@
 //! Infers a runbook's starting point from its commands.
 //!
 //! Nothing that the runbook creates is assumed, and neither is a near miss of it. That would hide
-//! typos and steps that are out of order.
+//! typos and steps that are out of order. Assumptions only ever add to a chosen preset.
 
 mod aliases;
 mod choices;
 mod client;
 mod cluster;
+mod key_store;
+mod keys;
 mod profiles;
+mod quorum;
 mod script;
-pub(crate) mod spelling;
+mod ubuntu;
 mod users;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_view::runbook::Values;
 use dojo_world::host::{Preset, World};
 
-pub(crate) use self::aliases::Aliases;
 pub use self::choices::{Assumption, Choices};
+pub(crate) use self::{aliases::Aliases, choices::Guess, cluster::create_cluster, ubuntu::Ubuntu};
 use self::{choices::Decisions, cluster::StartingCluster, script::Script};
 use crate::Document;
 
-/// The limit on assumed users, profiles, or IDs. Each is compared with the rest of the runbook.
+/// The limit on assumed users, keys, profiles, or IDs. Each is compared with the rest of the runbook.
 const SUBJECTS_MAX: usize = 64;
 
 /// Everything that determines the state before the first step.
@@ -30,6 +33,9 @@ const SUBJECTS_MAX: usize = 64;
 pub(crate) struct Setup {
     pub world: World,
     pub aliases: Aliases,
+    pub ubuntu: Option<Ubuntu>,
+    /// The guesses, by the name of the assumption that would settle each.
+    pub guesses: BTreeMap<String, Guess>,
     /// The assumed users' passwords, for prompts that the runbook leaves blank.
     pub passwords: BTreeSet<String>,
     pub has_path: bool,
@@ -44,6 +50,8 @@ impl Setup {
         Self {
             world,
             aliases: Aliases::default(),
+            ubuntu: None,
+            guesses: BTreeMap::new(),
             passwords: BTreeSet::new(),
             has_path: document.assumes_path(),
             has_region: false,
@@ -73,12 +81,16 @@ impl Inference {
         let flavour = client::host(document, &mut decisions);
         let script = Script::read(document, flavour, values);
         let cluster = StartingCluster::decide(&script, document, &mut decisions);
-        let software = client::software(&script, cluster.era, &mut decisions);
+        let ubuntu = Ubuntu::assume(document, flavour, &mut decisions);
+        let software = client::software(&script, cluster.era, ubuntu.is_some(), &mut decisions);
         let mut world = cluster.world(software, flavour, seed);
         let passwords = users::assume(&mut world, &script, &mut decisions);
+        keys::assume(&mut world, &script, &mut decisions);
         cluster
             .finish(&mut world, &script, &mut decisions)
             .ok_or("the starting cluster couldn't be created, so choose a preset")?;
+        quorum::assume(&mut world, &script, &mut decisions);
+        key_store::assume(&mut world, &script, &passwords, &mut decisions);
         client::set_up(&mut world, software, &script, &mut decisions);
         profiles::assume(&mut world, &script, &mut decisions);
         let setup = Setup {
@@ -92,7 +104,9 @@ impl Inference {
                         .any(|path| path.ends_with(".aws/config"))
             }),
             aliases: Aliases::assume(&world, &script, &mut decisions),
-            passwords,
+            ubuntu,
+            guesses: decisions.guesses,
+            passwords: passwords.into_values().collect(),
             world,
         };
         Ok(Self {

@@ -10,8 +10,8 @@ use super::{
     choices::Decisions,
     client::add_file,
     script::{Call, Script},
-    spelling::{is_near, is_series},
 };
+use crate::spelling::{is_near, is_series};
 
 /// Returns `true` if the call changes the AWS CLI's settings.
 pub(super) fn configures(call: &Call) -> bool {

@@ -1,6 +1,6 @@
 //! Infers the HSM users and passwords that a runbook takes for granted.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_cluster::{
     cloud::ClusterState,
@@ -12,20 +12,23 @@ use dojo_world::host::{Tool, World};
 
 use super::{
     SUBJECTS_MAX,
-    choices::Decisions,
+    choices::{Decisions, Guess},
     script::{Call, Script},
+};
+use crate::{
+    placeholders::key,
     spelling::{is_near, is_series},
 };
-use crate::placeholders::key;
 
 /// The password of an assumed user if the runbook doesn't give one. It's also `admin`'s.
-const LAB_PASSWORD: &str = "co12345";
+pub(super) const LAB_PASSWORD: &str = "co12345";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Verb {
     LogIn,
     Create,
     ChangePassword,
+    Delete,
     Other,
 }
 
@@ -72,13 +75,15 @@ fn in_arguments(call: &Call) -> Option<Mention> {
             _ if call.has("login") => Verb::LogIn,
             Some(verb) if is_near(verb, "create") => Verb::Create,
             Some(verb) if is_near(verb, "change-password") => Verb::ChangePassword,
+            Some("delete") => Verb::Delete,
             _ => Verb::Other,
         };
         (verb, call.option("--role"), name, call.option("--password"))
     } else {
         let verb = match word(0)? {
             "loginHSM" => Verb::LogIn,
-            "deleteUser" | "registerQuorumPubKey" => Verb::Other,
+            "deleteUser" => Verb::Delete,
+            "registerQuorumPubKey" => Verb::Other,
             verb if is_near(verb, "createUser") => Verb::Create,
             verb if is_near(verb, "changePswd") => Verb::ChangePassword,
             _ => return None,
@@ -133,13 +138,21 @@ fn in_pin(call: &Call, script: &Script) -> Option<Mention> {
     })
 }
 
+/// Returns the user that `call` logs in as.
+pub(super) fn login(call: &Call, script: &Script) -> Option<String> {
+    let mut mentions = [in_pin(call, script), in_arguments(call)]
+        .into_iter()
+        .flatten();
+    Some(mentions.find(|it| it.verb == Verb::LogIn)?.name)
+}
+
 /// Adds the assumed users to an active cluster, and returns the passwords that it gave them.
 pub(super) fn assume(
     world: &mut World,
     script: &Script,
     decisions: &mut Decisions,
-) -> BTreeSet<String> {
-    let mut passwords = BTreeSet::new();
+) -> BTreeMap<String, String> {
+    let mut passwords = BTreeMap::new();
     if world.cluster.current().state() != ClusterState::Active {
         return passwords;
     }
@@ -161,45 +174,79 @@ pub(super) fn assume(
         .iter()
         .enumerate()
         .filter(|(_, it)| is_valid_user_name(&it.name) && seen.insert(&it.name));
+    let nodes = world.cluster.current().nodes().iter();
+    let existing: BTreeSet<_> = nodes
+        .flat_map(|node| node.hsm().users())
+        .filter(|user| user.user_type() != UserType::Au)
+        .map(|user| user.name().to_lowercase())
+        .collect();
     let mut has_password = BTreeSet::new();
     for (index, mention) in firsts.take(SUBJECTS_MAX) {
         let name = &mention.name;
+        let assumption = format!("user:{name}");
+        let mut guess = Guess::Certain;
         if !world.cluster.current().has_user(name) {
-            let inferred = mention.role.filter(|_| !is_doubtful(&mentions, index));
+            if mention.verb != Verb::Create && decisions.chosen(&assumption).is_none() {
+                // Deleting a user that was invented for the purpose says nothing about a preset.
+                let mut own = mentions.iter().filter(|it| it.name == *name);
+                let is_only_deleted = own.all(|it| it.verb == Verb::Delete);
+                guess = if is_only_deleted && decisions.choices.preset().is_some() {
+                    Guess::Mistake
+                } else {
+                    guess_at(&mentions, index, &existing)
+                };
+            }
+            let inferred = mention.role.filter(|_| guess == Guess::Invented);
             decide_user(world, mention, inferred, decisions);
         }
+        decisions.guesses.insert(assumption, guess);
         if world.cluster.current().has_user(name)
             && has_password.insert(name.to_lowercase())
-            && let Some(password) = first_password(&mentions, name, script)
+            && let Some(written) = first_password(&mentions, name)
+            && let Some(password) = script
+                .reveal(written)
+                .filter(|it| (7..=32).contains(&it.len()))
         {
-            decide_password(world, name, &password, decisions);
-            passwords.insert(password);
+            // A preset's password gives way only to one that's left for the reader to supply.
+            let is_fixed = decisions.choices.preset().is_some()
+                && existing.contains(&name.to_lowercase())
+                && password == written;
+            decide_password(world, name, &password, is_fixed, decisions);
+            passwords.insert(name.clone(), password);
         }
     }
     passwords
 }
 
-/// Returns `true` if the user at `index` could be one that the runbook creates, or a typo.
-fn is_doubtful(mentions: &[Mention], index: usize) -> bool {
+/// Judges whether the missing user at `index` could be a typo, or one that the runbook creates.
+fn guess_at(mentions: &[Mention], index: usize, existing: &BTreeSet<String>) -> Guess {
     let user = &mentions[index];
-    let resembles_admin = is_near(&user.name, "admin") && !is_series(&user.name, "admin");
-    resembles_admin
-        || mentions.iter().enumerate().any(|(at, other)| {
-            let is_near = || is_near(&user.name, &other.name);
-            let is_distinct = || {
-                is_series(&user.name, &other.name)
-                    || (user.role != other.role && key(&user.name) != key(&other.name))
-            };
-            match (other.verb, at <= index) {
-                // A name that's computed as the runbook runs could be any name.
-                (Verb::Create, true) => is_near() || other.name.contains('$'),
-                // A rollback can recreate a user that the runbook deleted.
-                (Verb::Create, false) => {
-                    other.is_on_request == user.is_on_request && is_near() && !is_distinct()
-                }
-                _ => at < index && is_near() && !is_distinct(),
-            }
-        })
+    let is_distinct = |other: &Mention| {
+        is_series(&user.name, &other.name)
+            || (user.role != other.role && key(&user.name) != key(&other.name))
+    };
+    let (earlier, later) = mentions.split_at(index);
+    let is_computed = |it: &Mention| it.verb == Verb::Create && it.name.contains('$');
+    let earlier_rivals = earlier
+        .iter()
+        .filter(|it| it.verb == Verb::Create || !is_distinct(it));
+    // A rollback can recreate a user that the runbook deleted.
+    let later_rivals = later.iter().filter(|it| {
+        it.verb == Verb::Create && it.is_on_request == user.is_on_request && !is_distinct(it)
+    });
+    let rivals = earlier_rivals
+        .chain(later_rivals)
+        .map(|it| it.name.as_str());
+    let originals = existing
+        .iter()
+        .map(String::as_str)
+        .filter(|it| *it != "admin" || !is_series(&user.name, it));
+    match Guess::by_spelling(&user.name, rivals.chain(originals)) {
+        Guess::Invented if user.role.is_none() || earlier.iter().any(is_computed) => {
+            Guess::Doubtful
+        }
+        guess => guess,
+    }
 }
 
 fn decide_user(
@@ -233,7 +280,7 @@ fn decide_user(
 }
 
 /// Returns the first password that `name` logs in with, if the user could have it at the start.
-fn first_password(mentions: &[Mention], name: &str, script: &Script) -> Option<String> {
+fn first_password<'a>(mentions: &'a [Mention], name: &str) -> Option<&'a str> {
     let own = || {
         mentions
             .iter()
@@ -249,12 +296,16 @@ fn first_password(mentions: &[Mention], name: &str, script: &Script) -> Option<S
         .find(sets)
         .is_some_and(|it| it.is_on_request == login.is_on_request && it.password == login.password);
     let is_preco_default = name.eq_ignore_ascii_case("admin") && written == "password";
-    script
-        .reveal(written)
-        .filter(|password| (7..=32).contains(&password.len()) && !is_set_later && !is_preco_default)
+    (!is_set_later && !is_preco_default).then_some(written)
 }
 
-fn decide_password(world: &mut World, name: &str, password: &str, decisions: &mut Decisions) {
+fn decide_password(
+    world: &mut World,
+    name: &str,
+    password: &str,
+    is_fixed: bool,
+    decisions: &mut Decisions,
+) {
     let secret = Secret::new(&world.salt, password);
     let copies = || {
         world
@@ -277,7 +328,7 @@ fn decide_password(world: &mut World, name: &str, password: &str, decisions: &mu
         &format!("`{name}` has the lab's usual password."),
     ];
     // The assumption is listed either way, so that the list doesn't reveal a preset's password.
-    if decisions.either(&format!("password:{name}"), Some(true), texts)
+    if decisions.either(&format!("password:{name}"), Some(!is_fixed), texts)
         && !copies().any(|user| user.has_password(&secret))
     {
         let (role, name) = (original.user_type(), original.name());

@@ -1,143 +1,52 @@
-//! Splits a command line or script into the programs that it runs, without running it.
+//! Reads commands without running them, to choose a starting point and to find what never ran. What
+//! did run is judged from the shell's record instead.
 //!
 //! The shell's own parser can't do this, because a runbook's commands can have placeholders and
 //! syntax errors, or be meant for Windows or an HSM tool.
 
+mod preview;
+
 use std::mem;
 
-use crate::document::quoting::{Quoting, Scanner};
+use dojo_world::host::Tool;
 
-const CONDITIONS: [&str; 4] = ["if", "elif", "while", "until"];
-const BODIES: [&str; 3] = ["then", "do", "else"];
-const IGNORED: [&str; 11] = [
-    "fi", "done", "esac", "{", "}", "sudo", "env", "time", "exec", "nohup", "export",
+pub(crate) use self::preview::{Call, Preview, UNKNOWN};
+use crate::{
+    document::quoting::{Quoting, Scanner},
+    invocation::Invocation,
+};
+
+/// The words that open and close a function's or a loop's body. Each is a command in an outline.
+const BRACKETS: [&str; 4] = ["{", "}", "do", "done"];
+const IGNORED: [&str; 18] = [
+    "if", "elif", "then", "else", "fi", "while", "until", "esac", "!", "sudo", "-E", "env", "time",
+    "exec", "nohup", "export", "local", "readonly",
 ];
-const HSM_PROGRAMS: [&str; 4] = [
-    "cloudhsm-cli",
-    "cloudhsm_mgmt_util",
-    "key_mgmt_util",
-    "pkcs11-tool",
-];
 
-/// One program with its arguments. Quotation marks are removed, but nothing is expanded.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Invocation {
-    /// The program as written and then its arguments, without `sudo`. It's empty for an assignment.
-    pub words: Vec<String>,
-    /// The variables that are set before the program, or by `export`.
-    pub assignments: Vec<(String, String)>,
-    /// The files after `<`.
-    pub inputs: Vec<String>,
-    /// The files after `>` or `>>`.
-    pub outputs: Vec<String>,
-    /// Whether the script expects that this can fail, as in `if`, `!`, or `|| true`.
-    pub is_tested: bool,
-    /// The operator that follows, such as `&&` or `|`, or an empty string.
-    pub separator: String,
-}
-
-impl Invocation {
-    /// Returns the program's name without its directory or `.exe`.
-    pub fn program(&self) -> &str {
-        self.words
-            .first()
-            .map_or("", |path| file_name(path).trim_end_matches(".exe"))
-    }
-
-    pub fn arguments(&self) -> &[String] {
-        self.words.get(1..).unwrap_or_default()
-    }
-
-    pub fn has(&self, word: &str) -> bool {
-        self.words.iter().any(|other| other == word)
-    }
-
-    /// Returns `true` if `second` directly follows `first`, as a subcommand does.
-    pub fn has_pair(&self, first: &str, second: &str) -> bool {
-        self.words.windows(2).any(|pair| pair == [first, second])
-    }
-
-    pub fn creates_key(&self) -> bool {
-        let starts = [
-            "generate-sym",
-            "generate-asym",
-            "genSymKey",
-            "genRSA",
-            "genECC",
-            "genDSA",
-            "imSymKey",
-            "importP",
-            "unWrapKey",
-            "--keypairgen",
-            "--keygen",
-        ];
-        self.has_pair("key", "import")
-            || self.has_pair("key", "unwrap")
-            || self
-                .words
-                .iter()
-                .any(|word| starts.iter().any(|start| word.starts_with(start)))
-    }
-
-    /// Returns `true` if the program is a path, a variable, or an interpreter, so it could do anything.
-    pub fn is_script(&self) -> bool {
-        let interpreters = [
-            "bash",
-            "sh",
-            "source",
-            ".",
-            "python",
-            "python3",
-            "java",
-            "node",
-            "ansible-playbook",
-        ];
-        interpreters.contains(&self.program())
-            || self
-                .words
-                .first()
-                .is_some_and(|word| word.contains(['/', '$']))
-    }
-
-    /// Returns the value in `NAME VALUE` or `NAME=VALUE`.
-    pub fn option(&self, name: &str) -> Option<&str> {
-        self.words
-            .iter()
-            .enumerate()
-            .find_map(|(index, word)| match word.strip_prefix(name)? {
-                "" => self.words.get(index + 1).map(String::as_str),
-                rest => rest.strip_prefix('='),
-            })
-    }
-
-    /// Returns `true` for the CloudHSM API, the HSM tools, and their configuration tools.
-    pub fn is_cloudhsm(&self) -> bool {
-        let program = self.program();
-        let path = self
-            .words
-            .first()
-            .map_or(String::new(), |path| path.to_lowercase());
-        HSM_PROGRAMS.contains(&program)
-            || program.starts_with("configure-")
-            || path == "configure"
-            || path.ends_with("configure.exe")
-            || path.starts_with("/opt/cloudhsm/bin/")
-            || path.contains(r"amazon\cloudhsm\")
-            || (program == "aws" && self.arguments().iter().any(|word| is_hsm_service(word)))
-    }
-}
-
-fn is_hsm_service(word: &str) -> bool {
-    ["cloudhsm", "cloudhsmv2"].contains(&word) || word.contains("-custom-key-store")
-}
-
-pub(crate) fn file_name(path: &str) -> &str {
-    path.rsplit(['/', '\\']).next().unwrap_or(path)
-}
-
-/// Returns the programs in `script`. One inside `$(...)` comes before the command that uses it,
-/// where it appears as `$()`. Comments and the contents of here-documents are left out.
+/// Returns the programs in `script`, without their quotation marks. One inside `$(...)` comes before
+/// the command that uses it, where it appears as `$()`.
 pub(crate) fn invocations(script: &str) -> Vec<Invocation> {
+    let mut all = outline(script);
+    all.retain(|call| !BRACKETS.contains(&call.program()) && call.program() != "function");
+    all
+}
+
+/// Returns the names of the functions that `script` defines.
+pub(crate) fn functions(script: &str) -> impl Iterator<Item = String> {
+    let definitions = outline(script).into_iter();
+    definitions
+        .filter(|call| call.program() == "function")
+        .filter_map(|mut call| call.words.pop())
+}
+
+/// Returns `true` if `script` has several commands, a function, or a here-document.
+pub(crate) fn is_compound(script: &str) -> bool {
+    let parts = outline(script);
+    parts.len() > 1 || parts.iter().any(|call| !call.document.is_empty())
+}
+
+/// Like [`invocations`], with the [`BRACKETS`], and with `function NAME` before each function.
+fn outline(script: &str) -> Vec<Invocation> {
     let mut reader = Reader::default();
     let mut scanner = Scanner::default();
     for line in script.lines() {
@@ -146,14 +55,85 @@ pub(crate) fn invocations(script: &str) -> Vec<Invocation> {
         if !is_data {
             let comment = quotings.iter().position(|it| *it == Quoting::Comment);
             reader.read_line(line.get(..comment.unwrap_or(line.len())).unwrap_or(line));
+        } else if let Some(index) = reader.recipient.filter(|_| scanner.is_in_document()) {
+            reader.finished[index].document.extend([line, "\n"]);
         }
     }
     loop {
-        reader.end_command("");
+        reader.end_command();
         match reader.enclosing.pop() {
             Some(outer) => reader.current = outer,
             None => return reader.finished,
         }
+    }
+}
+
+/// Splits a line that's typed into `tool`, where the shell's operators are ordinary characters.
+pub(crate) fn tool_command(tool: Tool, line: &str) -> Invocation {
+    let line = line.replace("\\\n", " ");
+    let quoted = (tool == Tool::Cli).then(|| dojo_cluster::cloudhsm_cli::line::words(&line));
+    let words = quoted.and_then(Result::ok);
+    Invocation {
+        words: words.unwrap_or_else(|| line.split_whitespace().map(str::to_owned).collect()),
+        ..Invocation::default()
+    }
+}
+
+/// Returns the CloudHSM command among the arguments of `call`, as in `timeout 9 cloudhsm-cli ...`.
+fn trailing_command(call: &Invocation) -> Option<Invocation> {
+    (1..call.words.len()).find_map(|start| {
+        let (before, words) = call.words.split_at(start);
+        let program = Invocation {
+            words: words[..1].to_vec(),
+            ..Invocation::default()
+        };
+        let has_more = words.len() > 1 || !call.document.is_empty() || words[0].contains('/');
+        if !has_more || words[0].contains(char::is_whitespace) {
+            return None;
+        }
+        let variables = before.iter().filter_map(|word| assignment(word));
+        (program.is_cloudhsm() || program.program() == "aws")
+            .then(|| Invocation {
+                words: words.to_vec(),
+                assignments: call.assignments.iter().cloned().chain(variables).collect(),
+                ..call.clone()
+            })
+            .filter(Invocation::is_cloudhsm)
+    })
+}
+
+/// Returns the arguments and input of `call` that could be scripts.
+fn scripts(call: &Invocation) -> impl Iterator<Item = &String> {
+    let texts = call.arguments().iter().chain([&call.document]);
+    texts.filter(|text| text.contains(char::is_whitespace))
+}
+
+/// Returns the CloudHSM commands in the arguments or input of `call`, which might well run them.
+pub(crate) fn wrapped(call: &Invocation) -> Vec<Invocation> {
+    let inner = scripts(call).flat_map(|script| invocations(script));
+    let inner = inner.filter_map(|it| {
+        if it.is_cloudhsm() {
+            Some(it)
+        } else {
+            trailing_command(&it)
+        }
+    });
+    trailing_command(call).into_iter().chain(inner).collect()
+}
+
+/// Returns the text that `call` prints, if that's evident.
+pub(crate) fn printed(call: &Invocation) -> String {
+    match call.program() {
+        "echo" | "printf" => {
+            let texts = call
+                .arguments()
+                .iter()
+                .filter(|it| !it.starts_with(['-', '%']));
+            let texts: Vec<_> = texts.map(|text| text.replace(r"\n", "\n")).collect();
+            texts.join(if call.program() == "echo" { " " } else { "\n" })
+        }
+        "cat" => call.document.clone(),
+        _ => String::new(),
     }
 }
 
@@ -165,6 +145,7 @@ struct Partial {
     quote: Option<char>,
     /// The redirection operator that the next word belongs to.
     redirection: String,
+    awaits_document: bool,
 }
 
 #[derive(Default)]
@@ -173,7 +154,8 @@ struct Reader {
     current: Partial,
     /// The commands that are interrupted by a `$(`, outermost first.
     enclosing: Vec<Partial>,
-    is_in_condition: bool,
+    /// The index of the command that reads the latest here-document.
+    recipient: Option<usize>,
 }
 
 impl Reader {
@@ -187,7 +169,7 @@ impl Reader {
             rest = &rest[self.read_token(first, rest)..];
         }
         match (self.current.quote, continued) {
-            (None, None) => self.end_command(""),
+            (None, None) => self.end_command(),
             (None, Some(_)) => self.end_word(),
             (Some(_), _) => self.push("\n"),
         }
@@ -213,14 +195,21 @@ impl Reader {
                 self.current.quote = Some(first);
             }
             (None, ' ' | '\t') => self.end_word(),
+            (None, '(') if text.starts_with("()") && self.end_function_name() => return 2,
             (None, '(') => self.enclosing.push(mem::take(&mut self.current)),
             (None, ')') => {
-                self.end_command("");
+                self.end_command();
                 self.current = self.enclosing.pop().unwrap_or_default();
             }
             (None, ';' | '&' | '|') => {
                 let operator = run(&[first]);
-                self.end_command(operator);
+                self.end_command();
+                if operator == "|"
+                    && let Some(writer) = self.finished.last()
+                {
+                    self.current.invocation.document = printed(writer);
+                    self.current.awaits_document = self.recipient == Some(self.finished.len() - 1);
+                }
                 return operator.len();
             }
             (None, '<' | '>') => {
@@ -250,7 +239,13 @@ impl Reader {
         match mem::take(&mut self.current.redirection).as_str() {
             "<" => invocation.inputs.push(word),
             ">" | ">>" => invocation.outputs.push(word),
+            "<<" => self.current.awaits_document = true,
+            "<<<" => invocation.document = word + "\n",
             "" if invocation.words.is_empty() => self.read_leading_word(word),
+            "" if word == "{" && invocation.program() == "function" => {
+                self.end_command();
+                self.read_leading_word(word);
+            }
             "" => invocation.words.push(word),
             _ => {}
         }
@@ -258,40 +253,37 @@ impl Reader {
 
     fn read_leading_word(&mut self, word: String) {
         let invocation = &mut self.current.invocation;
-        if CONDITIONS.contains(&&*word) || BODIES.contains(&&*word) {
-            self.is_in_condition = CONDITIONS.contains(&&*word);
-        } else if word == "!" {
-            invocation.is_tested = true;
-        } else if let Some((name, value)) = word.split_once('=').filter(|(name, _)| is_name(name)) {
-            invocation
-                .assignments
-                .push((name.to_owned(), value.to_owned()));
-        } else if !IGNORED.contains(&&*word) && word != "-E" {
+        if let Some(assignment) = assignment(&word) {
+            invocation.assignments.push(assignment);
+        } else if BRACKETS.contains(&&*word) {
+            invocation.words.push(word);
+            self.end_command();
+        } else if !IGNORED.contains(&&*word) {
             invocation.words.push(word);
         }
     }
 
-    fn end_command(&mut self, separator: &str) {
+    /// Handles `()`. Returns `false` if it doesn't follow a function's name.
+    fn end_function_name(&mut self) -> bool {
         self.end_word();
-        let mut invocation = mem::take(&mut self.current.invocation);
-        if invocation == Invocation::default() {
-            return;
-        }
-        invocation.is_tested |= self.is_in_condition;
-        separator.clone_into(&mut invocation.separator);
-        if ["true", ":"].contains(&invocation.program())
-            && let Some((last, earlier)) = self.finished.split_last_mut()
-            && last.separator == "||"
-        {
-            let pipeline = earlier
-                .iter_mut()
-                .rev()
-                .take_while(|it| it.separator == "|");
-            for tested in pipeline.chain([last]) {
-                tested.is_tested = true;
+        let words = &mut self.current.invocation.words;
+        let ([name] | [_, name]) = &words[..] else {
+            return false;
+        };
+        *words = vec!["function".to_owned(), name.clone()];
+        self.end_command();
+        true
+    }
+
+    fn end_command(&mut self) {
+        self.end_word();
+        let invocation = mem::take(&mut self.current.invocation);
+        if invocation != Invocation::default() {
+            if mem::take(&mut self.current.awaits_document) {
+                self.recipient = Some(self.finished.len());
             }
+            self.finished.push(invocation);
         }
-        self.finished.push(invocation);
     }
 }
 
@@ -305,6 +297,9 @@ fn placeholder(text: &str) -> Option<&str> {
         .then(|| &text[..end + 2])
 }
 
-fn is_name(text: &str) -> bool {
-    !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
+/// Splits a word of the form `NAME=VALUE`.
+pub(crate) fn assignment(word: &str) -> Option<(String, String)> {
+    let (name, value) = word.split_once('=')?;
+    let is_name = !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+    is_name.then(|| (name.to_owned(), value.to_owned()))
 }

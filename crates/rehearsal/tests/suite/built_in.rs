@@ -1,7 +1,7 @@
 //! Rehearses the runbooks that the app offers for download.
 
 use dojo_lab::lab::run_blocking;
-use dojo_rehearsal::{Action, Report, Status, Verdict};
+use dojo_rehearsal::{Action, Rehearsal, Report, Status, Verdict};
 use dojo_test_lab::{
     effort,
     runbook::{PASSWORDS, VALUES, all_runbooks, starting_point},
@@ -9,7 +9,15 @@ use dojo_test_lab::{
 use dojo_view::runbook::Runbook;
 use dojo_world::host::Preset;
 
-use crate::{block, finish, open, rehearse, set};
+use crate::{block, finish, open, rehearse, set, starting::infer};
+
+fn run_all(rehearsal: &mut Rehearsal) {
+    run_blocking(dojo_jobs::run, async |runner| {
+        for _ in rehearsal.indexes() {
+            rehearsal.advance(Action::Run, runner).await.unwrap();
+        }
+    });
+}
 
 #[test]
 fn every_downloaded_runbook_succeeds() {
@@ -51,11 +59,7 @@ fn every_downloaded_runbook_succeeds() {
             .iter()
             .any(|step| step.is_on_request)
             .then(|| finish(rehearsal.clone()));
-        run_blocking(dojo_jobs::run, async |runner| {
-            for _ in rehearsal.indexes() {
-                rehearsal.advance(Action::Run, runner).await.unwrap();
-            }
-        });
+        run_all(&mut rehearsal);
         for step in Report::of(&rehearsal).steps {
             let code = rehearsal.steps()[step.number - 1].code.trim();
             let has_commands = !code.is_empty() && Some(code) != runbook.iam_policy();
@@ -67,6 +71,42 @@ fn every_downloaded_runbook_succeeds() {
             if Report::of(rehearsal).verdict().0 != Verdict::Succeeded {
                 problems.push(format!("{} didn't succeed", runbook.id));
             }
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn no_downloaded_runbook_is_blamed_without_any_choices() {
+    let mut problems = Vec::new();
+    for runbook in effort::quick_sample(all_runbooks(), 2) {
+        let mut rehearsal = infer(&runbook.to_markdown());
+        let (_, own) = starting_point(&runbook.id);
+        let own = own.iter().map(|(name, value)| (&**name, &**value));
+        let known = PASSWORDS
+            .into_iter()
+            .chain(VALUES)
+            .chain(own)
+            .chain([("COPY_ID", "backup-abcdefghijk")]);
+        // Nothing runs until these have values.
+        let missing = rehearsal.missing_values(rehearsal.indexes());
+        for placeholder in missing.into_iter().cloned().collect::<Vec<_>>() {
+            let (_, value) = known
+                .clone()
+                .find(|(name, _)| placeholder.is_named(name))
+                .unwrap();
+            rehearsal.set_value(&placeholder, value).unwrap();
+        }
+        let mut with_cleanup = rehearsal.clone();
+        run_all(&mut with_cleanup);
+        for rehearsal in [finish(rehearsal), with_cleanup] {
+            let report = Report::of(&rehearsal);
+            let sections = report.sections().into_iter();
+            problems.extend(
+                sections
+                    .filter(|it| it.id == "failed")
+                    .map(|it| format!("{}: {it:?}", runbook.id)),
+            );
         }
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));

@@ -211,7 +211,7 @@ fn the_readers_own_keys_and_directories_are_not_mistakes_but_typos_are() {
     let generate = "key generate-symmetric aes --label data --key-length-bytes 32";
     let delete = "key delete --filter attr.label=data";
     for (code, expected) in [
-        (format!("{log_in}\n{delete}"), Status::NotSimulated),
+        (format!("{log_in}\n{delete}"), Ran),
         (format!("{log_in}\n{delete}\n{generate}"), Failed),
         ("cd ceremony".into(), Status::NotSimulated),
         ("mkdir ceremony\ncd ceremnoy".into(), Failed),

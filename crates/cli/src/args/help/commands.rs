@@ -199,7 +199,8 @@ fn rehearse_description() -> Page {
         Block::text(
             "Run the commands in FILE on the emulated machines. It can be Markdown, plain text, or \
              a shell script. The lab starts where the commands seem to, and the report lists those \
-             assumptions. Use --set to make up any passwords. With --state, the rehearsal assumes \
+             assumptions. Use --set to make up any passwords. With --preset, the lab starts from \
+             that preset, and assumptions only add to it. With --state, the rehearsal assumes \
              nothing, starts from that state file, and saves its changes there.",
         ),
         Block::text(

@@ -1,0 +1,215 @@
+//! One command's words, whether they were read from a runbook or recorded by the shell.
+
+use dojo_machine::Extension;
+use dojo_world::host::Tool;
+
+/// The SDK 3 commands that take a user type, a username, and possibly a password, in that order.
+pub(crate) const USER_COMMANDS: [&str; 4] = ["loginHSM", "createUser", "changePswd", "deleteUser"];
+
+/// The programs in the lab that run another command.
+const LAUNCHERS: [&str; 11] = [
+    "bash", "command", "env", "eval", "nohup", "sh", "su", "sudo", "timeout", "watch", "xargs",
+];
+
+/// One program with its arguments.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Invocation {
+    /// The program and then its arguments. It's empty for an assignment.
+    pub words: Vec<String>,
+    /// The variables that are set before the program, or by a built-in such as `export`.
+    pub assignments: Vec<(String, String)>,
+    /// The files after `<`.
+    pub inputs: Vec<String>,
+    /// The files after `>` or `>>`.
+    pub outputs: Vec<String>,
+    /// The text on standard input, if it's written in the command.
+    pub document: String,
+}
+
+impl Invocation {
+    /// Returns the program's name without its directory or `.exe`.
+    pub fn program(&self) -> &str {
+        self.words
+            .first()
+            .map_or("", |path| file_name(path).trim_end_matches(".exe"))
+    }
+
+    pub fn arguments(&self) -> &[String] {
+        self.words.get(1..).unwrap_or_default()
+    }
+
+    /// Returns the words other than names and passwords, which could be spelled like anything.
+    pub fn keywords(&self) -> impl Iterator<Item = &str> {
+        let program = self.program();
+        let is_sdk_3 = program.contains(char::is_uppercase) || program == "key_mgmt_util";
+        let is_positional = USER_COMMANDS.contains(&program) && self.option("-s").is_none();
+        let takes_name = move |option: &str| match option.strip_prefix("--") {
+            Some(long) => ["name", "label", "password", "path", "value"]
+                .iter()
+                .any(|end| long.ends_with(end)),
+            None => is_sdk_3 && ["-l", "-id", "-p", "-s"].contains(&option),
+        };
+        let words = self.words.iter().enumerate();
+        words.filter_map(move |(index, word)| {
+            let is_name = (is_positional && index >= 2)
+                || (index > 0 && takes_name(&self.words[index - 1]))
+                || word.starts_with("attr.label=");
+            (!is_name).then_some(word.as_str())
+        })
+    }
+
+    /// Returns `true` if `word` is one of the [keywords](Self::keywords).
+    pub fn has(&self, word: &str) -> bool {
+        self.keywords().any(|other| other == word)
+    }
+
+    pub fn has_any(&self, words: &[&str]) -> bool {
+        self.keywords().any(|word| words.contains(&word))
+    }
+
+    /// Returns `true` if `second` directly follows `first`, as a subcommand does.
+    pub fn has_pair(&self, first: &str, second: &str) -> bool {
+        self.words.windows(2).any(|pair| pair == [first, second]) && self.has(first)
+    }
+
+    /// Returns `true` if any keyword contains `part`, which must be in lowercase.
+    pub fn mentions(&self, part: &str) -> bool {
+        self.keywords()
+            .any(|word| word.to_lowercase().contains(part))
+    }
+
+    pub fn is_api(&self, operation: &str) -> bool {
+        self.program() == "aws" && self.is_cloudhsm() && self.has(operation) && !self.has("help")
+    }
+
+    /// Returns the HSM tool that this starts.
+    pub fn started_tool(&self) -> Option<Tool> {
+        match self.program() {
+            "cloudhsm-cli" => Some(Tool::Cli),
+            "cloudhsm_mgmt_util" => Some(Tool::Cmu),
+            "key_mgmt_util" => Some(Tool::Kmu),
+            _ => None,
+        }
+    }
+
+    pub fn is_launcher(&self) -> bool {
+        LAUNCHERS.contains(&self.program())
+    }
+
+    /// Returns `true` if the lab does something with the arguments.
+    pub fn is_simulated(&self) -> bool {
+        let services = [
+            "ec2",
+            "kms",
+            "sts",
+            "logs",
+            "cloudwatch",
+            "cloudtrail",
+            "configure",
+        ];
+        match self.program() {
+            _ if self.is_cloudhsm() => true,
+            "aws" => self.has_any(&services),
+            "" | "[[" | "case" | "for" => true,
+            "nano" | "notepad" | "vi" | "vim" => false,
+            name => {
+                name.starts_with(['$', '-'])
+                    || (name.starts_with(char::is_uppercase) && name.contains('-'))
+                    || Extension::NONE.simulates(name)
+            }
+        }
+    }
+
+    /// Returns the labels of the existing keys that this selects, each with the option before it.
+    pub fn selected_labels(&self) -> impl Iterator<Item = (&str, &str)> {
+        let takes_label = self.program() == "pkcs11-tool" && !self.creates_key();
+        let mut option = "";
+        self.words.iter().filter_map(move |word| {
+            let label = word.strip_prefix("attr.label=");
+            let label = label.or((takes_label && option == "--label").then_some(word));
+            if word.starts_with('-') {
+                option = word;
+                return None;
+            }
+            Some((option, label?))
+        })
+    }
+
+    pub fn creates_key(&self) -> bool {
+        let starts = [
+            "generate-sym",
+            "generate-asym",
+            "genSymKey",
+            "genRSA",
+            "genECC",
+            "genDSA",
+            "imSymKey",
+            "importP",
+            "unWrapKey",
+            "--keypairgen",
+            "--keygen",
+        ];
+        self.has_pair("key", "import")
+            || self.has_pair("key", "unwrap")
+            || self.has("--write-object")
+            || self
+                .keywords()
+                .any(|word| starts.iter().any(|start| word.starts_with(start)))
+    }
+
+    /// Returns `true` if the program is a path, a variable, or an interpreter, so it could do anything.
+    pub fn is_script(&self) -> bool {
+        let interpreters = [
+            "bash",
+            "sh",
+            "source",
+            ".",
+            "python",
+            "python3",
+            "java",
+            "node",
+            "ansible-playbook",
+        ];
+        interpreters.contains(&self.program())
+            || self
+                .words
+                .first()
+                .is_some_and(|word| word.contains(['/', '$']))
+    }
+
+    /// Returns the value in `NAME VALUE` or `NAME=VALUE`.
+    pub fn option(&self, name: &str) -> Option<&str> {
+        self.words
+            .iter()
+            .enumerate()
+            .find_map(|(index, word)| match word.strip_prefix(name)? {
+                "" => self.words.get(index + 1).map(String::as_str),
+                rest => rest.strip_prefix('='),
+            })
+    }
+
+    /// Returns `true` for the CloudHSM API, the HSM tools, and their configuration tools.
+    pub fn is_cloudhsm(&self) -> bool {
+        let program = self.program();
+        let path = self
+            .words
+            .first()
+            .map_or(String::new(), |path| path.to_lowercase());
+        self.started_tool().is_some()
+            || program == "pkcs11-tool"
+            || program.starts_with("configure-")
+            || path == "configure"
+            || path.ends_with("configure.exe")
+            || path.starts_with("/opt/cloudhsm/bin/")
+            || path.contains(r"amazon\cloudhsm\")
+            || (program == "aws" && self.keywords().any(is_hsm_service))
+    }
+}
+
+fn is_hsm_service(word: &str) -> bool {
+    ["cloudhsm", "cloudhsmv2"].contains(&word) || word.contains("-custom-key-store")
+}
+
+pub(crate) fn file_name(path: &str) -> &str {
+    path.rsplit(['/', '\\']).next().unwrap_or(path)
+}

@@ -1,0 +1,128 @@
+//! Says why a command failed.
+
+use dojo_base::{
+    console::TIME_SKIPPED,
+    reason::Reason,
+    record::{Check, ROOT},
+};
+use dojo_cluster::service::{KMS_USER, KeyStore};
+use dojo_lab::{course::Scene, lab::ReplayRunner};
+
+use super::{Need, StepRun, coach, site::Site, tree::Tree};
+use crate::{Status, document::STRAY_OPTION};
+
+impl<R: ReplayRunner> StepRun<'_, R> {
+    /// Reports a failure that might not be the runbook's fault. Returns `false` if it is.
+    pub(super) fn report_if_in_doubt(
+        &mut self,
+        tree: &Tree,
+        index: usize,
+        site: &Site,
+        doubt: Option<usize>,
+    ) -> bool {
+        let rejection = tree.rejection(index);
+        let is_miscopied = tree[ROOT]
+            .events
+            .iter()
+            .any(|it| coach::copy_mistake(it).is_some());
+        if is_miscopied
+            || rejection.is_some_and(|it| coach::is_misspelled(it) || it.command.starts_with('-'))
+        {
+            return false;
+        }
+        let needs = self.needs(tree, index, site);
+        if self.state.ledger.find_gap(&needs).is_some() {
+            self.report_unless_caused(site, Status::Inconclusive, String::new(), &needs);
+        } else if let Some(line) = doubt {
+            self.report_dependent(site, "a result", line);
+        } else if let Some((status, explanation)) = self.guess_behind(tree, index) {
+            self.report_unless_caused(site, status, self.mask(&explanation), &[]);
+        } else {
+            return false;
+        }
+        true
+    }
+
+    /// Points out a CloudHSM command that failed without stopping the script.
+    pub(super) fn report_handled(&mut self, tree: &Tree, index: usize, site: &Site) {
+        let tester = tree
+            .lineage(index)
+            .find(|at| tree.checks[*at] == Check::Condition);
+        if tester.is_some_and(|at| tree.has_failed(at)) {
+            self.outcome.note(&format!(
+                "The command on line {} failed, and the script handles that.",
+                site.line
+            ));
+        } else {
+            let text = "This command failed, but the script continues without noticing, as it would in Bash.";
+            self.warn(site.line, &format!("{text} {}", self.explain(tree, index)));
+        }
+    }
+
+    pub(super) fn explain(&self, tree: &Tree, index: usize) -> String {
+        let (command, rejection) = (&tree[index], tree.rejection(index));
+        if let Some(mistake) = tree[ROOT].events.iter().find_map(coach::copy_mistake) {
+            return mistake.to_owned();
+        }
+        if rejection.is_some_and(|it| {
+            it.reason == Reason::CommandNotFound.id() && it.command.starts_with('-')
+        }) {
+            return STRAY_OPTION.to_owned();
+        }
+        let scene = Scene::new(self.state.lab.world(), self.session());
+        let diagnosis = rejection
+            .and_then(|it| coach::explain(it, &command.events, &scene))
+            .or_else(|| {
+                command
+                    .events
+                    .iter()
+                    .find_map(coach::silent_failure)
+                    .map(str::to_owned)
+            });
+        // A notice can add details that the catalog doesn't have, such as a file's encoding.
+        let mut notices = command.notices.iter();
+        let details = notices
+            .rfind(|notice| !notice.starts_with(TIME_SKIPPED))
+            .filter(|_| diagnosis.is_none() || !rejection.is_some_and(coach::is_always_wrong))
+            .map(|notice| self.mask(notice));
+        let hint = self.hint(tree, index).map(|text| self.mask(&text));
+        let parts: Vec<_> = [diagnosis, details, hint].into_iter().flatten().collect();
+        match tree.calls[index].program() {
+            _ if !parts.is_empty() => parts.join(" "),
+            _ if rejection.is_some_and(|it| it.reason == Reason::Syntax.id()) => {
+                "The shell can't parse this command.".into()
+            }
+            "" => "The command exited with an error.".into(),
+            program => self.mask(&format!("`{program}` exited with an error.")),
+        }
+    }
+
+    /// Connecting a key store always succeeds at first, so this checks how it turned out.
+    pub(super) fn check_key_store(&mut self, tree: &Tree) {
+        let connects = tree
+            .calls
+            .iter()
+            .rposition(|it| it.is_api("connect-custom-key-store"));
+        let account = self.state.lab.world().account();
+        let has_failed = account.is_some_and(|it| it.key_stores.iter().any(KeyStore::has_failed));
+        let Some(index) = connects.filter(|at| has_failed && !tree.has_failed(*at)) else {
+            return;
+        };
+        let is_guess =
+            self.state.guesses.contains_key("key-store") || self.state.has_stand_in_password;
+        let status = if is_guess {
+            Status::Inconclusive
+        } else {
+            Status::Failed
+        };
+        let explanation = "The key store failed to connect. Check that AWS KMS has the current \
+            password for `kmsuser`, and that `kmsuser` is logged out.";
+        let needs = [Need::User(KMS_USER.to_owned()), Need::Cluster];
+        self.report_unless_caused(
+            &self.site(tree, index),
+            status,
+            explanation.to_owned(),
+            &needs,
+        );
+    }
+}

@@ -1,0 +1,178 @@
+//! Everything that carries over from one step to the next.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    rc::Rc,
+};
+
+use dojo_cluster::cloud::ClusterState;
+use dojo_lab::lab::{FIRST_TERMINAL, Lab, Start, TerminalId};
+use dojo_machine::files::FileError;
+use dojo_world::host::{Flavour, MachineId, Preset, World};
+
+use super::{ledger::Ledger, outside::Overview, routing::CLIENT_BASE, site::Source};
+use crate::{
+    Document, Place, Step,
+    secrets::Secrets,
+    start::{Aliases, Guess, Setup, Ubuntu, create_cluster},
+    syntax::{self, Preview},
+};
+
+/// Undo restores a copy, so anything large is shared until it changes.
+#[derive(Clone, Debug)]
+pub(crate) struct State {
+    pub lab: Lab,
+    /// The lab's values that have been used, by key. They don't change afterward.
+    pub offered: Rc<BTreeMap<String, String>>,
+    pub ledger: Ledger,
+    pub secrets: Rc<Secrets>,
+    /// The name of the placeholder for each arbitrary value among `offered`.
+    pub(super) made_up: Rc<BTreeMap<String, String>>,
+    /// Like `made_up`, for the subnets, zones, and keys that the lab picked.
+    pub(super) picked: Rc<BTreeMap<String, String>>,
+    /// The lines that read something that a rehearsal lacks, each with an explanation.
+    pub(super) unknown_inputs: Rc<BTreeMap<usize, &'static str>>,
+    pub(super) has_stand_in_password: bool,
+    /// Whether the starting point was inferred, and so lacks the reader's own files.
+    pub(super) is_inferred: bool,
+    pub(super) starts_active: bool,
+    pub(super) guesses: Rc<BTreeMap<String, Guess>>,
+    pub(super) overview: Rc<Overview>,
+    pub(super) preview: Rc<Preview>,
+    /// The statement that defined each shell function.
+    pub(super) functions: Rc<BTreeMap<String, Source>>,
+    /// The line and name of a slow AWS operation that the runbook hasn't waited for yet.
+    pub(super) unawaited: Option<(usize, &'static str)>,
+    pub(super) is_script: bool,
+    /// The line of the `exit` that ended the script or block.
+    pub(super) exit_line: Option<usize>,
+    pub(super) place: Place,
+    pub(super) terminal: TerminalId,
+    pub(super) source: Rc<str>,
+    pub(super) assumes_path: bool,
+    pub(super) assumes_region: bool,
+    pub(super) aliases: Aliases,
+    ubuntu: Option<Ubuntu>,
+    /// The world to take IDs from, if the current statement needs some that don't exist yet.
+    pub(super) forecast: Option<Rc<World>>,
+    pub(super) has_started_tool: bool,
+    /// How many commands had to be stopped because they didn't finish.
+    pub(super) timeouts: u32,
+    /// The passwords that the runbook has typed, for answering a login prompt that it leaves blank.
+    pub(super) passwords: Rc<BTreeSet<String>>,
+    pub(super) passphrase: Option<String>,
+}
+
+impl State {
+    pub fn new(setup: Setup, document: &Document) -> Self {
+        let mut world = setup.world;
+        // Runbooks take working AWS credentials for granted.
+        world.cluster.grant_role();
+        let starts_active = world.cluster.current().state() == ClusterState::Active;
+        let mut lab = Lab::new(
+            Start::sandbox(Preset::default(), world.instance.flavour, 0),
+            None,
+        );
+        lab.set_world(world);
+        lab.run_jobs_with(None);
+        lab.collect_events();
+        let mut state = Self {
+            lab,
+            offered: Rc::default(),
+            ledger: Ledger::default(),
+            secrets: Rc::default(),
+            made_up: Rc::default(),
+            picked: Rc::default(),
+            unknown_inputs: Rc::default(),
+            has_stand_in_password: false,
+            is_inferred: setup.is_inferred,
+            starts_active,
+            guesses: Rc::new(setup.guesses),
+            overview: Rc::new(Overview::of(document)),
+            preview: Rc::default(),
+            functions: Rc::default(),
+            unawaited: None,
+            is_script: document.steps.iter().any(Step::is_script),
+            exit_line: None,
+            place: Place::First,
+            terminal: FIRST_TERMINAL,
+            source: Rc::clone(&document.source),
+            assumes_path: setup.has_path,
+            assumes_region: setup.has_region,
+            aliases: setup.aliases,
+            ubuntu: setup.ubuntu,
+            forecast: None,
+            has_started_tool: false,
+            timeouts: 0,
+            passwords: Rc::new(setup.passwords),
+            passphrase: None,
+        };
+        state.open_shell(if document.starts_locally() {
+            MachineId::Laptop
+        } else {
+            MachineId::Instance
+        });
+        state
+    }
+
+    /// Replaces the runbook's own Region, IDs, HSM IP addresses, and packages with the lab's.
+    pub fn translate(&mut self, text: &str) -> String {
+        let world = self.forecast.as_deref().unwrap_or(self.lab.world());
+        let text = self.aliases.translate(text, world);
+        match &self.ubuntu {
+            Some(ubuntu) => ubuntu.translate(&text, self.lab.world().era()),
+            None => text,
+        }
+    }
+
+    /// Prepares to fill in `text`. A function or a loop is filled in before any of it runs, so it can
+    /// need the ID of a cluster that the runbook has yet to create. The lab's IDs are predictable.
+    pub(super) fn forecast_for(&mut self, text: &str) {
+        let world = self.lab.world();
+        let is_needed = self.overview.has_cluster
+            && world.account().is_some_and(|it| it.clusters.is_empty())
+            && syntax::is_compound(text);
+        self.forecast = is_needed.then(|| world.clone()).and_then(|mut world| {
+            create_cluster(&mut world)?;
+            Some(Rc::new(world))
+        });
+    }
+
+    /// Returns the world as it would be after closing the rehearsal's terminals.
+    pub fn closed_world(&self) -> World {
+        let mut world = self.lab.world().clone();
+        world.drop_lost_clients(|client| client.0 < CLIENT_BASE);
+        world
+    }
+
+    pub(super) fn is_linux(&self) -> bool {
+        self.lab.world().instance.flavour == Flavour::Linux
+    }
+
+    /// Returns `true` if `path` is a file with something in it.
+    pub(super) fn has_file(&self, path: &str) -> bool {
+        matches!(self.size(path), Ok(1..) | Err(FileError::Denied))
+    }
+
+    pub(super) fn has_directory(&self, path: &str) -> bool {
+        matches!(
+            self.size(path),
+            Err(FileError::IsADirectory | FileError::Denied)
+        )
+    }
+
+    fn size(&self, path: &str) -> Result<usize, FileError> {
+        let world = self.lab.world();
+        let machine = world.machine(self.lab.machine_of(self.terminal));
+        let session = self.lab.session(self.terminal);
+        let directory = session.and_then(|session| session.directory(world));
+        let style = machine.files.style();
+        let path = match (path.strip_prefix("~/"), directory) {
+            (None, Some(directory)) => {
+                style.resolve(&style.resolve(&machine.home, &directory), path)
+            }
+            (in_home, _) => style.resolve(&machine.home, in_home.unwrap_or(path)),
+        };
+        Ok(machine.files.read(&path, &machine.user)?.len())
+    }
+}

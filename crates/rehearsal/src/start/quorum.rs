@@ -1,0 +1,68 @@
+//! Infers the quorum policy that a runbook takes for granted.
+
+use dojo_cluster::{cloud::ClusterState, hsm::Service};
+use dojo_world::host::World;
+
+use super::{
+    choices::{Decisions, Guess},
+    script::{Call, Script},
+};
+
+const APPROVALS: u32 = 2;
+
+/// Returns the service that `call` names, either with `--service` or at `position` as CMU does.
+fn service(call: &Call, position: usize) -> Option<Service> {
+    match call.option("--service") {
+        Some("user") => Some(Service::Users),
+        Some("quorum") => Some(Service::Quorum),
+        Some("cluster") => Some(Service::Cluster),
+        Some(_) => None,
+        None => Service::from_number(call.words.get(position)?.parse().ok()?),
+    }
+}
+
+fn requests_token(call: &Call) -> bool {
+    call.has("getToken") || (call.has("quorum") && call.has_pair("token-sign", "generate"))
+}
+
+fn sets_quorum(call: &Call) -> bool {
+    call.has_any(&["set-quorum-value", "setMValue"])
+}
+
+pub(super) fn assume(world: &mut World, script: &Script, decisions: &mut Decisions) {
+    if world.cluster.current().state() != ClusterState::Active {
+        return;
+    }
+    let requests = script.calls.iter().filter(|call| requests_token(call));
+    let mut services: Vec<_> = requests.filter_map(|call| service(call, 3)).collect();
+    services.sort_by_key(|it| it.number());
+    services.dedup();
+    services.retain(|needed| {
+        // A token for the quorum service is how a runbook changes a policy that already exists.
+        let calls = match needed {
+            Service::Quorum => script.before(requests_token),
+            _ => script.selected(),
+        };
+        !calls
+            .iter()
+            .any(|call| sets_quorum(call) && service(call, 1) == Some(*needed))
+    });
+    let texts = [
+        "The changes that the runbook gets a quorum token for need two approvals.",
+        "No change needs approvals at the start.",
+    ];
+    if decisions.either("quorum", (!services.is_empty()).then_some(true), texts) {
+        services.extend(services.is_empty().then_some(Service::Users));
+        for hsm in world.hsms_mut() {
+            for &service in &services {
+                hsm.require_approvals(service, hsm.m_value(service).max(APPROVALS));
+            }
+        }
+        decisions.guesses.insert("quorum".into(), Guess::Invented);
+    } else if decisions.chosen("quorum").is_none()
+        && !script.any(|call| sets_quorum(call) || call.mentions("-quorum-value"))
+        && script.any(|call| requests_token(call) || call.has("--approval"))
+    {
+        decisions.guesses.insert("quorum".into(), Guess::Doubtful);
+    }
+}

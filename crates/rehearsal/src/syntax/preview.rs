@@ -1,0 +1,308 @@
+//! Lists the commands that a runbook would run if it took every branch, looking through variables,
+//! functions, loops, launchers, and here-documents.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Deref,
+    rc::Rc,
+};
+
+use dojo_world::host::Tool;
+use regex_lite::Captures;
+
+use super::{BRACKETS, invocations, outline, scripts, tool_command, trailing_command};
+use crate::{document::Target, invocation::Invocation};
+
+/// Stands for text that isn't known until the runbook runs.
+pub(crate) const UNKNOWN: &str = "$()";
+
+/// Longer variables and argument lists count as unknown, so that repeated expansion can't exhaust memory.
+const VARIABLE_BYTES_MAX: usize = 200;
+const WORDS_MAX: usize = 100;
+const DEPTH_MAX: usize = 16;
+
+/// How many words a preview can expand in nested commands. It then stops looking inside them.
+const NESTED_WORDS_MAX: usize = 200_000;
+
+/// An invocation in its context.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Call {
+    pub invocation: Invocation,
+    /// The HSM tool that this starts or is typed into.
+    pub tool: Option<Tool>,
+    /// The value of `CLOUDHSM_PIN`.
+    pub pin: Option<String>,
+    /// The value of `CLOUDHSM_ROLE`.
+    pub role: Option<String>,
+    /// What the runbook enters at the first password prompt.
+    pub answer: Option<String>,
+    /// Whether the arguments are as written, with no function's or loop's arguments filled in.
+    pub is_literal: bool,
+    /// Whether this runs an unknown number of times.
+    pub repeats: bool,
+    pub is_on_request: bool,
+}
+
+impl Deref for Call {
+    type Target = Invocation;
+
+    fn deref(&self) -> &Invocation {
+        &self.invocation
+    }
+}
+
+/// What's known at some point inside a command.
+#[derive(Clone, Default)]
+struct Scope {
+    arguments: Vec<String>,
+    depth: usize,
+    repeats: bool,
+    answer: Option<String>,
+}
+
+/// What the commands so far have defined.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Preview {
+    variables: BTreeMap<String, String>,
+    functions: BTreeMap<String, Rc<[Invocation]>>,
+    /// The functions that have been called.
+    pub called: BTreeSet<String>,
+    /// Whether to follow every variable, and not just those that hold a CloudHSM program.
+    follows_values: bool,
+    nested_words: usize,
+    calls: Vec<Call>,
+}
+
+impl Preview {
+    /// Creates a preview that expands variables, going by the last assignment in the text.
+    pub fn with_values() -> Self {
+        Self {
+            follows_values: true,
+            ..Self::default()
+        }
+    }
+
+    /// Returns the calls in the next command. `answer` is what it enters at a password prompt.
+    pub fn read(&mut self, text: &str, target: Target, answer: Option<String>) -> Vec<Call> {
+        let mut scope = Scope {
+            answer,
+            ..Scope::default()
+        };
+        match target {
+            Target::Tool(tool) => self.add_tool_line(tool, text, &scope),
+            _ => self.walk(&outline(text), &mut scope),
+        }
+        std::mem::take(&mut self.calls)
+    }
+
+    fn walk(&mut self, mut rest: &[Invocation], scope: &mut Scope) {
+        while let Some((first, after)) = rest.split_first() {
+            rest = after;
+            match (first.program(), first.arguments()) {
+                ("function", [name]) if let Some(body) = take_body(&mut rest, "{", "}") => {
+                    self.functions.insert(name.clone(), body.into());
+                }
+                ("for", [name, _, ..])
+                    if scope.depth < DEPTH_MAX
+                        && let Some(body) = take_body(&mut rest, "do", "done") =>
+                {
+                    let header = self.expand(first, scope);
+                    self.walk_loop(name, header.words.get(3..).unwrap_or_default(), body, scope);
+                }
+                ("shift", count) => {
+                    let count = count.first().and_then(|it| it.parse().ok()).unwrap_or(1);
+                    scope.arguments.drain(..count.min(scope.arguments.len()));
+                }
+                (word, _) if BRACKETS.contains(&word) => {}
+                _ => self.add(first, scope),
+            }
+        }
+    }
+
+    fn walk_loop(&mut self, name: &str, words: &[String], body: &[Invocation], scope: &Scope) {
+        let is_known = !words.iter().any(|word| word.contains(['$', '*', '{']));
+        let unknown = [UNKNOWN.to_owned()];
+        for word in if is_known { words } else { &unknown } {
+            self.set(name, word);
+            let repeats = scope.repeats || !is_known;
+            self.enter(
+                body,
+                &Scope {
+                    repeats,
+                    ..scope.clone()
+                },
+            );
+        }
+    }
+
+    fn enter(&mut self, body: &[Invocation], scope: &Scope) {
+        if scope.depth < DEPTH_MAX && self.nested_words < NESTED_WORDS_MAX {
+            self.nested_words += 1 + body.iter().map(|it| 1 + it.words.len()).sum::<usize>();
+            let depth = scope.depth + 1;
+            self.walk(
+                body,
+                &mut Scope {
+                    depth,
+                    ..scope.clone()
+                },
+            );
+        }
+    }
+
+    fn add(&mut self, written: &Invocation, scope: &mut Scope) {
+        let mut call = self.expand(written, scope);
+        call.assignments
+            .extend(other_assignment(&call, scope.answer.as_deref()));
+        // Without a prompt, `read` is probably going through a list.
+        let is_prompt = call
+            .arguments()
+            .iter()
+            .any(|it| it.starts_with('-') && it.contains(['p', 's']));
+        scope.repeats |= call.program() == "xargs" || (call.program() == "read" && !is_prompt);
+        if !call.is_cloudhsm() {
+            for (name, value) in &call.assignments {
+                self.set(name, value);
+            }
+        }
+        if let Some(body) = self.functions.get(call.program()).cloned() {
+            self.called.insert(call.program().to_owned());
+            let arguments = call.arguments().to_vec();
+            return self.enter(
+                &body,
+                &Scope {
+                    arguments,
+                    ..scope.clone()
+                },
+            );
+        }
+
+        let variable = |name: &str| {
+            let own = call.assignments.iter().rfind(|(other, _)| other == name);
+            own.map(|(_, value)| value)
+                .or(self.variables.get(name))
+                .cloned()
+        };
+        self.calls.push(Call {
+            tool: call.started_tool(),
+            pin: variable("CLOUDHSM_PIN"),
+            role: variable("CLOUDHSM_ROLE"),
+            answer: scope.answer.clone(),
+            is_literal: call.words.ends_with(written.arguments()) && !scope.repeats,
+            repeats: scope.repeats,
+            is_on_request: false,
+            invocation: call.clone(),
+        });
+        self.look_inside(&call, scope);
+    }
+
+    /// Adds the commands that `call` passes to another program.
+    fn look_inside(&mut self, call: &Invocation, scope: &Scope) {
+        // The options of `sudo` come first, since its own name is left out.
+        let is_launcher = call.is_launcher() || call.program().starts_with('-');
+        let saves_script = self.follows_values && ["cat", "tee"].contains(&call.program());
+        if let Some(tool) = call.started_tool() {
+            for line in call.document.lines() {
+                self.add_tool_line(tool, line, scope);
+            }
+        } else if let Some(inner) = trailing_command(call).filter(|_| is_launcher) {
+            self.enter(&[inner], scope);
+        } else if is_launcher || saves_script {
+            for script in scripts(call) {
+                self.enter(&outline(script), scope);
+            }
+        }
+    }
+
+    fn add_tool_line(&mut self, tool: Tool, line: &str, scope: &Scope) {
+        let invocation = tool_command(tool, line);
+        // Every tool has these, and CMU's prompt is easily confused with CloudHSM CLI's.
+        let is_shared = ["quit", "exit", "help", "logout"].contains(&invocation.program());
+        self.calls.push(Call {
+            tool: invocation.started_tool().or((!is_shared).then_some(tool)),
+            invocation,
+            answer: scope.answer.clone(),
+            is_literal: true,
+            ..Call::default()
+        });
+    }
+
+    fn set(&mut self, name: &str, value: &str) {
+        if value.len() > VARIABLE_BYTES_MAX {
+            self.variables.insert(name.to_owned(), UNKNOWN.to_owned());
+        } else if self.follows_values || holds_program(value) {
+            self.variables.insert(name.to_owned(), value.to_owned());
+        }
+    }
+
+    fn expand(&self, written: &Invocation, scope: &Scope) -> Invocation {
+        let mut call = written.clone();
+        call.words.clear();
+        for word in &written.words {
+            let expanded = self.expand_text(word, scope);
+            if (word == "$@" || word == "$*") && scope.depth > 0 && call.words.len() < WORDS_MAX {
+                call.words.extend_from_slice(&scope.arguments);
+            } else if word.starts_with('$') && !word.contains(' ') && expanded.contains(' ') {
+                call.words
+                    .extend(expanded.split_whitespace().map(str::to_owned));
+            } else {
+                call.words.push(expanded);
+            }
+        }
+        for (_, value) in &mut call.assignments {
+            *value = self.expand_text(value, scope);
+        }
+        call.document = self.expand_text(&call.document, scope);
+        call
+    }
+
+    fn expand_text(&self, text: &str, scope: &Scope) -> String {
+        if !text.contains(['$', '%']) {
+            return text.to_owned();
+        }
+        regex!(r"\$(?:env:)?(\w+)|\$\{(\w+)[^{}]*\}|%(\w+)%")
+            .replace_all(text, |found: &Captures| {
+                let name = found
+                    .iter()
+                    .flatten()
+                    .last()
+                    .map_or("", |name| name.as_str());
+                let value = match name.parse::<usize>() {
+                    Ok(number) => scope.arguments.get(number.wrapping_sub(1)),
+                    Err(_) => self.variables.get(name),
+                };
+                let value = value.filter(|value| value.len() <= VARIABLE_BYTES_MAX);
+                value.map_or(&found[0], String::as_str).to_owned()
+            })
+            .into_owned()
+    }
+}
+
+fn holds_program(value: &str) -> bool {
+    invocations(value).iter().any(Invocation::is_cloudhsm)
+}
+
+/// Removes a body from the start of `rest`, and returns it without its brackets.
+fn take_body<'a>(rest: &mut &'a [Invocation], open: &str, close: &str) -> Option<&'a [Invocation]> {
+    let mut depth = 0_usize;
+    let end = rest.iter().position(|call| {
+        depth = (depth + usize::from(call.program() == open))
+            .saturating_sub(usize::from(call.program() == close));
+        depth == 0
+    })?;
+    let body = rest.get(1..end)?;
+    *rest = &rest[end + 1..];
+    Some(body)
+}
+
+/// Returns the variable that `read`, `for`, or a Windows shell sets.
+fn other_assignment(call: &Invocation, answer: Option<&str>) -> Option<(String, String)> {
+    let arguments = call.arguments();
+    let joined = call.words.concat();
+    let (name, value) = match call.program() {
+        "read" => (arguments.last()?.as_str(), answer.unwrap_or(UNKNOWN)),
+        "for" => (arguments.first()?.as_str(), UNKNOWN),
+        "set" | "declare" => arguments.last()?.split_once('=')?,
+        _ => joined.strip_prefix("$env:")?.split_once('=')?,
+    };
+    Some((name.to_owned(), value.to_owned()))
+}
