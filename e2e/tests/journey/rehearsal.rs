@@ -199,3 +199,31 @@ fn a_runbook_that_is_closed_while_it_runs_does_not_replace_the_next_one() {
     assert!(page.records()[KEY].contains("next-runbook"));
     assert!(page.text().contains("1 ran"));
 }
+
+#[test]
+fn a_skip_that_the_first_release_saved_stays_with_its_step() {
+    let page = Page::open("#/rehearse");
+    page.await_button("Rehearse pasted text");
+    let value = serde_json::json!({
+        "name": "old.md",
+        "preset": "activation",
+        "flavour": "linux",
+        "plan": {
+            "source": "- `ls -l /tmp`\n\n```\ncat nothing\n```\n\n```\npwd\n```\n",
+            "corrections": {},
+            "values": {},
+            "actions": ["skip", "run"],
+        },
+    });
+    let record = serde_json::json!({ "format": 1, "value": value });
+    page.execute(
+        "localStorage.setItem(arguments[0], arguments[1])",
+        vec![KEY.into(), record.to_string().into()],
+    );
+    // The second reload reads what this release saved.
+    for _ in 0..2 {
+        page.reload();
+        page.await_text("2 ran");
+        assert!(page.text().contains("1 skipped"));
+    }
+}

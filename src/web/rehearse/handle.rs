@@ -52,13 +52,19 @@ impl Session {
             flavour,
             plan,
             choices,
+            actions,
         } = record;
-        let rehearsal = if let Some(choices) = choices {
+        // Only the first release, which found fewer steps, saved a rehearsal without choices.
+        let actions = actions.or_else(|| plan.original_actions().filter(|_| choices.is_none()));
+        let mut rehearsal = if let Some(choices) = choices {
             Rehearsal::infer(plan, choices, SEED)?
         } else {
             let lab = Lab::new(Start::sandbox(preset, flavour, SEED), None);
             Rehearsal::new(plan, lab.world().clone())?
         };
+        if let Some(actions) = &actions {
+            rehearsal.restore_actions(actions);
+        }
         Ok(Self {
             name,
             preset,
@@ -241,6 +247,7 @@ impl Handle {
             flavour: session.flavour,
             plan: session.rehearsal.plan_to_save(),
             choices: session.rehearsal.choices().cloned(),
+            actions: Some(session.rehearsal.actions_by_offset()),
         };
         let has_changed = self.model().stored.as_ref() != Some(&record);
         if !self.is_up_to_date(has_changed.then_some(&record)) {

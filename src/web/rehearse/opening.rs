@@ -74,6 +74,7 @@ fn new_record(name: &str, source: String) -> RehearsalRecord {
         preset: Preset::default(),
         flavour: Flavour::default(),
         choices: Some(Choices::default()),
+        actions: None,
         plan: Plan {
             source,
             ..Plan::default()

@@ -1,5 +1,7 @@
 //! Stores the runbook that's being rehearsed. Results aren't stored, because the plan reproduces them.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -7,7 +9,7 @@ use super::{
 };
 use crate::{
     host::{Flavour, Preset},
-    rehearsal::{Choices, Plan},
+    rehearsal::{Action, Choices, Plan},
 };
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,6 +23,9 @@ pub(crate) struct RehearsalRecord {
     /// from `preset` and `flavour`, and assumes nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub choices: Option<Choices>,
+    /// The plan's actions by step offset. Older records have them only by index.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub actions: Option<BTreeMap<usize, Action>>,
 }
 
 impl RehearsalRecord {
