@@ -250,6 +250,7 @@ fn a_password_is_masked_however_it_reaches_a_tool() {
         "@cli user create --username pay-v2 --role crypto-user --password='Zebra horse 1'",
         "ssh bastion <<EOF\ncloudhsm_mgmt_util a.cfg\nloginHSM CO admin Zebra-1234\nEOF",
         "CLOUDHSM_PIN=admin:Zebra-1234 @cli user lst",
+        "printf '%s\\n' 'login --username admin --role admin' Zebra-1234 quit >input\n@cli interactive <input; cat Zebra-1234",
     ] {
         let rehearsal = rehearse_bash(&format!("{ADMIN}\n{code}"), PRESET);
         let report = Report::of(&rehearsal);
