@@ -249,7 +249,7 @@ pub(crate) const FLAGS: [Flag; 36] = [
         "preset",
         Value::Choice("PRESET", lookup::preset_ids),
         Scope::Simulation,
-        "Start from a preset (default: activation, or inferred by rehearse)",
+        "Start from a preset (default: activation)",
     ),
     flag(
         "sandbox",
