@@ -241,14 +241,18 @@ impl Handle {
 
     /// Shows and saves `session`, unless that would overwrite another tab's work.
     fn publish(&self, session: &Session) -> bool {
-        let record = RehearsalRecord {
+        let mut record = RehearsalRecord {
             name: session.name.clone(),
             preset: session.preset,
             flavour: session.flavour,
             plan: session.rehearsal.plan_to_save(),
             choices: session.rehearsal.choices().cloned(),
-            actions: Some(session.rehearsal.actions_by_offset()),
+            actions: None,
         };
+        // A record from an earlier release stays as it is until something else in it changes.
+        if self.model().stored.as_ref() != Some(&record) {
+            record.actions = Some(session.rehearsal.actions_by_offset());
+        }
         let has_changed = self.model().stored.as_ref() != Some(&record);
         if !self.is_up_to_date(has_changed.then_some(&record)) {
             return false;
