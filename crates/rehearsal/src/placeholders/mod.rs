@@ -164,7 +164,7 @@ impl Placeholders {
                 all.assigned.extend(names.map(str::to_owned));
             }
         }
-        let mut blanks = BTreeSet::new();
+        let mut regular_keys = BTreeSet::new();
         for step in &document.steps {
             let mut keys = Vec::new();
             for command in step
@@ -186,7 +186,7 @@ impl Placeholders {
                     if matches!(form, Form::NearMiss(_)) {
                         all.near_misses.insert(placeholder.key());
                     } else {
-                        blanks.insert(placeholder.key());
+                        regular_keys.insert(placeholder.key());
                     }
                     keys.push(placeholder.key());
                     let known = all
@@ -202,7 +202,8 @@ impl Placeholders {
             }
             all.by_step.push(keys);
         }
-        all.near_misses.retain(|key| !blanks.contains(key));
+        // A name isn't a typo if the runbook also uses it as a regular placeholder.
+        all.near_misses.retain(|key| !regular_keys.contains(key));
         for placeholder in all.by_key.values_mut() {
             if placeholder.is_secret && placeholder.role().is_some() {
                 placeholder.variable = None;

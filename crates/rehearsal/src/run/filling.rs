@@ -64,7 +64,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         })
     }
 
-    /// Looks up the lab's value for `slot`, unless it has one.
+    /// Looks up the lab's value for `slot`, unless the slot already has a value.
     fn take_offer(&mut self, slot: &Slot, command: &Command) -> Result<(), String> {
         let (name, key) = (&slot.placeholder.name, slot.placeholder.key());
         match &slot.form {

@@ -30,14 +30,14 @@ struct Effects {
     culprit: Option<usize>,
 }
 
-/// The progress through one statement's record.
+/// The working state for judging one statement's record.
 struct Judgment<'r> {
     tree: Tree<'r>,
     effects: Vec<Effects>,
     was_cut_short: bool,
     /// The latest failure that the script tested for, which explains an `exit 1` after it.
     last_handled: Option<usize>,
-    /// The CloudHSM commands whose failure the script tested for, and has so far survived.
+    /// The failed CloudHSM commands that the script has handled without exiting.
     handled: BTreeMap<usize, Site>,
     /// The line that makes the latest condition unreliable.
     condition_doubt: Option<usize>,
@@ -299,7 +299,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return false;
         }
         if tree.exits_on_error(index) {
-            // `set -e` has let this statement go, but a script exits with the status of its last.
+            // This failure didn't trigger `set -e`, so it only counts as the script's exit status.
             return index != ROOT || self.is_last_in_script;
         }
         if index == ROOT && self.is_status_read_next {

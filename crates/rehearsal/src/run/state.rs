@@ -58,7 +58,7 @@ pub(crate) struct State {
     pub(super) has_started_tool: bool,
     /// How many commands had to be stopped because they didn't finish.
     pub(super) timeouts: u32,
-    /// The passwords that the runbook has typed, for answering a login prompt that it leaves blank.
+    /// The passwords that the runbook has typed, for login prompts that it doesn't answer.
     pub(super) passwords: Rc<BTreeSet<String>>,
     pub(super) passphrase: Option<String>,
 }

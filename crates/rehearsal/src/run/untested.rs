@@ -78,7 +78,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         site.line
     }
 
-    /// Returns `line` if `index` reads something that whoever starts the runbook decides.
+    /// Returns `line` if the command at `index` depends on the script's arguments or Linux user.
     pub(super) fn note_unknown_input(
         &mut self,
         tree: &Tree,

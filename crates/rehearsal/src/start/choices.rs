@@ -141,7 +141,7 @@ pub struct Assumption {
 /// How sure the starting point is about a user, key, or other resource that a runbook mentions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Guess {
-    /// It's as the runbook, the preset, or the user says.
+    /// The runbook, the preset, or the user specified it.
     Certain,
     /// It exists, but its details are made up.
     Invented,

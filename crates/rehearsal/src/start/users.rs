@@ -207,7 +207,7 @@ pub(super) fn assume(
                 .reveal(written)
                 .filter(|it| (7..=32).contains(&it.len()))
         {
-            // A preset's password gives way only to one that's left for the reader to supply.
+            // Only a placeholder can override a preset's password.
             let is_fixed = decisions.choices.preset().is_some()
                 && existing.contains(&name.to_lowercase())
                 && password == written;

@@ -84,8 +84,8 @@ impl Session {
         self.reader(world).map_or(ROOT, |id| record.command_of(id))
     }
 
-    /// Gives Bash the start of a multiline command without having it parsed, which typing it does
-    /// after every line. Returns `false` if Bash isn't at its prompt.
+    /// Queues the start of a multiline command, so that Bash doesn't reparse it after every line.
+    /// Returns `false` if Bash isn't at its prompt.
     #[doc(hidden)]
     pub fn type_ahead(&mut self, lines: &str) -> bool {
         let id = self.processes.foreground().map(|process| process.id);

@@ -1,8 +1,8 @@
 //! Adds the shell's commands to the console's [`Record`](dojo_base::record::Record), if it has one.
 //!
-//! Whoever keeps a record judges each command separately, and wants as many as possible to run. So
-//! while there is one, `exit N` leaves an interactive shell open, and a missing program doesn't
-//! trigger `set -e`.
+//! The caller judges each recorded command separately, so as many as possible need to run. While
+//! recording, `exit N` leaves an interactive shell open, and a missing program doesn't trigger
+//! `set -e`.
 
 use dojo_base::record::{Check, Command, Kind};
 
@@ -82,7 +82,7 @@ impl Shell {
         }
     }
 
-    /// Returns `true` if the last command's failure is left for the record's owner to judge.
+    /// Returns `true` if the last command's failure should be recorded without triggering `set -e`.
     pub(super) fn defers_failure(&self, context: &mut ProgramContext) -> bool {
         self.status == STATUS_NOT_FOUND && context.console.record().is_some()
     }
