@@ -10,6 +10,11 @@ use crate::{
     syntax::{self, Call},
 };
 
+const UNREACHED: &str =
+    "A branch or loop didn't run, so its CloudHSM commands were only checked for spelling.";
+const UNCALLED: &str = "The runbook never calls this function directly, so its CloudHSM commands \
+    might not have run. A rehearsal doesn't trigger the script's `EXIT` trap.";
+
 /// Returns `true` if `recorded` could be what `written` expands to.
 fn could_be(written: &Invocation, recorded: &Invocation) -> bool {
     let is_plain = |word: &&String| {
@@ -88,8 +93,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if let Some(line) = doubt {
             self.report_dependent(&site, "a result", line);
         } else if !self.report_misspelling(&site) {
-            self.outcome
-                .note("A branch or loop with a CloudHSM command in it didn't run.");
+            self.warn(site.line, UNREACHED);
         }
     }
 
@@ -106,7 +110,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                     is_literal: true,
                     ..Call::default()
                 };
-                self.report_misspelling(&self.written_site(&call));
+                if !self.report_misspelling(&self.written_site(&call)) {
+                    self.warn(self.trace.line, UNCALLED);
+                }
             }
         }
     }

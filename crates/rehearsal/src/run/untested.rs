@@ -16,8 +16,9 @@ const ACCOUNT: &str = "This depends on which Linux user runs it, and a rehearsal
 fn reads_arguments(source: &str) -> bool {
     source.split('$').skip(1).any(|rest| {
         let name = rest.trim_start_matches('{');
-        let has_default =
-            rest.starts_with('{') && name.get(1..).is_some_and(|it| it.starts_with(":-"));
+        // `${1:-}` only keeps `set -u` from stopping the script.
+        let default = name.get(1..).and_then(|it| it.strip_prefix(":-"));
+        let has_default = rest.starts_with('{') && default.is_some_and(|it| !it.starts_with('}'));
         rest.starts_with('#') || (name.starts_with(|c| ('1'..='9').contains(&c)) && !has_default)
     })
 }
@@ -90,8 +91,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .lineage(index)
             .skip(1)
             .filter(|at| tree[*at].kind == Kind::Call);
+        let loops_over_arguments =
+            tree[index].kind == Kind::Header && (source.contains("$@") || source.contains("$*"));
         let lacks_arguments = self.state.is_script
-            && (reads_arguments(source) || call.program() == "getopts")
+            && (reads_arguments(source) || loops_over_arguments || call.program() == "getopts")
             && !call.has_any(&["awk", "sed"])
             && callers.all(|at| tree[at].source.contains("$@"))
             && !self.state.source.contains("set -- ");

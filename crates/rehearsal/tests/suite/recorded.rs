@@ -298,3 +298,18 @@ fn a_script_is_not_blamed_for_how_it_is_started() {
         )]);
     }
 }
+
+#[test]
+fn the_report_mentions_commands_that_never_ran() {
+    let start = format!("#!/bin/bash\n{ADMIN}\n@cli user list");
+    for (code, expected, phrase) in [
+        ("for user in \"$@\"; do FAILS; done", Inconclusive, "set --"),
+        ("case ${1:-} in rm) FAILS;; esac", Inconclusive, "set --"),
+        ("case ${1:-ls} in rm) FAILS;; esac", Succeeded, "1 warning"),
+        ("if [ -f app.conf ]; then FAILS; fi", Succeeded, "1 warning"),
+        ("undo() { FAILS; }\ntrap undo EXIT", Succeeded, "1 warning"),
+    ] {
+        let script = format!("{start}\n{}", code.replace("FAILS", FAILS));
+        assert_verdicts(&[(&script, PRESET, expected, phrase)]);
+    }
+}
