@@ -49,6 +49,18 @@ impl CertificateInfo {
         })
     }
 
+    /// Parses every certificate in PEM `text`. An entry is `None` if that certificate can't be read.
+    pub(crate) fn read_all(text: &str, path: Option<&str>) -> Vec<Option<Self>> {
+        pem_certificates(text)
+            .map(|pem| Self::parse(&first_certificate(pem)?, path.map(str::to_owned)))
+            .collect()
+    }
+
+    /// Compares names only, without verifying the signature.
+    pub(crate) fn is_issued_by(&self, ca: &Self) -> bool {
+        self.issuer == ca.subject
+    }
+
     /// Returns the number of days until the certificate expires, rounded up, or 0 if it has
     /// expired.
     pub fn days_left(&self, now: LabTime) -> u64 {
@@ -68,6 +80,12 @@ impl CertificateInfo {
             days => format!("expires in {} years", (days + 182) / 365),
         }
     }
+}
+
+/// Iterates over the suffixes of `text` that start with a PEM certificate.
+pub(crate) fn pem_certificates(text: &str) -> impl Iterator<Item = &str> {
+    text.match_indices("-----BEGIN CERTIFICATE-----")
+        .map(|(start, _)| &text[start..])
 }
 
 /// Returns the cluster's trust anchor. Before initialization, returns the CA that signed the
@@ -92,10 +110,7 @@ pub(crate) fn ca_chain(world: &World, cluster: &Cluster) -> Vec<Option<Certifica
         None if cluster.state().is_claimed() => cluster.trust_anchor().into(),
         None => return Vec::new(),
     };
-    let mut chain: Vec<_> = text
-        .match_indices("-----BEGIN CERTIFICATE-----")
-        .map(|(start, _)| CertificateInfo::parse(&first_certificate(&text[start..])?, path.clone()))
-        .collect();
+    let mut chain = CertificateInfo::read_all(&text, path.as_deref());
     while path.is_some()
         && let Some(issuer) = missing_issuer(world, &chain)
     {

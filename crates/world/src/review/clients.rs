@@ -14,20 +14,78 @@ use crate::{
 };
 
 pub(super) fn connect(world: &World, cluster: &Cluster) -> Finding {
+    let finding = connect_from_instance(world, cluster);
+    if finding.is_problem() {
+        return finding;
+    }
+    failed_key_store(world, cluster).unwrap_or(finding)
+}
+
+/// Lists the components that are configured but can't start or can't connect.
+pub(super) fn failing(world: &World, cluster: &Cluster) -> Vec<Component> {
     if active_nodes(cluster).is_empty() {
-        return Finding::not_applicable("There are no active HSMs to connect to");
+        return Vec::new();
     }
     let clients = probe::clients(world, cluster, Component::ALL);
-    if clients.is_empty() && malformed_config(world, Component::ALL).is_none() {
-        return Finding::not_applicable("No client is configured for this cluster yet");
-    }
+    let failures = connection_failures(&clients);
+    let disconnected = failures.iter().map(|(client, _)| client.component);
+    unable_to_start(world).chain(disconnected).collect()
+}
 
-    let failures: Vec<_> = clients
+/// Iterates over the installed components whose configuration files are invalid.
+fn unable_to_start(world: &World) -> impl Iterator<Item = Component> {
+    Component::ALL.iter().copied().filter(|&component| {
+        component.is_installed(world)
+            && ClientConfig::read(&world.instance, component).is_malformed()
+    })
+}
+
+fn connection_failures<'a>(clients: &'a [Client<'a>]) -> Vec<(&'a Client<'a>, Problem)> {
+    clients
         .iter()
         .filter(|client| is_testable(client))
         .filter_map(|client| Some((client, client.start(&[]).err()?)))
         .filter(|(_, problem)| problem.prevents_connecting())
-        .collect();
+        .collect()
+}
+
+fn failed_key_store(world: &World, cluster: &Cluster) -> Option<Finding> {
+    let mut stores = world.account()?.key_stores.iter();
+    let store = stores.find(|store| store.uses_cluster(cluster.id()) && store.has_failed())?;
+    let finding = Finding::warning("AWS KMS failed to connect to the cluster")
+        .risk(format!(
+            "The key store `{}` is `FAILED`, so none of its KMS keys can be used.",
+            store.name()
+        ))
+        .fix(
+            "Read the `ConnectionErrorCode` in `aws kms describe-custom-key-stores`. Then \
+             disconnect the key store, fix the cause, and connect it again.",
+        );
+    Some(finding)
+}
+
+fn connect_from_instance(world: &World, cluster: &Cluster) -> Finding {
+    if active_nodes(cluster).is_empty() {
+        return Finding::not_applicable("There are no active HSMs to connect to");
+    }
+    if let Some(component) = unable_to_start(world).next() {
+        return Finding::must_fix("A client can't start")
+            .risk(format!(
+                "`{}` isn't a valid configuration file, so {} fails before it connects.",
+                component.config_path(world.instance.flavour),
+                component.name()
+            ))
+            .fix(
+                "Correct the file, or restore it from a backup. If you create a new one instead, \
+                 add back its other settings, such as the mutual TLS certificate and key.",
+            );
+    }
+    let clients = probe::clients(world, cluster, Component::ALL);
+    if clients.is_empty() {
+        return Finding::not_applicable("No client is configured for this cluster yet");
+    }
+
+    let failures = connection_failures(&clients);
     let Some((client, problem)) = failures.first() else {
         return Finding::passed("Every configured client can connect");
     };

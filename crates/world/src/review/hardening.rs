@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use dojo_cluster::{
     cloud::{Cluster, Node},
     hsm::Service,
-    service::Account,
 };
 
-use super::{Finding, list_names, network::live_record, users::active_nodes};
+use super::{Finding, client_certificates, list_names, network::live_record, users::active_nodes};
+use crate::host::World;
 
 pub(super) fn distinct_passwords(cluster: &Cluster) -> Finding {
     let mut admins_by_password = BTreeMap::<_, BTreeSet<_>>::new();
@@ -68,9 +68,10 @@ pub(super) fn admin_quorum(cluster: &Cluster) -> Finding {
     }
 }
 
-pub(super) fn mutual_tls(account: &Account, cluster: &Cluster) -> Finding {
+pub(super) fn mutual_tls(world: &World, cluster: &Cluster) -> Finding {
+    let account = world.effective_account();
     let Some(record) =
-        live_record(account, cluster).filter(|record| !active_nodes(&record.cluster).is_empty())
+        live_record(&account, cluster).filter(|record| !active_nodes(&record.cluster).is_empty())
     else {
         return Finding::not_applicable("You can set up mutual TLS after activation");
     };
@@ -91,7 +92,8 @@ pub(super) fn mutual_tls(account: &Account, cluster: &Cluster) -> Finding {
         .map(Node::hsm)
         .all(|hsm| hsm.mutual_tls().is_enforced)
     {
-        return Finding::passed("Every HSM enforces mutual TLS");
+        return client_certificates::expiring(world, cluster)
+            .unwrap_or_else(|| Finding::passed("Every HSM enforces mutual TLS"));
     }
     Finding::warning("Mutual TLS isn't enforced")
         .risk("Anyone who can reach an HSM can connect to it and erase it without logging in.")

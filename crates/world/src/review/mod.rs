@@ -6,6 +6,7 @@
 mod backups;
 mod blind_spots;
 mod certificates;
+mod client_certificates;
 mod clients;
 mod hardening;
 mod keys;
@@ -270,7 +271,7 @@ fn examine(check: ReviewCheck, world: &World, cluster: &Cluster) -> Finding {
         ReviewCheck::DistinctPasswords => hardening::distinct_passwords(cluster),
         ReviewCheck::AdminQuorum => hardening::admin_quorum(cluster),
         ReviewCheck::SurvivesFailure => resilience::survives_failure(world, cluster),
-        ReviewCheck::MutualTls => hardening::mutual_tls(&world.effective_account(), cluster),
+        ReviewCheck::MutualTls => hardening::mutual_tls(world, cluster),
         ReviewCheck::ClientsConnect => clients::connect(world, cluster),
         ReviewCheck::LockedUsers => users::locked(cluster),
         ReviewCheck::Backups => backups::exist(&world.effective_account(), cluster),

@@ -764,15 +764,69 @@ fn suggested_commands_reconnect_every_client() {
 }
 
 #[test]
-fn missing_or_invalid_configuration_is_neither_an_outage_nor_a_pass() {
-    for command in ["sudo rm", "echo { | sudo tee"] {
-        let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
-        terminal.play(&[format!("{command} /opt/cloudhsm/etc/cloudhsm-cli.cfg")]);
-        assert_eq!(
-            status(&terminal, ReviewCheck::ClientsConnect),
-            ReviewStatus::NotApplicable
-        );
+fn missing_configuration_is_neither_an_outage_nor_a_pass() {
+    let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+    terminal.play(&["sudo rm /opt/cloudhsm/etc/cloudhsm-cli.cfg"]);
+    assert_eq!(
+        status(&terminal, ReviewCheck::ClientsConnect),
+        ReviewStatus::NotApplicable
+    );
+}
+
+#[test]
+fn client_with_an_invalid_configuration_must_be_fixed() {
+    for (id, file) in [
+        ("mutual-tls", "cloudhsm-cli.cfg"),
+        ("mutual-tls", "cloudhsm-pkcs11.cfg"),
+        ("users", "cloudhsm_mgmt_util.cfg"),
+        ("users", "cloudhsm_client.cfg"),
+    ] {
+        let mut terminal = Terminal::lesson(id);
+        terminal.play(&[
+            "^connect",
+            &format!("echo {{ | sudo tee /opt/cloudhsm/etc/{file}"),
+        ]);
+        let finding = finding(&terminal, ReviewCheck::ClientsConnect);
+        assert_eq!(finding.status, ReviewStatus::MustFix, "{file}");
+        assert_contains(&finding.risk, file);
     }
+}
+
+#[test]
+fn mutual_tls_certificate_that_expires_soon_is_a_warning() {
+    let mut terminal = with_mutual_tls("cluster");
+    let issue = |days: u32, ca: &str| {
+        format!(
+            "openssl x509 -req -in me.csr -days {days} -CA {ca}.crt -CAkey {ca}.key -out me.crt"
+        )
+    };
+    let register = "openssl req -x509 -key other.key -subj /CN=brief \
+        -out brief.crt; cp other.key brief.key; \
+        /opt/cloudhsm/bin/cloudhsm-cli cluster mtls register-trust-anchor --path brief.crt";
+    for (line, warning) in [
+        (issue(30, "ca"), Some("me.crt` expires in 30 days")),
+        (issue(365, "ca"), None),
+        (register.to_owned(), None),
+        (issue(365, "brief"), Some("`brief` expires in 30 days")),
+    ] {
+        terminal.attempt(&[&line]);
+        let finding = finding(&terminal, ReviewCheck::MutualTls);
+        assert_eq!(finding.is_problem(), warning.is_some(), "{line}");
+        assert_contains(&finding.title, warning.unwrap_or("enforces"));
+    }
+}
+
+#[test]
+fn failed_key_store_is_a_warning_until_it_is_disconnected() {
+    let mut terminal = Terminal::lesson("repair-key-store");
+    let failed = finding(&terminal, ReviewCheck::ClientsConnect);
+    assert_eq!(failed.status, ReviewStatus::Warning);
+    assert_contains(&failed.risk, "FAILED");
+
+    let id = &terminal.lab.world().account().unwrap().key_stores[0].id;
+    let disconnect = format!("aws kms disconnect-custom-key-store --custom-key-store-id {id}");
+    terminal.play(&["^connect", &disconnect]);
+    assert!(!finding(&terminal, ReviewCheck::ClientsConnect).is_problem());
 }
 
 #[test]
