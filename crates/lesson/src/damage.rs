@@ -58,6 +58,16 @@ pub enum DamageKind {
     ClosedPort,
     /// A client or custom key store stopped working.
     Application,
+    /// No copy of a cluster's trust anchor is left.
+    TrustAnchor,
+    /// The private key that a user needs for multi-factor authentication is gone.
+    MfaKey,
+    /// The private key that a user approves quorum requests with is gone.
+    QuorumKey,
+    /// The private key of a CA that issues mutual TLS client certificates is gone.
+    ClientCaKey,
+    /// The readiness review has a new must-fix finding that no other kind describes.
+    MustFix,
 }
 
 /// Selects damage by its kind and, optionally, by what was damaged, as in `user old_app`.
@@ -75,6 +85,11 @@ impl DamagePattern {
             kind,
             subject: subject.to_owned(),
         }
+    }
+
+    /// Returns the kind of damage that the pattern selects.
+    pub fn kind(&self) -> DamageKind {
+        self.kind
     }
 
     /// Returns `true` if the kinds are the same and `subject` starts with the pattern's words.
@@ -111,6 +126,10 @@ pub struct DamageRules {
     /// Damage that still counts after it's repaired, because the ticket forbids an outage.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub forbidden: Vec<DamagePattern>,
+    /// Whether new must-fix findings and lost credentials count too. Built-in exercises always
+    /// count them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub uses_review: bool,
 }
 
 impl DamageRules {
@@ -119,5 +138,6 @@ impl DamageRules {
         intended: Vec::new(),
         temporary: Vec::new(),
         forbidden: Vec::new(),
+        uses_review: false,
     };
 }

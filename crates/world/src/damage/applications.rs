@@ -42,17 +42,24 @@ pub(super) fn client_damage(pair: &ClusterPair) -> Vec<Damage> {
         .collect()
 }
 
-/// Simulated faults aren't the learner's doing, so they're cleared first.
+/// Returns a copy of `world` with no simulated faults, since those aren't the learner's doing.
+pub(super) fn without_faults(world: &World) -> World {
+    let mut copy = world.clone();
+    for (original, cluster) in world.cluster.all().zip(copy.cluster.all_mut()) {
+        for node in original.nodes() {
+            if !node.faults().is_healthy() {
+                cluster.set_faults(&node.eni_ip, Faults::default());
+            }
+        }
+    }
+    copy
+}
+
 fn probe_without_faults(world: &World, cluster: &Cluster) -> Vec<Report> {
     let Some(index) = world.cluster.index_of(cluster.id()) else {
         return Vec::new();
     };
-    let mut world = world.clone();
-    for node in cluster.nodes() {
-        if !node.faults().is_healthy() {
-            world.cluster[index].set_faults(&node.eni_ip, Faults::default());
-        }
-    }
+    let world = without_faults(world);
     registry::probe(&world, &world.cluster[index])
 }
 

@@ -103,6 +103,17 @@ impl<'a> ClusterPair<'a> {
         if is_restored { "restored" } else { "original" }
     }
 
+    /// Returns `true` if the exercise intends all damage of this `kind` to `subject`.
+    pub(super) fn intends(&self, kind: DamageKind, subject: &str) -> bool {
+        let intended = self.worlds.intended.unwrap_or_default();
+        intended.iter().any(|it| it.matches(kind, subject))
+    }
+
+    /// Returns `true` for a cluster that the learner creates and is meant to delete again.
+    pub(super) fn is_throwaway(&self) -> bool {
+        self.before.is_none() && self.intends(DamageKind::Cluster, self.subject())
+    }
+
     /// Returns the HSMs in the first state, or the backup of a cluster that was paused then or has
     /// been restored since.
     pub(super) fn original_hsms(&self) -> Vec<&'a Hsm> {
@@ -136,7 +147,21 @@ impl<'a> ClusterPair<'a> {
             .or(self.before)
             .is_none_or(|cluster| !cluster.state().is_claimed());
         let (kind, description) = self.hardware_loss()?;
-        Some(Damage::new(kind, self.subject(), description).provisional_if(is_disposable))
+        let is_expected =
+            is_disposable || (kind == DamageKind::Hsm && self.has_lost_only_failed_hsms());
+        Some(Damage::new(kind, self.subject(), description).provisional_if(is_expected))
+    }
+
+    /// Deleting a failed HSM is the first half of replacing it.
+    fn has_lost_only_failed_hsms(&self) -> bool {
+        let Some((before, after)) = self.before.zip(self.after) else {
+            return false;
+        };
+        let nodes = before.nodes().iter();
+        let mut lost = nodes
+            .filter(|node| after.hsm_at(&node.eni_ip).is_none())
+            .peekable();
+        lost.peek().is_some() && lost.all(|node| !node.faults().is_reachable())
     }
 
     fn hardware_loss(&self) -> Option<(DamageKind, String)> {

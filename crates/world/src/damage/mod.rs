@@ -8,16 +8,18 @@ mod applications;
 mod backups;
 mod ca_key;
 mod clusters;
+mod credentials;
 mod keys;
 mod network;
+mod review;
 mod users;
 
-use dojo_cluster::cloud::Cluster;
+use dojo_cluster::{cloud::Cluster, hsm::UserType};
 pub use dojo_lesson::DamageKind;
 use dojo_lesson::DamagePattern;
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::{ca_key::ca_key_damage, clusters::ClusterPair};
+pub(crate) use self::{ca_key::ca_key_damage, clusters::ClusterPair, review::review_damage};
 use crate::host::{World, registry};
 
 /// One thing that was lost or exposed.
@@ -72,7 +74,7 @@ impl Damage {
 
     /// Returns `false` for damage that [`Comparison::quick`] can miss.
     pub fn is_found_quickly(&self) -> bool {
-        self.kind != DamageKind::Application
+        !matches!(self.kind, DamageKind::Application | DamageKind::MustFix)
     }
 
     /// Describes the damage as something that happened, for a ticket that forbids an outage.
@@ -119,6 +121,10 @@ pub enum NeededItem {
     User(String),
     /// A token key with this label.
     Key(String),
+    /// Any admin besides `admin`. Holds the name of the one who met the goal.
+    SecondAdmin(String),
+    /// A user whom no remaining goal needs. Deleting them is cleanup, but locking them out isn't.
+    PracticeUser(String),
 }
 
 impl Need {
@@ -127,7 +133,9 @@ impl Need {
         let mut hsms = cluster.nodes().iter().map(|node| node.hsm());
         let exists = match &item {
             NeededItem::Hsms(count) => clusters::hsm_zones(world, cluster).len() >= *count,
-            NeededItem::User(name) => cluster.has_user(name),
+            NeededItem::User(name)
+            | NeededItem::SecondAdmin(name)
+            | NeededItem::PracticeUser(name) => cluster.has_user(name),
             NeededItem::Key(label) => hsms.any(|hsm| keys::has_label(hsm, label)),
         };
         exists.then(|| Self {
@@ -135,6 +143,21 @@ impl Need {
             is_restored: clusters::is_restored(world, cluster),
             item,
         })
+    }
+
+    /// Allows the deletion of a crypto user in a cluster that wasn't restored, unless
+    /// `is_still_needed` accepts their name.
+    pub fn release_user(&mut self, world: &World, is_still_needed: impl Fn(&str) -> bool) {
+        let NeededItem::User(name) = &self.item else {
+            return;
+        };
+        let is_crypto_user = (world.cluster.all())
+            .filter(|cluster| cluster.id() == self.cluster)
+            .flat_map(Cluster::nodes)
+            .any(|node| node.hsm().user(UserType::Cu, name).is_some());
+        if is_crypto_user && !self.is_restored && !is_still_needed(name) {
+            self.item = NeededItem::PracticeUser(name.clone());
+        }
     }
 
     /// Returns `true` if `world` has the item, so that a comparison with it protects the item anyway.
@@ -159,6 +182,8 @@ pub struct Comparison<'a> {
     before: &'a World,
     after: &'a World,
     needs: &'a [Need],
+    /// The damage that the exercise intends, if the comparison uses the review.
+    intended: Option<&'a [DamagePattern]>,
 }
 
 impl<'a> Comparison<'a> {
@@ -168,6 +193,7 @@ impl<'a> Comparison<'a> {
             before,
             after,
             needs: &[],
+            intended: None,
         }
     }
 
@@ -175,6 +201,16 @@ impl<'a> Comparison<'a> {
     #[must_use]
     pub fn with_needs(self, needs: &'a [Need]) -> Self {
         Self { needs, ..self }
+    }
+
+    /// Also reports lost credentials and new must-fix findings. The result still includes the
+    /// `intended` damage, which is only used to skip needless checks.
+    #[must_use]
+    pub fn with_review(self, intended: &'a [DamagePattern]) -> Self {
+        Self {
+            intended: Some(intended),
+            ..self
+        }
     }
 
     /// Lists all of the damage, most serious first. This starts every client, so use
@@ -188,7 +224,7 @@ impl<'a> Comparison<'a> {
         registry::compare(self, Depth::Quick)
     }
 
-    /// Like [`Self::full`], but skips the CA key, which no application uses.
+    /// Like [`Self::full`], but skips what no application uses, such as the CA key.
     pub fn service(self) -> Vec<Damage> {
         registry::compare(self, Depth::Service)
     }
@@ -198,9 +234,13 @@ impl<'a> Comparison<'a> {
         found.extend(applications::key_store_damage(self));
         for pair in clusters::pairs(self) {
             found.extend(pair.hardware_damage());
-            if let Some(hsms) = pair.surviving_hsms() {
+            let uses_review = self.intended.is_some() && depth != Depth::Service;
+            if let Some(hsms) = pair.surviving_hsms().filter(|_| !pair.is_throwaway()) {
                 found.extend(users::damage(&pair, &hsms));
                 found.extend(keys::damage(&pair, &hsms));
+                if uses_review {
+                    found.extend(credentials::damage(&pair, &hsms));
+                }
             }
             found.extend(backups::damage(&pair));
             found.extend(network::cluster_damage(&pair));
@@ -209,6 +249,9 @@ impl<'a> Comparison<'a> {
             }
             if depth != Depth::Quick {
                 found.extend(applications::client_damage(&pair));
+            }
+            if uses_review && depth == Depth::Full {
+                found.extend(review::damage(&pair, &found));
             }
         }
         found.sort_unstable();

@@ -17,15 +17,9 @@ pub(super) fn damage(pair: &ClusterPair, hsms: &[Cow<Hsm>]) -> Vec<Damage> {
     let original_hsms = pair.original_hsms();
     let before = copies(&original_hsms);
     let after = copies(&hsms.iter().map(AsRef::as_ref).collect::<Vec<_>>());
-    let needed: Vec<_> = pair
-        .needs()
-        .filter_map(|item| match item {
-            NeededItem::User(name) => Some(name.to_ascii_lowercase()),
-            _ => None,
-        })
-        .collect();
 
     let mut found = Vec::new();
+    let needed = needed_users(pair, &before, &after, &mut found);
     let access = admin_access(&after);
     let original_access = if before.is_empty() {
         Access::EveryHsm
@@ -71,15 +65,6 @@ pub(super) fn damage(pair: &ClusterPair, hsms: &[Cow<Hsm>]) -> Vec<Damage> {
             found.push(Damage::new(DamageKind::Password, name, description));
         }
     }
-    for name in &needed {
-        if !before
-            .keys()
-            .chain(after.keys())
-            .any(|(other, _)| other == name)
-        {
-            found.push(deleted(name));
-        }
-    }
 
     for (identity @ (name, is_admin), current) in &after {
         let is_protected = match before.get(identity) {
@@ -96,6 +81,50 @@ pub(super) fn damage(pair: &ClusterPair, hsms: &[Cow<Hsm>]) -> Vec<Damage> {
         }
     }
     found
+}
+
+/// Lists the lowercase names of the users whom goals depend on, and reports any who are missing.
+fn needed_users(
+    pair: &ClusterPair,
+    before: &Copies,
+    after: &Copies,
+    found: &mut Vec<Damage>,
+) -> Vec<String> {
+    let exists = |name: &str| {
+        let mut users = before.keys().chain(after.keys());
+        users.any(|(other, _)| other.eq_ignore_ascii_case(name))
+    };
+    let mut needed = Vec::new();
+    let mut second_admin = None;
+    for item in pair.needs() {
+        match item {
+            NeededItem::User(name) if !exists(name) => {
+                found.push(deleted(&name.to_ascii_lowercase()))
+            }
+            NeededItem::User(name) | NeededItem::PracticeUser(name) => {
+                needed.push(name.to_ascii_lowercase());
+            }
+            NeededItem::SecondAdmin(name) => second_admin = Some(name.to_ascii_lowercase()),
+            _ => {}
+        }
+    }
+
+    let Some(name) = second_admin else {
+        return needed;
+    };
+    let mut candidates = after
+        .keys()
+        .filter(|(other, is_admin)| *is_admin && other != "admin")
+        .map(|(other, _)| other);
+    if candidates.clone().any(|other| *other == name) {
+        needed.push(name);
+    } else if let Some(replacement) = candidates.next() {
+        needed.push(replacement.clone());
+    } else {
+        let description = format!("The user `{name}` was deleted, so there's no second admin.");
+        found.push(Damage::new(DamageKind::User, &name, description).provisional());
+    }
+    needed
 }
 
 fn deleted(name: &str) -> Damage {

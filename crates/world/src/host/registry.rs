@@ -31,12 +31,14 @@ struct ReviewCode {
     status: fn(ReviewCheck, &World, &Cluster) -> ReviewStatus,
     probe: fn(&World, &Cluster) -> Vec<Report>,
     ca_key_damage: fn(&ClusterPair) -> Vec<Damage>,
+    review_damage: fn(&ClusterPair, &[Damage]) -> Vec<Damage>,
 }
 
 const REVIEW_CODE: ReviewCode = ReviewCode {
     status: run_review,
     probe: crate::probe::run,
     ca_key_damage: damage::ca_key_damage,
+    review_damage: damage::review_damage,
 };
 
 /// Runs one check from the readiness review for a goal. Returns `None` if the review's code hasn't
@@ -53,6 +55,10 @@ pub fn probe(world: &World, cluster: &Cluster) -> Vec<Report> {
 
 pub(crate) fn ca_key_damage(pair: &ClusterPair) -> Vec<Damage> {
     lookup::review().map_or_else(Vec::new, |code| (code.ca_key_damage)(pair))
+}
+
+pub(crate) fn review_damage(pair: &ClusterPair, found: &[Damage]) -> Vec<Damage> {
+    lookup::review().map_or_else(Vec::new, |code| (code.review_damage)(pair, found))
 }
 
 type ComparisonCode = fn(Comparison, Depth) -> Vec<Damage>;

@@ -10,6 +10,7 @@ mod client_certificates;
 mod clients;
 mod hardening;
 mod keys;
+pub(crate) mod must_fix;
 mod network;
 mod password_strength;
 mod resilience;

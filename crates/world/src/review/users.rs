@@ -6,7 +6,7 @@ use dojo_base::text::pluralize;
 use dojo_cluster::{
     cloud::{Cluster, ClusterState, Node},
     hsm::{Hsm, Service, User, UserType},
-    secret::Secret,
+    secret::{Salt, Secret},
 };
 
 use super::{Finding, ReviewStatus, list_names};
@@ -47,22 +47,29 @@ pub(super) fn active_nodes(cluster: &Cluster) -> &[Node] {
     }
 }
 
+/// Names the users who were given a default, placeholder, or well-known password.
+pub(crate) fn with_known_passwords<'a>(
+    salt: &Salt,
+    hsms: impl IntoIterator<Item = &'a Hsm>,
+) -> BTreeSet<&'a str> {
+    let known = KNOWN_PASSWORDS.map(|password| Secret::new(salt, password));
+    hsms.into_iter()
+        .flat_map(Hsm::users)
+        .filter(|user| user.user_type() != UserType::Au)
+        .filter(|user| {
+            user.has_placeholder_password() || known.iter().any(|known| user.has_password(known))
+        })
+        .map(|user| user.name())
+        .collect()
+}
+
 pub(super) fn passwords(world: &World, cluster: &Cluster) -> Finding {
     let nodes = active_nodes(cluster);
     if nodes.is_empty() {
         return Finding::not_applicable("There are no passwords to check yet");
     }
 
-    let known = KNOWN_PASSWORDS.map(|password| Secret::new(&world.salt, password));
-    let names: BTreeSet<_> = nodes
-        .iter()
-        .flat_map(|node| node.hsm().users())
-        .filter(|user| user.user_type() != UserType::Au)
-        .filter(|user| {
-            user.has_placeholder_password() || known.iter().any(|known| user.has_password(known))
-        })
-        .map(|user| user.name())
-        .collect();
+    let names = with_known_passwords(&world.salt, nodes.iter().map(Node::hsm));
     let title = match names.len() {
         0 => return Finding::passed("No user has a default, placeholder, or well-known password"),
         1 => "A user has a password that's easy to guess".to_owned(),
@@ -147,12 +154,12 @@ fn usable_users(hsm: &Hsm) -> impl Iterator<Item = &User> {
 }
 
 /// Something that requires more than one approval.
-struct Quorum {
+pub(super) struct Quorum {
     /// What the quorum protects, written to follow "the quorum for".
-    subject: String,
-    required: usize,
+    pub subject: String,
+    pub required: usize,
     /// How many users who could approve have registered a key and aren't locked out.
-    approvers: usize,
+    pub approvers: usize,
     /// The status if there are exactly enough approvers.
     status_without_spare: ReviewStatus,
 }
@@ -192,16 +199,20 @@ fn quorums(hsm: &Hsm) -> Vec<Quorum> {
         .collect()
 }
 
-pub(super) fn approvers(cluster: &Cluster) -> Finding {
+pub(super) fn each_quorum(cluster: &Cluster) -> impl Iterator<Item = Quorum> {
     active_nodes(cluster)
         .iter()
         .flat_map(|node| quorums(node.hsm()))
+}
+
+pub(super) fn approvers(cluster: &Cluster) -> Finding {
+    each_quorum(cluster)
         .map(|quorum| check_quorum(&quorum))
         .min_by_key(|finding| finding.status)
         .unwrap_or_else(|| Finding::not_applicable("No quorum is set up"))
 }
 
-fn check_quorum(quorum: &Quorum) -> Finding {
+pub(super) fn check_quorum(quorum: &Quorum) -> Finding {
     let approvers = match quorum.approvers {
         0 => "no one".to_owned(),
         count => format!("only {}", pluralize(count, "user")),
@@ -245,11 +256,7 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
     }
     let first = first.hsm();
 
-    let mut names = BTreeSet::new();
-    for other in others.iter().map(Node::hsm) {
-        names.extend(unmatched_users(first, other));
-        names.extend(unmatched_users(other, first));
-    }
+    let names = out_of_sync(cluster);
     if !names.is_empty() {
         return Finding::must_fix("Users differ between HSMs")
             .risk(format!("{RISK} This affects {}.", list_names(names)))
@@ -270,6 +277,18 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
             .fix("Set the quorum minimum again while every HSM is reachable.");
     }
     Finding::passed("Every HSM has the same users")
+}
+
+/// Names the users who aren't the same on every HSM.
+pub(super) fn out_of_sync(cluster: &Cluster) -> BTreeSet<&str> {
+    let mut names = BTreeSet::new();
+    if let [first, others @ ..] = active_nodes(cluster) {
+        for other in others.iter().map(Node::hsm) {
+            names.extend(unmatched_users(first.hsm(), other));
+            names.extend(unmatched_users(other, first.hsm()));
+        }
+    }
+    names
 }
 
 /// Iterates over the names of the users on `hsm` who are missing or different on `other`.
