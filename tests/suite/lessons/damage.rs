@@ -19,13 +19,13 @@ const WRONG_LOGIN: [&str; 2] = ["login --username admin --role admin", "Wrong-12
 const SSH_RULE: &str =
     "--group-id sg-1a7d3e58 --protocol tcp --port 22 --cidr 0.0.0.0/0 --output text";
 
-fn as_admin(command: &str) -> String {
+pub fn as_admin(command: &str) -> String {
     format!(
         "$ CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:{{password admin co12345 Kiyomizu7}} {CLI} {command}"
     )
 }
 
-fn as_alice(command: &str) -> String {
+pub fn as_alice(command: &str) -> String {
     format!("$ CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1 {CLI} {command}")
 }
 
@@ -39,13 +39,13 @@ fn create_carol(password: &str) -> String {
     ))
 }
 
-fn connected(id: &str) -> Terminal {
+pub fn connected(id: &str) -> Terminal {
     let mut terminal = Terminal::lesson(id);
     terminal.play(&["^connect"]);
     terminal
 }
 
-fn finish(terminal: &mut Terminal) {
+pub fn finish(terminal: &mut Terminal) {
     for step in terminal.lab.lesson().unwrap().steps.clone() {
         if !terminal.completed_steps().contains(&step.id) {
             terminal.attempt(&step.solution);
@@ -53,7 +53,7 @@ fn finish(terminal: &mut Terminal) {
     }
 }
 
-fn feedback(lab: &Lab, requested: bool) -> String {
+pub fn feedback(lab: &Lab, requested: bool) -> String {
     let sentences = lab.step_feedback(FIRST_TERMINAL, requested);
     sentences
         .iter()
@@ -61,7 +61,7 @@ fn feedback(lab: &Lab, requested: bool) -> String {
         .collect()
 }
 
-fn damage(terminal: &Terminal) -> Vec<String> {
+pub fn damage(terminal: &Terminal) -> Vec<String> {
     let damage = terminal.lab.damage();
     damage
         .iter()
@@ -102,7 +102,7 @@ fn locking_the_only_admin_out_of_one_hsm_is_a_dead_end() {
 }
 
 #[test]
-fn making_the_wrong_key_non_extractable_is_pointed_out() {
+fn making_a_key_that_must_be_exported_non_extractable_is_pointed_out() {
     let mut terminal = connected("who-may-use-a-key");
     terminal.play(&[as_alice(
         "key set-attribute --filter attr.label=card-data --name extractable --value false",
@@ -195,20 +195,15 @@ fn ticket_that_says_to_leave_keys_alone_accepts_a_deleted_test_key() {
 }
 
 #[test]
-fn editing_a_clients_files_is_an_outage_only_if_it_fails_meanwhile() {
+fn a_test_that_fails_while_a_clients_files_are_being_edited_is_not_an_outage() {
     const CONFIG: &str = "/opt/cloudhsm/etc/cloudhsm-pkcs11.cfg";
-    for (meanwhile, expected) in [
-        ("true", &[][..]),
-        ("./check-billing.sh", &["application pkcs11"]),
-    ] {
-        let mut terminal = connected("mutual-tls-unaided");
-        terminal.play(&[
-            &format!("sudo mv {CONFIG} /tmp/old"),
-            meanwhile,
-            &format!("sudo mv /tmp/old {CONFIG}"),
-        ]);
-        assert_eq!(damage(&terminal), expected);
-    }
+    let mut terminal = connected("mutual-tls-unaided");
+    terminal.play(&[&format!("sudo mv {CONFIG} /tmp/old"), "./check-billing.sh"]);
+    assert_eq!(damage(&terminal), ["application pkcs11"]);
+    terminal.play(&[format!("sudo mv /tmp/old {CONFIG}")]);
+    finish(&mut terminal);
+    terminal.play(&["^done"]);
+    assert_eq!(terminal.lab.achievement(), Some(Achievement::Unaided));
 }
 
 #[test]

@@ -3,12 +3,15 @@
 //! A sample has a `case` that says what the learner did, the `credit` that the release gave, and the
 //! `result`.
 
-use hsm_dojo::results::{self, CheckedResult, ResultFile};
+use hsm_dojo::results::{self, CheckedResult, ResultFile, Verdict};
 use serde_json::{Value, json};
 
 use crate::support::{self, effort};
 
 pub const KIND: &str = "results";
+
+/// Attempts that their release accepted although they did harm, by exercise and case.
+const HARMFUL: [(&str, &str); 1] = [("repair-stale-csr", "30-day cluster certificate")];
 
 pub fn samples() -> Vec<Value> {
     super::samples::read(KIND)
@@ -46,6 +49,13 @@ fn assert_same_credit(first: usize) {
         let exercise = exercise(&sample);
         let name = format!("{exercise} ({})", sample["case"]);
         let checked = check(&sample["result"].to_string());
+        if HARMFUL.contains(&(exercise, sample["case"].as_str().unwrap())) {
+            assert!(
+                matches!(checked.verdict, Verdict::OtherVersion(_)),
+                "{name}"
+            );
+            continue;
+        }
         if !checked.is_verified() {
             problems.push(format!("{name}: {}", mismatch(&sample["result"])));
             continue;

@@ -31,7 +31,7 @@ impl Lab {
     /// A loop can get here thousands of times, so this has to be fast. It must not change the world,
     /// or recorded attempts would replay differently.
     fn between_commands(&mut self, id: TerminalId, console: &Console) {
-        self.watch_for_outage(console.events());
+        self.watch_for_outage();
         let State {
             world,
             sessions,

@@ -95,7 +95,9 @@ impl Lab {
     }
 
     pub(super) fn record_failure(&mut self, terminal: TerminalId, events: &[ToolEvent]) {
-        if events.iter().any(damage::is_rejection)
+        if events
+            .iter()
+            .any(|event| matches!(event, ToolEvent::CommandRejected(_)))
             && !self.is_exam()
             && let Some(session) = self
                 .session(terminal)

@@ -417,7 +417,7 @@ impl Lab {
         console: &mut Console,
         cause: InputSource,
     ) -> Option<Observation> {
-        self.track_damage(id, console.events());
+        self.track_damage(id);
         let judge = self.judge();
         let lesson = self.lesson.as_deref()?;
         let State {
@@ -457,7 +457,13 @@ impl Lab {
             );
             progress.mark_audit_read(&Scene::new(world, session));
             if let Some(judge) = judge {
-                judge.record_steps(&observation.completed, damage, &unscripted, world);
+                judge.record_steps(
+                    &observation.completed,
+                    progress.done(),
+                    damage,
+                    &unscripted,
+                    world,
+                );
             }
         }
         Some(observation)

@@ -308,11 +308,13 @@ impl Source<'_> {
     }
 
     fn damage_rules(&self, raw: &RawLesson) -> Option<DamageRules> {
-        let is_checked = raw.intends.is_some() || !raw.intends_temporarily.is_empty();
+        let is_checked =
+            raw.intends.is_some() || !raw.intends_temporarily.is_empty() || raw.damage_uses_review;
         is_checked.then(|| DamageRules {
             intended: self.damage_patterns(raw.intends.as_deref().unwrap_or_default(), "intends"),
             temporary: self.damage_patterns(&raw.intends_temporarily, "intends_temporarily"),
             forbidden: Vec::new(),
+            uses_review: raw.damage_uses_review,
         })
     }
 

@@ -109,6 +109,10 @@ pub(super) struct RawLesson {
     /// Damage that the lesson causes and later repairs. It counts only if it remains at the end.
     #[serde(default)]
     pub intends_temporarily: Vec<Spanned<String>>,
+    /// Turns on the damage check, and extends it to lost credentials and to new must-fix findings
+    /// in the readiness review.
+    #[serde(default)]
+    pub damage_uses_review: bool,
     /// The lesson's steps, in order.
     pub steps: Vec<RawStep>,
     /// States that a learner can end up in where a step's solution won't work, each with

@@ -1,8 +1,7 @@
 //! Decides which of the differences from an exercise's starting world count against the learner.
 
-use std::rc::Rc;
+use std::{collections::BTreeSet, rc::Rc};
 
-use dojo_base::event::ToolEvent;
 use dojo_lesson::{DamageKind, DamageRules, Lesson, Step};
 use dojo_world::{
     damage::{Comparison, Damage},
@@ -41,21 +40,35 @@ pub(super) fn blocks(lesson: &Lesson, damage: &Damage) -> bool {
 pub(in crate::lab) struct Judge {
     lesson: Rc<Lesson>,
     baseline: Rc<Baseline>,
+    /// `false` for a custom lesson or task that hasn't opted in, so that its grades don't change.
+    uses_review: bool,
 }
 
 impl Judge {
-    pub(super) fn new(lesson: Rc<Lesson>, baseline: Rc<Baseline>) -> Self {
-        Self { lesson, baseline }
+    pub(super) fn new(lesson: Rc<Lesson>, baseline: Rc<Baseline>, is_built_in: bool) -> Self {
+        Self {
+            uses_review: is_built_in || rules(&lesson).uses_review,
+            lesson,
+            baseline,
+        }
     }
 
     fn compare<'a>(&'a self, ledger: &'a Ledger, world: &'a World) -> Comparison<'a> {
-        Comparison::new(&self.baseline.world, world).with_needs(&ledger.needs)
+        let comparison = Comparison::new(&self.baseline.world, world).with_needs(&ledger.needs);
+        if self.uses_review {
+            comparison.with_review(&rules(&self.lesson).intended)
+        } else {
+            comparison
+        }
     }
 
     fn without_exceptions(&self, ledger: &Ledger, mut found: Vec<Damage>) -> Vec<Damage> {
         // Only a scenario's crypto users belong to someone else. Elsewhere, learners choose passwords.
         if self.lesson.symptom.is_none() {
             found.retain(|damage| damage.kind() != DamageKind::Password);
+        }
+        if self.uses_review {
+            found.retain(|damage| !needs::only_makes_key_safer(&self.lesson, damage));
         }
         found.retain(|damage| {
             !damage.matches(&rules(&self.lesson).intended) && !contains(&ledger.excused, damage)
@@ -103,52 +116,54 @@ impl Judge {
         !ledger.is_blocking
     }
 
-    pub(super) fn track(&self, ledger: &mut Ledger, world: &World, events: &[ToolEvent]) {
+    pub(super) fn track(&self, ledger: &mut Ledger, world: &World) {
         let found = self.compare(ledger, world).quick();
         ledger
             .excused
             .retain(|damage| !damage.is_found_quickly() || contains(&found, damage));
         ledger.current = self.without_exceptions(ledger, found);
         if self.forbids_outage() && ledger.outage.is_none() {
-            ledger.outage = self
-                .find_outage(ledger, world, events)
-                .map(Damage::into_outage);
+            ledger.outage = self.find_outage(ledger, world).map(Damage::into_outage);
         }
     }
 
-    fn find_outage(&self, ledger: &Ledger, world: &World, events: &[ToolEvent]) -> Option<Damage> {
+    fn find_outage(&self, ledger: &Ledger, world: &World) -> Option<Damage> {
         let forbidden = |world: &World| {
             let found = self.compare(ledger, world).service();
             found.into_iter().find(|damage| {
                 damage.matches(&rules(&self.lesson).forbidden) && !contains(&ledger.excused, damage)
             })
         };
-        let damage = forbidden(world)?;
+        forbidden(world)?;
 
         // A running application doesn't read its files again, so editing them cuts it off only if
-        // it's restarted meanwhile, or if the cluster no longer accepts the original files.
-        let has_failed = events.iter().any(|event| {
-            matches!(event, ToolEvent::CommandRejected(rejection) if rejection.program.contains(damage.subject()))
-        });
-        if has_failed {
-            return Some(damage);
-        }
+        // the cluster no longer accepts the original files. A health check that fails meanwhile is
+        // a test, not an outage.
         let mut unedited = world.clone();
         unedited.instance.clone_from(&self.baseline.world.instance);
         forbidden(&unedited)
     }
 
-    /// Protects the results of the `completed` steps, and excuses the damage that their scripted
-    /// changes did between `before` and `after`.
+    /// Protects the results of the steps that were just `completed`, and excuses the damage that
+    /// their scripted changes did between `before` and `after`. `done` has every completed step.
     pub fn record_steps(
         &self,
         completed: &[String],
+        done: &BTreeSet<String>,
         ledger: &mut Ledger,
         before: &World,
         after: &World,
     ) {
         for step in completed.iter().filter_map(|id| self.lesson.step(id)) {
             self.protect_results_of(step, ledger, before);
+        }
+        let is_still_needed = |name: &str| {
+            let mut remaining = (self.lesson.steps.iter())
+                .filter(|step| !step.optional && !done.contains(&step.id));
+            remaining.any(|step| needs::uses_user(step, name))
+        };
+        for need in &mut ledger.needs {
+            need.release_user(before, is_still_needed);
         }
         if before == after {
             return;

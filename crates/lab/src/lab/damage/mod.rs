@@ -6,7 +6,7 @@ mod needs;
 
 use std::{cell::OnceCell, rc::Rc};
 
-use dojo_base::{bytes::to_hex, console::PromptKind, event::ToolEvent, saved};
+use dojo_base::{bytes::to_hex, console::PromptKind, saved};
 use dojo_world::{
     damage::{Damage, Need},
     host::{World, resources},
@@ -69,10 +69,6 @@ impl Baseline {
             world,
         })
     }
-}
-
-pub(super) fn is_rejection(event: &ToolEvent) -> bool {
-    matches!(event, ToolEvent::CommandRejected(_))
 }
 
 fn digest(world: &World) -> String {
@@ -195,7 +191,11 @@ impl Lab {
             .damage_cache
             .baseline
             .get_or_init(|| Baseline::new(self.starting_state(self.revision()).world));
-        Some(Judge::new(lesson, Rc::clone(baseline)))
+        Some(Judge::new(
+            lesson,
+            Rc::clone(baseline),
+            self.custom_lesson.is_none(),
+        ))
     }
 
     /// Excuses the differences in a lab that another release started, since they may be that
@@ -210,7 +210,7 @@ impl Lab {
 
     /// Brings the ledger up to date. Unless the ticket forbids an outage, that can wait until the
     /// command in `terminal` has finished.
-    pub(super) fn track_damage(&mut self, terminal: TerminalId, events: &[ToolEvent]) {
+    pub(super) fn track_damage(&mut self, terminal: TerminalId) {
         let Some(judge) = self.judge().filter(|_| !self.is_complete()) else {
             return;
         };
@@ -220,23 +220,18 @@ impl Lab {
                 && self
                     .prompt(terminal)
                     .is_some_and(|prompt| prompt.kind == PromptKind::Command));
-        // An application can fail to start without changing anything.
-        let may_have_failed = judge.forbids_outage() && events.iter().any(is_rejection);
-        if was_blocking
-            || may_have_failed
-            || (is_due && self.damage_cache.update(&self.state.world))
-        {
-            judge.track(&mut self.state.damage, &self.state.world, events);
+        if was_blocking || (is_due && self.damage_cache.update(&self.state.world)) {
+            judge.track(&mut self.state.damage, &self.state.world);
         }
     }
 
     /// Catches an outage that starts and ends within one input.
-    pub(super) fn watch_for_outage(&mut self, events: &[ToolEvent]) {
+    pub(super) fn watch_for_outage(&mut self) {
         if let Some(judge) = self.judge().filter(Judge::forbids_outage)
             && !self.is_complete()
             && self.damage_cache.update(&self.state.world)
         {
-            judge.track(&mut self.state.damage, &self.state.world, events);
+            judge.track(&mut self.state.damage, &self.state.world);
         }
     }
 

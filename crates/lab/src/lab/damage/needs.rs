@@ -1,9 +1,11 @@
 //! Works out from a lesson's goals which users, keys, and HSMs the lesson depends on.
 
 use dojo_cluster::cloud::HSMS_MAX;
-use dojo_lesson::{AwsFact, ClusterOrigin, Fact, Goal, Lesson, Milestone, Step};
+use dojo_lesson::{
+    AwsFact, ClusterOrigin, DamageKind, EventPattern, Fact, Goal, Lesson, Milestone, Step,
+};
 use dojo_world::{
-    damage::{Need, NeededItem},
+    damage::{Damage, Need, NeededItem},
     host::{account, keys},
 };
 
@@ -25,8 +27,8 @@ pub(super) fn of_step(step: &Step, scene: &Scene) -> Vec<Need> {
                 None => scene.cluster,
             };
             let item = match item {
-                NeededItem::User(name) => {
-                    NeededItem::User(scene.resolve_username(&name).to_owned())
+                NeededItem::User(name) if name.starts_with('@') => {
+                    NeededItem::SecondAdmin(scene.resolve_username(&name).to_owned())
                 }
                 other => other,
             };
@@ -42,6 +44,29 @@ pub(super) fn uses_key(lesson: &Lesson, label: &str) -> bool {
         .iter()
         .flat_map(|step| mentions(&step.goal))
         .any(|(_, item)| matches!(item, NeededItem::Key(other) if other == label))
+}
+
+/// Returns `true` if `step`'s goal asks for the user with this name.
+pub(super) fn uses_user(step: &Step, name: &str) -> bool {
+    mentions(&step.goal)
+        .iter()
+        .any(|(_, item)| matches!(item, NeededItem::User(other) if other == name))
+}
+
+/// Returns `true` if `damage` is a key that became non-extractable, and no goal has to export it.
+pub(super) fn only_makes_key_safer(lesson: &Lesson, damage: &Damage) -> bool {
+    let Some(label) = damage.subject().strip_suffix(" extractable") else {
+        return false;
+    };
+    let exports_key = |pattern: &&EventPattern| {
+        ["key-wrapped", "key-saved"].contains(&pattern.name.as_str())
+            && (pattern.fields.iter()).all(|(field, value)| field != "label" || value == label)
+    };
+    let goals = lesson.steps.iter().flat_map(Step::conditions);
+    damage.kind() == DamageKind::KeyAttribute
+        && !goals
+            .flat_map(Goal::event_patterns)
+            .any(|it| exports_key(&it))
 }
 
 fn mentions(goal: &Goal) -> Vec<Mention> {

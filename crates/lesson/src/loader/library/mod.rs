@@ -92,9 +92,7 @@ impl Library {
         let (main, parts) = paths(&self.files, section, listing);
         let main = self.files.get(&main)?;
         let mut joined = JoinedText::default();
-        if !main.parse()?.contains_key("intends") {
-            joined.text.push_str("intends = []\n");
-        }
+        joined.text.push_str("damage_uses_review = true\n");
         joined.push(main);
 
         for (path, table) in parts {
