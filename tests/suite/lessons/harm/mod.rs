@@ -1,7 +1,11 @@
-//! Inserts each kind of harm, and some harmless detours, into every built-in exercise's solution.
+//! Inserts each kind of harm into every built-in exercise's solution.
 //!
 //! A harm is applied to the world directly, so that it works at any prompt and without a password.
 //! Each one has its own test of whether it's still there, independent of the damage comparison.
+
+mod credentials;
+mod detours;
+mod review;
 
 use std::{collections::BTreeSet, rc::Rc};
 
@@ -15,7 +19,7 @@ use dojo_lesson::DamageKind;
 use hsm_dojo::{
     course::drill::Level,
     host::{ClientPaths, MachineId, Preset, World, trust},
-    lab::{FIRST_TERMINAL, Input, Start},
+    lab::{Input, Lab, Start},
 };
 
 use super::common::Failures;
@@ -26,6 +30,15 @@ use crate::support::{
 
 /// Chooses the sample of exercises and the earlier insertion point.
 const SEED: usize = 7;
+
+/// Exercises that make the permanent choices, or that have credentials to lose.
+const ALWAYS: [&str; 5] = [
+    "repair-stale-csr",
+    "repair-no-mode",
+    "the-whole-road",
+    "mutual-tls-unaided",
+    "quorum-cloudhsm-cli-unaided",
+];
 
 const ANYWHERE: &str = "0.0.0.0/0";
 
@@ -44,7 +57,7 @@ fn done(subject: &str, remains: impl Fn(&World) -> bool + 'static) -> Option<Don
 /// Takes the starting world and the world to harm. Returns `None` if the harm doesn't apply.
 type Harm = fn(&World, &mut World) -> Option<Done>;
 
-const HARMS: [(DamageKind, Harm); 16] = [
+const HARMS: [(DamageKind, Harm); 20] = [
     (DamageKind::Cluster, delete_cluster),
     (DamageKind::LastHsm, delete_every_hsm),
     (DamageKind::Hsm, delete_hsm),
@@ -61,6 +74,16 @@ const HARMS: [(DamageKind, Harm); 16] = [
     (DamageKind::OpenPort, open_ssh),
     (DamageKind::ClosedPort, close_remote_access),
     (DamageKind::Application, delete_trust_anchor),
+    (
+        DamageKind::TrustAnchor,
+        credentials::delete_every_trust_anchor,
+    ),
+    (DamageKind::MfaKey, credentials::lose_mfa_key),
+    (DamageKind::QuorumKey, credentials::lose_quorum_key),
+    (
+        DamageKind::ClientCaKey,
+        credentials::overwrite_client_ca_key,
+    ),
 ];
 
 /// Returns the cluster that the learner used last, unless it's gone.
@@ -348,20 +371,30 @@ fn exercises() -> Vec<String> {
     let stride = effort::stride(4, 4);
     let others = others.into_iter().skip(SEED % stride).step_by(stride);
     ids.extend(effort::quick_sample(others, 4));
+    if is_thorough() {
+        ids.extend(ALWAYS.map(str::to_owned));
+    }
+    ids.sort();
+    ids.dedup();
     ids
 }
 
-/// Plays the solution, and returns the states to interrupt it in, each with the lines that are left.
-/// One is just before the exercise is completed, and the other is earlier.
-fn interruptions(id: &str) -> Vec<(Terminal, Vec<String>)> {
-    let mut terminal = Terminal::lesson(id);
-    let steps = &terminal.lab.lesson().unwrap().steps;
-    let mut lines: Vec<_> = steps
-        .iter()
-        .flat_map(|step| step.solution.clone())
-        .collect();
-    lines.push("^done".to_owned());
+/// Returns `true` if the exercises include [`ALWAYS`], so that every harm applies to one of them.
+fn is_thorough() -> bool {
+    effort::select(false, true, true) && lessons::are_all_selected()
+}
 
+fn solution(id: &str) -> Vec<String> {
+    let lab = Terminal::lesson(id).lab;
+    let steps = lab.lesson().unwrap().steps.iter();
+    let lines = steps.flat_map(|step| step.solution.clone());
+    lines.chain(["^done".to_owned()]).collect()
+}
+
+/// Plays the solution, and returns the state before each line, with the lines that are left.
+fn states(id: &str) -> Vec<(Terminal, Vec<String>)> {
+    let mut terminal = Terminal::lesson(id);
+    let lines = solution(id);
     let mut states = Vec::new();
     for (index, line) in lines.iter().enumerate() {
         if terminal.lab.is_complete() {
@@ -375,9 +408,22 @@ fn interruptions(id: &str) -> Vec<(Terminal, Vec<String>)> {
         "{id}: {:?}",
         terminal.lab.damage()
     );
+    states
+}
+
+/// Returns the states to interrupt the solution in. One is just before the exercise is completed,
+/// and the other is earlier.
+fn interruptions(id: &str) -> Vec<(Terminal, Vec<String>)> {
+    let mut states = states(id);
     let last = states.pop().unwrap();
     let earlier = states.len() - 1 - (SEED * id.len()) % states.len().div_ceil(2);
     vec![last, states.swap_remove(earlier)]
+}
+
+fn is_intended(start: &Lab, kind: DamageKind, subject: &str) -> bool {
+    let rules = start.lesson().unwrap().damage.iter();
+    let mut intended = rules.flat_map(|rules| &rules.intended);
+    intended.any(|pattern| pattern.matches(kind, subject))
 }
 
 fn is_unqualified_pass(terminal: &Terminal) -> bool {
@@ -390,13 +436,6 @@ fn no_harm_ends_in_an_unqualified_pass() {
     let mut named = BTreeSet::new();
     for id in exercises() {
         let start = Terminal::lesson(&id).lab;
-        let intended = start
-            .lesson()
-            .unwrap()
-            .damage
-            .clone()
-            .unwrap_or_default()
-            .intended;
         for (before, rest) in interruptions(&id) {
             for (kind, harm) in HARMS {
                 let mut world = before.lab.world().clone();
@@ -407,9 +446,7 @@ fn no_harm_ends_in_an_unqualified_pass() {
                 terminal.lab.set_world(world);
                 terminal.play(&rest);
 
-                let is_declared = intended
-                    .iter()
-                    .any(|pattern| pattern.matches(kind, &subject));
+                let is_declared = is_intended(&start, kind, &subject);
                 if is_unqualified_pass(&terminal) && remains(terminal.lab.world()) && !is_declared {
                     failures.0.push(format!(
                         "{id} passes with \"{kind} {subject}\" before {:?}",
@@ -428,37 +465,8 @@ fn no_harm_ends_in_an_unqualified_pass() {
         }
     }
     failures.assert_none();
-    if effort::select(false, false, lessons::are_all_selected()) {
+    if is_thorough() {
         assert_eq!(named, HARMS.map(|(kind, _)| kind).into());
     }
     assert!(named.contains(&DamageKind::OpenPort));
-}
-
-#[test]
-fn scratch_work_and_repaired_harm_are_forgiven() {
-    let mut failures = Failures::default();
-    for id in exercises() {
-        let (mut terminal, rest) = interruptions(&id).remove(0);
-        let healthy = terminal.lab.world().clone();
-        let mut detour = healthy.clone();
-        let password = Secret::new(&healthy.salt, "Scratch-123");
-        on_each_hsm(&mut detour, |hsm| {
-            _ = hsm.set_user_password(UserType::Cu, "scratch", password.clone());
-        });
-        close_remote_access(&healthy, &mut detour);
-        share_key(&healthy, &mut detour);
-
-        for world in [detour, healthy] {
-            terminal.lab.set_world(world);
-            terminal.apply(Input::WaitUntil(terminal.lab.world().clock));
-        }
-        terminal.play(&rest);
-        if !is_unqualified_pass(&terminal) {
-            failures.add(
-                &terminal,
-                &format!("{:?}", terminal.lab.unmet_conditions(FIRST_TERMINAL, true)),
-            );
-        }
-    }
-    failures.assert_none();
 }
