@@ -17,6 +17,7 @@ mod copying;
 mod course;
 mod credentials;
 mod damage;
+mod damage_and_care;
 mod drills;
 mod each_command;
 mod evidence;
