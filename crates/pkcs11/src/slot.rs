@@ -20,6 +20,8 @@ const PROGRAM: &str = "pkcs11";
 pub(crate) struct Slot {
     pub options: Options,
     pub user: Option<User>,
+    /// Whether the log has warned that a restart would fail, since the connections last changed.
+    pub has_warned_about_restart: bool,
     cluster_id: String,
     connections: Connections,
     trust_anchor: Vec<u8>,
@@ -59,6 +61,7 @@ impl Slot {
         let mut slot = Self {
             options,
             user: None,
+            has_warned_about_restart: false,
             cluster_id: context.network.cluster().id().to_owned(),
             connections,
             trust_anchor: trust_anchor.clone(),
@@ -83,6 +86,7 @@ impl Slot {
         }
 
         if !self.has_current_connections(context.network.cluster()) {
+            self.has_warned_about_restart = false;
             let no_factors = SecondFactors::new();
             let login = self.user.as_ref().map(|user| user.login(&no_factors));
             new_client(&mut self.connections, self.options, context.reborrow()).reconnect(

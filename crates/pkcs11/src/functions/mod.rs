@@ -1,5 +1,6 @@
 //! The PKCS #11 functions, grouped by purpose, and the steps that they share.
 
+mod availability;
 mod block_stream;
 mod cipher;
 mod create;
@@ -13,6 +14,9 @@ mod sessions;
 mod signature;
 mod wrap;
 
+use std::mem;
+
+use availability::{RESTART_WOULD_FAIL, without_check};
 pub(crate) use cipher::CipherOperation;
 pub use cipher::Direction;
 use dojo_base::{
@@ -119,6 +123,8 @@ struct Request<'a> {
     slot: usize,
     options: Options,
     turn: &'a mut usize,
+    /// Whether a key was accepted only because its handle passed the availability check earlier.
+    relies_on_earlier_check: bool,
 }
 
 impl Request<'_> {
@@ -129,13 +135,7 @@ impl Request<'_> {
 
     /// Looks up a key and checks that it's available and allows `usage`.
     fn usable_key(&mut self, handle: ObjectHandle, usage: Flag) -> Result<FoundKey> {
-        let mut found = self.key(handle)?;
-        if self.require_available(&found).is_err() {
-            // Synchronizing takes too long to do for every call, but it may be all that's missing.
-            self.synchronize_keys();
-            found = self.key(handle)?;
-            self.require_available(&found)?;
-        }
+        let found = self.available_key(handle)?;
         if !found.key().has(usage) {
             return Err(Code::KEY_FUNCTION_NOT_PERMITTED.because(format!(
                 "The key's {} attribute is false, which is the default for most keys in CloudHSM. \
@@ -161,23 +161,14 @@ impl Request<'_> {
         }
     }
 
-    fn require_available(&self, found: &FoundKey) -> Result<()> {
-        self.client.require_available(found).map_err(|error| {
-            let reason = format!(
-                "Key {} does not meet the availability requirements - The key must be available \
-                 on at least 2 HSMs before being used.",
-                found.key().handle
-            );
-            Error::from(error).with_reason(None, reason)
-        })
-    }
-
     /// Has an HSM authorize one use of a key, and returns the material to compute the result with.
     fn use_key(&mut self, handle: ObjectHandle, usage: Flag) -> Result<KeyMaterial> {
         let found = self.usable_key(handle, usage)?;
         let turn = *self.turn;
         *self.turn = turn.wrapping_add(1);
-        self.client.use_key(&found, usage, turn)?;
+        without_check(&mut self.client, |client| {
+            client.use_key(&found, usage, turn)
+        })?;
         Ok(KeyMaterial::clone(&found.key().material))
     }
 
@@ -195,10 +186,13 @@ impl Request<'_> {
             .all(|hsm| hsm.allows_deprecated(*network.clock))
     }
 
-    /// Assigns a handle to a key that this request created.
+    /// Assigns a handle to a key that this request created. Storing it included the
+    /// availability check.
     fn register(&mut self, key: &Key) -> ObjectHandle {
         let owner = (!key.is_token()).then_some(self.session);
-        self.handles.assign(self.slot, key.into(), owner)
+        let handle = self.handles.assign(self.slot, key.into(), owner);
+        self.handles.mark_available(handle);
+        handle
     }
 }
 
@@ -210,7 +204,7 @@ impl<H: Host> Library<H> {
         session: SessionHandle,
         action: impl FnOnce(&mut Request) -> Result<T> + Send,
     ) -> Result<T> {
-        self.0.with_cluster(access, |token, mut context| {
+        let (result, should_warn) = self.0.with_cluster(access, |token, mut context| {
             let index = token.logged_in_slot(session)?;
             let slot = &mut token.slots[index];
             let options = slot.options;
@@ -221,13 +215,21 @@ impl<H: Host> Library<H> {
                 handles: &mut token.handles,
                 session,
                 slot: index,
+                relies_on_earlier_check: false,
             };
             if access == Access::Write {
                 // An earlier read may have done this in a copy of the cluster that wasn't saved.
                 request.synchronize_keys();
             }
-            action(&mut request)
-        })
+            let result = action(&mut request);
+            let should_warn = request.relies_on_earlier_check
+                && !mem::replace(&mut slot.has_warned_about_restart, true);
+            Ok((result, should_warn))
+        })?;
+        if should_warn {
+            self.0.log(&[Entry::warning(RESTART_WOULD_FAIL)]);
+        }
+        result
     }
 
     /// Ends an operation that's in progress, as PKCS #11 requires when a call has bad arguments.

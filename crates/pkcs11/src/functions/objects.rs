@@ -8,7 +8,7 @@ use dojo_cluster::{
     hsm::{Flag, HsmType},
 };
 
-use super::{Library, OperationKind, not_started};
+use super::{Library, OperationKind, availability::without_check, not_started};
 use crate::{
     Access, Code, Host, ObjectHandle, Result, SessionHandle,
     attribute::{Attribute, AttributeType, Template, Value},
@@ -50,23 +50,28 @@ impl Objects<'_> {
     }
 
     fn search(&mut self, template: &[Attribute]) -> Result<VecDeque<ObjectHandle>> {
-        let mut objects = Vec::new();
+        let mut results = VecDeque::new();
         if self.is_logged_in {
             // A search finds a key even if it's on too few HSMs to be used.
-            self.client.options.skip_availability_check = true;
-            let keys = self
-                .client
-                .find_keys(false, |key| key::matches(key, template))?;
-            objects.extend(keys.iter().map(|found| Object::from(found.key())));
+            let keys = without_check(&mut self.client, |client| {
+                client.find_keys(false, |key| key::matches(key, template))
+            })?;
+            results.extend(keys.iter().map(|found| {
+                let is_available = self.client.require_available(found).is_ok();
+                self.handles
+                    .assign_found(self.slot, found.key(), is_available)
+            }));
         }
         if self.has_certificates {
             let certificates = self.client.network.cluster().certificate_store.iter();
             let matching =
                 certificates.filter(|(_, stored)| certificate::matches(stored, template));
-            objects.extend(matching.map(|(number, _)| Object::Certificate(number)));
+            results.extend(matching.map(|(number, _)| {
+                self.handles
+                    .assign(self.slot, Object::Certificate(number), None)
+            }));
         }
-        let assign = |object| self.handles.assign(self.slot, object, None);
-        Ok(objects.into_iter().map(assign).collect())
+        Ok(results)
     }
 }
 

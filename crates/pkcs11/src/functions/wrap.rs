@@ -10,8 +10,8 @@ use dojo_cluster::{
 };
 
 use super::{
-    Capacity, Direction, GeneratedIv, Library, Output, Request, envelope::Envelope, fits,
-    signature::require_class,
+    Capacity, Direction, GeneratedIv, Library, Output, Request, availability::without_check,
+    envelope::Envelope, fits, signature::require_class,
 };
 use crate::{
     Access, Code, Host, ObjectHandle, Result, SessionHandle,
@@ -67,8 +67,7 @@ impl<H: Host> Library<H> {
         let (envelope, material, secret) = self.request(Access::Read, session, |request| {
             let (wrapping_key, envelope) =
                 request.envelope(mechanism, wrapping_key, Direction::Encrypt, &random)?;
-            let payload = request.key(payload)?;
-            request.require_available(&payload)?;
+            let payload = request.available_key(payload)?;
             check_wrappable(payload.key(), wrapping_key.key())?;
             let material = KeyMaterial::clone(&wrapping_key.key().material);
             Ok((envelope, material, payload.key().material.secret.clone()))
@@ -92,9 +91,11 @@ impl<H: Host> Library<H> {
             ))
         })?;
         self.request(Access::Write, session, |request| {
-            let payload = request.key(payload)?;
-            let wrapping_key = request.key(wrapping_key)?;
-            Ok(request.client.authorize_wrap(&payload, &wrapping_key)?)
+            let payload = request.available_key(payload)?;
+            let wrapping_key = request.available_key(wrapping_key)?;
+            Ok(without_check(&mut request.client, |client| {
+                client.authorize_wrap(&payload, &wrapping_key)
+            })?)
         })?;
         Ok((
             Output::Data([envelope.prefix(), &wrapped].concat()),

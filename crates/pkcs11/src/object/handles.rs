@@ -34,11 +34,14 @@ struct Entry {
     object: Object,
     /// For a session key, the session whose end destroys it.
     owner: Option<SessionHandle>,
+    /// Whether the key has ever passed the availability check with this handle.
+    was_available: bool,
 }
 
 #[derive(Default)]
 pub struct Handles {
     entries: BTreeMap<ObjectHandle, Entry>,
+    /// The handle that a search returns. An object can have older ones too.
     by_object: BTreeMap<(usize, Object), ObjectHandle>,
     last: u64,
 }
@@ -60,10 +63,38 @@ impl Handles {
                     slot,
                     object,
                     owner,
+                    was_available: false,
                 },
             );
             handle
         })
+    }
+
+    /// Returns the handle for a key that a search found. If the key no longer passes the
+    /// availability check, it gets a new handle, so that the earlier one can keep working.
+    pub fn assign_found(&mut self, slot: usize, key: &Key, is_available: bool) -> ObjectHandle {
+        let object = key.into();
+        let handle = self.assign(slot, object, None);
+        if is_available {
+            self.mark_available(handle);
+        } else if self.was_available(handle) {
+            self.by_object.remove(&(slot, object));
+            return self.assign(slot, object, None);
+        }
+        handle
+    }
+
+    /// Records that `handle` has passed the key availability check.
+    pub fn mark_available(&mut self, handle: ObjectHandle) {
+        if let Some(entry) = self.entries.get_mut(&handle) {
+            entry.was_available = true;
+        }
+    }
+
+    pub fn was_available(&self, handle: ObjectHandle) -> bool {
+        self.entries
+            .get(&handle)
+            .is_some_and(|entry| entry.was_available)
     }
 
     pub fn get(&self, slot: usize, handle: ObjectHandle) -> Option<Object> {

@@ -13,13 +13,13 @@ use dojo_pkcs11::{
 
 use crate::support::{ADDRESSES, App, allow, assert_fails};
 
-fn with_token_key(hsm_count: usize, options: &[&str]) -> (App, ObjectHandle) {
+pub fn with_token_key(hsm_count: usize, options: &[&str]) -> (App, ObjectHandle) {
     let mut app = App::with(HsmType::Hsm2m, hsm_count, options);
     let key = app.generate_aes(&allow(&[A::TOKEN])).unwrap();
     (app, key)
 }
 
-fn sign(app: &mut App, key: ObjectHandle) -> Result<Vec<u8>> {
+pub fn sign(app: &mut App, key: ObjectHandle) -> Result<Vec<u8>> {
     app.sign(&M::AES_CMAC.into(), key, b"data")
 }
 
@@ -34,25 +34,6 @@ fn one_hsm_allows_session_keys_but_no_token_keys() {
     );
 
     let (mut app, key) = with_token_key(1, &[option::SKIP_AVAILABILITY_CHECK]);
-    sign(&mut app, key).unwrap();
-}
-
-#[test]
-fn a_key_is_found_but_unusable_while_one_of_two_hsms_is_down() {
-    let (mut app, key) = with_token_key(2, &[]);
-    app.set_fault(1, "unreachable");
-    assert_eq!(app.find(&[]), [key]);
-    let error = sign(&mut app, key).unwrap_err();
-    assert_eq!(error.code, Code::FUNCTION_FAILED);
-    assert!(
-        error
-            .reason
-            .unwrap()
-            .text
-            .starts_with("Key 6 does not meet the availability requirements")
-    );
-
-    app.set_fault(1, "healthy");
     sign(&mut app, key).unwrap();
 }
 
@@ -101,12 +82,14 @@ fn losing_every_hsm_is_a_device_error_until_one_returns() {
 fn the_library_logs_in_on_a_replacement_hsm() {
     let (mut app, key) = with_token_key(2, &[]);
     app.cluster().remove(ADDRESSES[0]);
-    assert_fails(sign(&mut app, key), Code::FUNCTION_FAILED, "availability");
+    let found = app.find(&[])[0];
+    assert_fails(sign(&mut app, found), Code::FUNCTION_FAILED, "availability");
 
     let source = app.cluster().clone_source().unwrap();
     let hsm = source.restored("hsm-new".to_owned(), Card::default(), LabTime::default());
     app.cluster()
         .add(Node::new(ADDRESSES[2], "us-west-2c", hsm));
+    sign(&mut app, found).unwrap();
     sign(&mut app, key).unwrap();
 }
 
@@ -130,8 +113,9 @@ fn reconnecting_with_an_old_password_does_not_lock_the_user_out() {
 
 #[test]
 fn a_fault_during_a_reconnection_does_not_exclude_the_hsm() {
-    let (mut app, key) = with_token_key(2, &[]);
+    let (mut app, _) = with_token_key(2, &[]);
     app.set_fault(1, "unreachable");
+    let key = app.find(&[])[0];
     assert!(sign(&mut app, key).is_err());
     app.set_fault(1, "healthy");
     app.set_fault(1, "fails 1 invalid-input");
@@ -143,9 +127,10 @@ fn a_fault_during_a_reconnection_does_not_exclude_the_hsm() {
 fn a_key_becomes_usable_once_the_cluster_has_synchronized_it() {
     let mut app = App::with(HsmType::Hsm2m, 3, &[]);
     app.set_fault(2, "unreachable");
-    let key = app.generate_aes(&allow(&[A::TOKEN])).unwrap();
+    app.generate_aes(&allow(&[A::TOKEN])).unwrap();
     app.set_fault(2, "healthy");
     app.set_fault(1, "unreachable");
+    let key = app.find(&[])[0];
     assert!(sign(&mut app, key).is_err());
 
     let clock = &mut app.library.0.clock;

@@ -10,7 +10,7 @@ use crate::{
     support::{App, P256, ROOMY, allow},
 };
 
-fn take_warning_count(app: &mut App) -> usize {
+pub fn take_warning_count(app: &mut App) -> usize {
     app.library
         .0
         .log

@@ -49,9 +49,25 @@ def lost_hsm():
     expected = sign(key)
 
     run("hsm-dojo fault w.json 10.0.2.10 unreachable")
-    assert_raises(pkcs11.FunctionFailed, sign, key)
-    run("hsm-dojo fault w.json 10.0.2.10 healthy")
+    assert [sign(key) for _ in range(3)] == [expected] * 3
+    log = "".join(path.read_text() for path in Path("run").glob("cloudhsm-pkcs11.log*"))
+    assert log.count("after a restart") == 1
+    found = session.get_key(label="orders")
+    assert_raises(pkcs11.FunctionFailed, sign, found)
+    assert_raises(pkcs11.FunctionFailed, generate, session, "refunds")
+
+    if (child_id := os.fork()) == 0:
+        try:
+            assert ctypes.CDLL(os.environ["MODULE"]).C_Initialize(None) == 0
+            assert_raises(pkcs11.FunctionFailed, sign, log_in().get_key(label="orders"))
+            os._exit(0)
+        finally:
+            os._exit(1)
+    assert os.waitpid(child_id, 0)[1] == 0
     assert sign(key) == expected
+
+    run("hsm-dojo fault w.json 10.0.2.10 healthy")
+    assert sign(found) == expected
 
     aws = "hsm-dojo aws --state w.json cloudhsmv2"
     cluster = json.loads(run(f"{aws} describe-clusters"))["Clusters"][0]["ClusterId"]
@@ -65,20 +81,24 @@ def lost_hsm():
 
     run(f"{aws} delete-hsm --cluster-id {cluster} --eni-ip 10.0.1.10")
     wait_for_active_hsms(1)
-    assert_raises(pkcs11.FunctionFailed, sign, key)
+    assert sign(key) == expected
+    found = session.get_key(label="orders")
+    assert_raises(pkcs11.FunctionFailed, sign, found)
     run(f"{aws} create-hsm --cluster-id {cluster} --availability-zone us-west-2c")
     wait_for_active_hsms(2)
-    assert sign(key) == expected
+    assert sign(found) == expected
 
 
 def replacement_hsm():
     """Only signs, with no other process to bring the state file up to date."""
-    key = generate(log_in(), "orders")
+    session = log_in()
+    generate(session, "orders")
     aws = "hsm-dojo aws --state w.json cloudhsmv2"
     cluster = json.loads(run(f"{aws} describe-clusters"))["Clusters"][0]
     target = f"--cluster-id {cluster['ClusterId']}"
     zone = cluster["Hsms"][0]["AvailabilityZone"]
     run(f"{aws} delete-hsm {target} --eni-ip 10.0.1.10")
+    key = session.get_key(label="orders")
     assert_raises(pkcs11.FunctionFailed, sign, key)
 
     run(f"{aws} create-hsm {target} --availability-zone {zone}")
