@@ -37,6 +37,8 @@ pub struct Token {
     pub(crate) turn: usize,
     /// Whether the log has the warning about when a GCM IV is written.
     pub(crate) has_warned_about_iv: bool,
+    /// Whether the log has the warning about a weak digest in `CKM_ECDSA`.
+    pub(crate) has_warned_about_digest: bool,
     last_session: u64,
 }
 

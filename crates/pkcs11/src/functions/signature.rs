@@ -9,10 +9,13 @@ use dojo_base::{
         keys::{Algorithm, Curve, Hash, Mac, Message, Scheme, Task, TaskOutput},
     },
 };
-use dojo_cluster::hsm::{Class, Flag, Key, KeyFamily};
+use dojo_cluster::{
+    client::FoundKey,
+    hsm::{Class, Flag, Key, KeyFamily},
+};
 
 use super::{
-    Capacity, Library, OperationKind, Output, Step, UNDOCUMENTED_DATA_MAX, check_data_len,
+    Capacity, Library, OperationKind, Output, Request, Step, UNDOCUMENTED_DATA_MAX, check_data_len,
     derive::mac_key_families, fits,
 };
 use crate::{
@@ -38,10 +41,20 @@ const EDDSA_DATA_MAX: usize = 16_000;
 const CMAC_LEN: usize = 16;
 /// The size of the ML-DSA message representative, `mu`.
 const MU_LEN: usize = 64;
-const DIGEST_LENGTHS: [usize; 5] = [20, 28, 32, 48, 64];
+const HASHES: [Hash; 5] = [
+    Hash::Sha1,
+    Hash::Sha224,
+    Hash::Sha256,
+    Hash::Sha384,
+    Hash::Sha512,
+];
 
 const NOT_A_DIGEST: &str = "CKM_ECDSA was given data that isn't the length of a digest, which \
     CloudHSM may reject. Hash the data first, or use a mechanism such as CKM_ECDSA_SHA256.";
+
+const WEAK_DIGEST: &str = "CKM_ECDSA was given a digest that's weaker than the key. In FIPS mode, \
+    CloudHSM rejects that hash in mechanisms such as CKM_ECDSA_SHA256, and it may reject this call \
+    too. Use at least SHA-256 for P-256, SHA-384 for P-384, or SHA-512 for P-521.";
 
 /// A signature that's being created or verified.
 pub(crate) struct SignatureOperation {
@@ -240,6 +253,14 @@ pub(super) fn require_class(key: &Key, class: Class) -> Result<()> {
     ))
 }
 
+impl Request<'_> {
+    /// Returns `true` if an ECDSA mechanism that includes `hash` couldn't sign with this key.
+    fn rejects_hash(&self, hash: Hash, key: ObjectHandle) -> bool {
+        let check = |found: FoundKey| self.client.check_hash(Scheme::Ecdsa(hash), found.key());
+        self.key(key).is_ok_and(|found| check(found).is_err())
+    }
+}
+
 impl<H: Host> Library<H> {
     /// `C_SignInit`
     pub fn sign_init(
@@ -286,13 +307,22 @@ impl<H: Host> Library<H> {
                     return Ok(Output::Length(operation.signature_len));
                 }
                 let message = operation.finish(data)?;
-                if message.scheme == Scheme::RawEcdsa && !DIGEST_LENGTHS.contains(&data.len()) {
+                let is_raw_ecdsa = message.scheme == Scheme::RawEcdsa;
+                // CKM_ECDSA doesn't name a hash, so the digest's length has to identify it.
+                let raw_hash = HASHES
+                    .into_iter()
+                    .find(|hash| is_raw_ecdsa && hash.output_len() == data.len());
+                if is_raw_ecdsa && raw_hash.is_none() {
                     library.0.log(&[Entry::warning(NOT_A_DIGEST)]);
                 }
                 let key = operation.key;
-                let material = library.request(Access::Read, session, |request| {
-                    request.use_key(key, Flag::Sign)
+                let (material, is_weak) = library.request(Access::Read, session, |request| {
+                    let is_weak = raw_hash.is_some_and(|hash| request.rejects_hash(hash, key));
+                    Ok((request.use_key(key, Flag::Sign)?, is_weak))
                 })?;
+                if is_weak {
+                    library.warn_about_weak_digest()?;
+                }
                 let task = Task::Sign(material, message, library.seed_bytes()?);
                 library
                     .compute_bytes(task)?
@@ -304,6 +334,17 @@ impl<H: Host> Library<H> {
                     })
             },
         )
+    }
+
+    /// Warns only once, because a server may sign a weak digest for every request.
+    fn warn_about_weak_digest(&mut self) -> Result<()> {
+        let has_warned = self
+            .0
+            .with_token(|token| Ok(mem::replace(&mut token.has_warned_about_digest, true)))?;
+        if !has_warned {
+            self.0.log(&[Entry::warning(WEAK_DIGEST)]);
+        }
+        Ok(())
     }
 
     /// `C_VerifyInit`

@@ -2,7 +2,8 @@
 
 use dojo_cluster::hsm::HsmType;
 use dojo_pkcs11::{
-    Direction, attribute::AttributeType as A, log::Level, mechanism::MechanismType as M,
+    Direction, attribute::AttributeType as A, config::option, log::Level,
+    mechanism::MechanismType as M,
 };
 
 use crate::{
@@ -43,6 +44,26 @@ fn raw_ecdsa_on_something_other_than_a_digest_is_logged() {
     let [_, key] = app.generate_ec(P256, &[]).unwrap();
     for (length, warnings) in [(15, 1), (32, 0), (200, 1)] {
         app.sign(&M::ECDSA.into(), key, &vec![1; length]).unwrap();
+        assert_eq!(take_warning_count(&mut app), warnings);
+    }
+}
+
+#[test]
+fn a_weak_digest_is_logged_once_if_a_hashing_mechanism_would_reject_it() {
+    const P384: &[u8] = b"\x06\x05\x2b\x81\x04\x00\x22";
+    let allows_weak = App::with(HsmType::Hsm2m, 2, &[option::WEAK_HASHES]);
+    for (mut app, curve, length, warnings) in [
+        (App::fips(), P256, 20, 1),
+        (App::fips(), P256, 32, 0),
+        (App::fips(), P384, 32, 1),
+        (App::fips(), P384, 48, 0),
+        (App::non_fips(), P384, 32, 0),
+        (allows_weak, P384, 32, 0),
+    ] {
+        let [_, key] = app.generate_ec(curve, &[]).unwrap();
+        for _ in 0..2 {
+            app.sign(&M::ECDSA.into(), key, &vec![1; length]).unwrap();
+        }
         assert_eq!(take_warning_count(&mut app), warnings);
     }
 }
