@@ -185,7 +185,8 @@ pub static GLOSSARY: &[Term] = &[
         "Key availability check",
         &["key availability check", "availability check"],
         "A Client SDK 5 setting that rejects a key until it exists on at least two HSMs, so that \
-         one failed HSM can't take the only copy with it. It's on by default.",
+         one failed HSM can't take the only copy with it. It's on by default. If one of two \
+         HSMs fails, an application keeps the keys that it holds until it restarts.",
     ),
     term(
         "Key Management Utility (KMU)",

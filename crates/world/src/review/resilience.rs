@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use dojo_cluster::{
-    client::{ClientOptions, Connections, Probe, SDK_PORT, mutual_tls_anchors},
+    client::{ClientError, ClientOptions, Connections, Probe, SDK_PORT, mutual_tls_anchors},
     cloud::Cluster,
 };
 
@@ -125,9 +125,16 @@ fn describe(client: &str, outage: &Outage, problem: &Problem) -> Finding {
     };
     // Every Client SDK 5 component fails with the same errors.
     let result = problem.describe(Component::Cli);
-    Finding::warning(format!("A new client can't {action} {}", outage.condition)).risk(format!(
-        "In a test on a copy of the cluster, {client} {result}."
-    ))
+    let mut risk = format!("In a test on a copy of the cluster, {client} {result}.");
+    if matches!(problem, Problem::UseKey(ClientError::KeyUnavailable))
+        && !outage.addresses.is_empty()
+    {
+        risk.push_str(
+            " A running application can keep using the keys that it holds, but only until it \
+             restarts or looks them up again.",
+        );
+    }
+    Finding::warning(format!("A new client can't {action} {}", outage.condition)).risk(risk)
 }
 
 fn fix_cluster(finding: Finding, world: &World, cluster: &Cluster) -> Finding {

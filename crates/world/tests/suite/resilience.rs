@@ -54,6 +54,24 @@ fn generate_key_without(mut terminal: Terminal, zone: char) -> String {
 }
 
 #[test]
+fn running_applications_are_mentioned_only_if_they_would_keep_their_keys() {
+    for (zones, option, is_mentioned) in [
+        ("b", "", true),
+        ("", "", false),
+        ("bc", "-a {address}", false),
+    ] {
+        let mut terminal = cluster_with(zones);
+        terminal.play(&[format!("{CONFIGURE} --log-level info {option}")]);
+        let risk = finding(&terminal).risk;
+        assert_eq!(
+            risk.contains("A running application"),
+            is_mentioned,
+            "{risk}"
+        );
+    }
+}
+
+#[test]
 fn verdict_and_error_match_the_real_client() {
     for (zones, option, title) in [
         ("", "", Some("can't use keys right now")),
