@@ -12,8 +12,9 @@ use super::{
 use crate::hsm::{Hsm, HsmError, Operation, Reply, User, UserType};
 
 const CONFLICT: &str = "The destination already has this user with a different role, lock status, \
-    MFA status, or quorum status, and replication doesn't update a user. Delete the unwanted user, \
-    which also deletes the keys that they own there, and replicate again.";
+    MFA status, or quorum status, and replication doesn't update a user. Delete the unwanted user and \
+    replicate again. A user who owns keys can't be deleted, so in that case, make the two users \
+    match instead.";
 
 const OTHER_CREDENTIALS: &str = "The destination already has this user with different credentials, \
     which HSM Dojo left unchanged. AWS doesn't document this case, so don't rely on replication to \
