@@ -184,6 +184,9 @@ pub enum Clue {
     ReturnCode { code: String, logged: String },
     /// The more specific reason behind a general error.
     Underlying(#[serde(skip)] Reason),
+    /// A `describe` command succeeded, but showed a resource that has failed. `state` is the state
+    /// or error code in the response, such as `DEGRADED`. No rejection follows this clue.
+    FailedResource { state: String },
 }
 
 /// A change that a tool made on one HSM. A `placeholder` field is `true` if the learner typed a

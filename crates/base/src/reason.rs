@@ -182,6 +182,17 @@ pub enum Reason {
     NoObject,
     NoSlot,
     ServerUnreachable,
+
+    // Details behind a general error, which tools report only as clues
+    ApproverNotAllowed,
+    ApproverRepeated,
+    ApproverUnregistered,
+    ClientCertificateExpired,
+    ClientCertificateUntrusted,
+    ClientKeyMismatch,
+    LastAnchor,
+    SameCertificate,
+    TrustedNeedsAdmin,
 }
 
 impl Reason {
@@ -209,6 +220,15 @@ impl Reason {
                 | Self::NoObject
                 | Self::NoSlot
                 | Self::ServerUnreachable
+                | Self::ApproverNotAllowed
+                | Self::ApproverRepeated
+                | Self::ApproverUnregistered
+                | Self::ClientCertificateExpired
+                | Self::ClientCertificateUntrusted
+                | Self::ClientKeyMismatch
+                | Self::LastAnchor
+                | Self::SameCertificate
+                | Self::TrustedNeedsAdmin
         )
     }
 }

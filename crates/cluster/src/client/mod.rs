@@ -33,6 +33,7 @@ pub use dojo_base::event::EventOrigin;
 pub use error::ClientError;
 pub use key_use::Prepared;
 pub use keys::{FoundKey, KeySpec, ServerResults, assign_key_handles, key_change_event, key_event};
+pub(crate) use mutual_tls::check_client_certificate;
 pub use mutual_tls::{client_issuers, mutual_tls_anchors, parse_certificates, passphrase_warning};
 pub use network::Network;
 pub use probe::{Probe, ProbeError};

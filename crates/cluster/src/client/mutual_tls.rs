@@ -7,6 +7,7 @@ use dojo_base::{
         Job, JobOutput, KeyFormat, is_protected,
         x509::{Certificate, ChainError, Kind, Task, TaskOutput},
     },
+    reason::Reason,
     replay::{Need, RecordedResponse, Replay},
 };
 
@@ -47,6 +48,17 @@ pub fn client_issuers<T>(
     now: LabTime,
     replay: &mut Replay<RecordedResponse<T>>,
 ) -> Result<Vec<String>, Need> {
+    Ok(check_client_certificate(certificate, key, anchors, now, replay)?.unwrap_or_default())
+}
+
+/// Like [`client_issuers`], but returns the reason instead of an empty list.
+pub(crate) fn check_client_certificate<T>(
+    certificate: &[u8],
+    key: &[u8],
+    anchors: &[String],
+    now: LabTime,
+    replay: &mut Replay<RecordedResponse<T>>,
+) -> Result<Result<Vec<String>, Reason>, Need> {
     let mut chain = parse_certificates(certificate, replay)?;
     let public_key = replay.job(Job::Write {
         key: Bytes(key.to_vec()),
@@ -63,12 +75,13 @@ pub fn client_issuers<T>(
         .first()
         .is_some_and(|leaf| *public_key == JobOutput::Data(leaf.public_key.clone()));
     if !is_private || !matches_certificate {
-        return Ok(Vec::new());
+        return Ok(Err(Reason::ClientKeyMismatch));
     }
 
     let leaf = chain.remove(0);
     let now = now.unix_micros() / 1_000_000;
     let mut issuers = Vec::new();
+    let mut problem = Reason::ClientCertificateUntrusted;
     for anchor in anchors {
         let trusted = parse_certificates(anchor.as_bytes(), replay)?;
         let task = Task::Check {
@@ -86,9 +99,18 @@ pub fn client_issuers<T>(
             .all(|(_, error)| *error == ChainError::NotYetValid)
         {
             issuers.push(anchor.clone());
+        } else if errors
+            .iter()
+            .all(|(_, error)| *error == ChainError::Expired)
+        {
+            problem = Reason::ClientCertificateExpired;
         }
     }
-    Ok(issuers)
+    Ok(if issuers.is_empty() {
+        Err(problem)
+    } else {
+        Ok(issuers)
+    })
 }
 
 /// Parses a PEM file's certificates. Returns an empty list if any of them is malformed.

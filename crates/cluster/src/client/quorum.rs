@@ -92,6 +92,10 @@ impl ClusterClient<'_> {
                 // on only some HSMs.
                 Err(HsmError::NoSuchToken) => {}
                 Err(error) => {
+                    self.connections.approver_problem = self
+                        .connections
+                        .hsm(*server, self.network.cluster())
+                        .and_then(|hsm| hsm.approver_problem(error, records, approvals));
                     return Err(self.approval_error(error, *server, records, approvals.len()));
                 }
             }

@@ -44,7 +44,7 @@ use dojo_base::{
     clock::LabTime,
     console::{Console, Prompt},
     crypto,
-    event::ToolEvent,
+    event::{Clue, ToolEvent},
     program::{Event, FileRequest, InputKind, Outcome, Waiting},
     reason::Reason,
     replay::Need,
@@ -388,7 +388,11 @@ impl CloudhsmCli {
             Ok(output) => context.console.print_line(&output),
             Err(error) => {
                 context.network.report_injected_fault(context.console);
-                if let Some(clue) = error.clue.clone() {
+                let approver = self.connections.approver_problem.take();
+                if let Some(clue) = approver
+                    .map(Clue::Underlying)
+                    .or_else(|| error.clue.clone())
+                {
                     context.console.report_clue(clue);
                 }
                 let event = request.rejection_event(PROGRAM, &error, context.network.cluster());

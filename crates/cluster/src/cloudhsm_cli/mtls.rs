@@ -5,6 +5,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     crypto::{KeyKind, x509::Certificate},
     diagnosis::{self, Expected},
+    event::Clue,
     reason::Reason,
     saved::{self, Value},
 };
@@ -19,7 +20,7 @@ use super::{
 };
 use crate::{
     client::{
-        all_succeeded, client_issuers, mutual_tls_anchors, parse_certificates,
+        all_succeeded, check_client_certificate, mutual_tls_anchors, parse_certificates,
         succeeded_or_already_applied,
     },
     hsm::{HsmError, HsmType, MtlsOperation, MutualTls, Operation, TrustAnchor},
@@ -122,7 +123,12 @@ impl CloudhsmCli {
         self.approve(request, replay, context)?;
 
         let operation = Operation::Mtls(MtlsOperation::Deregister(reference));
-        succeeded_or_already_applied(&self.perform(&operation, context), HsmError::NoCertificate)?;
+        let results = self.perform(&operation, context);
+        succeeded_or_already_applied(&results, HsmError::NoCertificate).map_err(|error| {
+            let is_last = error == HsmError::PolicyViolation;
+            CommandError::from(error)
+                .with_clue(is_last.then_some(Clue::Underlying(Reason::LastAnchor)))
+        })?;
         Ok(message(&format!(
             "Trust anchor with reference {reference:#04x} deregistered successfully"
         )))
@@ -267,18 +273,18 @@ fn to_pem(certificate: &Certificate) -> String {
 }
 
 /// Returns, in PEM format, each of the cluster's trust anchors that validates the client
-/// `certificate`. The list is empty if `key` isn't the certificate's private key.
+/// `certificate` and its `key`, or the reason that none does.
 pub(super) fn issuers(
     certificate: &[u8],
     key: &[u8],
     replay: &mut Replay,
     context: &Context,
-) -> Result<Vec<String>, Stop> {
+) -> Result<Result<Vec<String>, Reason>, Stop> {
     let anchors = replay::once(replay, || {
         Ok(saved::write(&mutual_tls_anchors(context.network.cluster())))
     })?;
     let anchors: Vec<String> = saved::read(&anchors).unwrap_or_default();
-    Ok(client_issuers(
+    Ok(check_client_certificate(
         certificate,
         key,
         &anchors,

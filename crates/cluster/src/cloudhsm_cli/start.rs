@@ -48,6 +48,8 @@ struct TlsCredentials<'a> {
     trust_anchor: &'a [u8],
     /// The mutual TLS trust anchors that validate the client certificate, in PEM format.
     issuers: Vec<String>,
+    /// Why no trust anchor validates the client certificate, if one is configured.
+    client_problem: Option<Reason>,
     /// A notice explaining a format problem in the client's certificate or key file. Always `None`
     /// if a trust anchor validated the certificate.
     client_notice: Option<String>,
@@ -293,6 +295,7 @@ impl CloudhsmCli {
             return Ok(TlsCredentials {
                 trust_anchor,
                 issuers: Vec::new(),
+                client_problem: None,
                 client_notice: None,
                 warning: None,
             });
@@ -301,7 +304,7 @@ impl CloudhsmCli {
         let certificate = read(CLIENT_FILE_KEYS[0], certificate_path)?;
         let key = read(CLIENT_FILE_KEYS[1], key_path)?;
         let issuers = mtls::issuers(certificate, key, replay, context)?;
-        let client_notice = if issuers.is_empty() {
+        let client_notice = if issuers.is_err() {
             diagnosis::explain(certificate_path, certificate, Expected::Certificate)
                 .or_else(|| diagnosis::explain(key_path, key, Expected::PrivateKey))
         } else {
@@ -309,7 +312,8 @@ impl CloudhsmCli {
         };
         Ok(TlsCredentials {
             trust_anchor,
-            issuers,
+            client_problem: issuers.as_ref().err().copied(),
+            issuers: issuers.unwrap_or_default(),
             client_notice,
             warning: passphrase_warning(key),
         })
@@ -323,6 +327,7 @@ impl CloudhsmCli {
         let TlsCredentials {
             trust_anchor,
             issuers,
+            client_problem,
             client_notice,
             warning,
         } = credentials;
@@ -351,6 +356,7 @@ impl CloudhsmCli {
                 ConnectError::ClientCertificateRejected => {
                     CommandError::new(error.reason(), NOT_ADMITTED)
                         .with_notice(client_notice.clone())
+                        .with_clue(client_problem.map(Clue::Underlying))
                 }
             })
     }

@@ -4,11 +4,11 @@
 //! To perform one of those operations, a user requests a [`Token`], collects an [`Approval`] from
 //! each approver, and submits them. The operation then spends the token, so it can't be reused.
 
-use dojo_base::{bytes::Bytes, clock::LabTime, saved};
+use dojo_base::{bytes::Bytes, clock::LabTime, reason::Reason, saved};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use super::{Hsm, HsmError, HsmType, Key, SessionHandle, User, UserType};
+use super::{Hsm, HsmError, HsmType, Key, PublicKey, SessionHandle, User, UserType};
 use crate::hsm::{Proof, proof::SignatureVerdict};
 
 /// The maximum number of quorum tokens on one HSM (`docs/reference/hsm-model.md` §11).
@@ -464,25 +464,12 @@ impl Hsm {
         let digest = Sha256::digest(records);
 
         for (index, approval) in approvals.iter().enumerate() {
-            let approver = self
-                .user(approval.user_type, &approval.name)
-                .ok_or(HsmError::NoSuchUser)?;
-            let is_duplicate = approvals[..index]
-                .iter()
-                .any(|earlier| approver.is(earlier.user_type, &earlier.name));
-            if is_duplicate {
-                return Err(HsmError::InvalidInput);
-            }
-
-            let may_approve = match token.key {
-                Some(key) => self.key(key).is_some_and(|key| key.is_usable_by(approver)),
-                None => approver.user_type().is_officer(),
-            };
-            if !may_approve {
-                return Err(HsmError::NoSuchUser);
-            }
-
-            let quorum_key = approver.quorum_key().ok_or(HsmError::NoSuchUser)?;
+            let quorum_key = self
+                .approver_key(token, approval, &approvals[..index])
+                .map_err(|reason| match reason {
+                    Reason::ApproverRepeated => HsmError::InvalidInput,
+                    _ => HsmError::NoSuchUser,
+                })?;
             let proof = &approval.proof;
             if !proof.uses_key(quorum_key)
                 || proof.verdict != SignatureVerdict::Valid
@@ -497,6 +484,52 @@ impl Hsm {
         } else {
             Ok(())
         }
+    }
+
+    /// Returns the public key that verifies `approval`, or the reason that its user can't approve
+    /// `token` after the `earlier` approvals.
+    fn approver_key(
+        &self,
+        token: &Token,
+        approval: &Approval,
+        earlier: &[Approval],
+    ) -> Result<&PublicKey, Reason> {
+        let approver = self
+            .user(approval.user_type, &approval.name)
+            .ok_or(Reason::ApproverUnknown)?;
+        if earlier.iter().any(|it| approver.is(it.user_type, &it.name)) {
+            return Err(Reason::ApproverRepeated);
+        }
+        let may_approve = match token.key {
+            Some(key) => self.key(key).is_some_and(|key| key.is_usable_by(approver)),
+            None => approver.user_type().is_officer(),
+        };
+        if !may_approve {
+            return Err(Reason::ApproverNotAllowed);
+        }
+        approver.quorum_key().ok_or(Reason::ApproverUnregistered)
+    }
+
+    /// Says what's wrong with an approver, if that's why this HSM returned `error` for `approvals`.
+    /// The error alone doesn't tell, because several problems share it.
+    pub(crate) fn approver_problem(
+        &self,
+        error: HsmError,
+        records: &[u8],
+        approvals: &[Approval],
+    ) -> Option<Reason> {
+        if !matches!(error, HsmError::NoSuchUser | HsmError::InvalidInput) {
+            return None;
+        }
+        let token = self.tokens.iter().find(|token| {
+            records
+                .chunks(RECORD_LENGTH)
+                .any(|record| record == token.record())
+        })?;
+        approvals.iter().enumerate().find_map(|(index, approval)| {
+            self.approver_key(token, approval, &approvals[..index])
+                .err()
+        })
     }
 
     pub(super) fn approve(

@@ -2,13 +2,16 @@
 
 use std::rc::Rc;
 
-use dojo_base::{console::Effect, event::ToolEvent};
+use dojo_base::{
+    console::Effect,
+    event::{Clue, ToolEvent},
+};
 use dojo_world::host::{Session, World};
 
 use super::{Lab, TerminalId, damage};
 use crate::course::Scene;
 
-/// A rejected command, with the state right after it.
+/// A command that was rejected or showed a failed resource, with the state right after it.
 #[derive(Debug)]
 pub struct FailedCommand {
     number: u64,
@@ -95,9 +98,13 @@ impl Lab {
     }
 
     pub(super) fn record_failure(&mut self, terminal: TerminalId, events: &[ToolEvent]) {
-        if events
-            .iter()
-            .any(|event| matches!(event, ToolEvent::CommandRejected(_)))
+        let is_failure = |event: &ToolEvent| {
+            matches!(
+                event,
+                ToolEvent::CommandRejected(_) | ToolEvent::Clue(Clue::FailedResource { .. })
+            )
+        };
+        if events.iter().any(is_failure)
             && !self.is_exam()
             && let Some(session) = self
                 .session(terminal)

@@ -5,6 +5,10 @@ use std::sync::LazyLock;
 use dojo_base::saved;
 use serde::Deserialize;
 
+/// What to tell someone who might apply an entry's advice to a real cluster.
+pub const UNTESTED_ADVICE: &str = "This advice wasn't tested on AWS. Check it against AWS's \
+                                   documentation before you use it in production.";
+
 /// One error as a person meets it, which can have several causes. Text marks code with backticks.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -62,12 +66,16 @@ pub struct Cause {
     pub(super) when: Option<Finding>,
     /// For a PKCS #11 return code, a phrase in the explanation that the library logs.
     pub(super) logged: Option<String>,
+    /// The state or error code of a failed resource that this cause explains.
+    pub(super) state: Option<String>,
     /// How to tell this cause from the others, as a phrase with no final period.
     pub sign: String,
     /// What's wrong, in one sentence.
     pub cause: String,
     /// What to do about it.
     pub fix: String,
+    /// What the fix can break in production, such as an application's login or a key's protection.
+    pub caution: Option<String>,
 }
 
 impl Cause {
@@ -80,6 +88,15 @@ impl Cause {
     /// Returns the IDs of the rejection reasons that this cause can explain.
     pub fn reasons(&self) -> &[String] {
         &self.reasons
+    }
+
+    /// Returns the cause, the fix, and any caution as one paragraph.
+    pub fn advice(&self) -> String {
+        let Self { cause, fix, .. } = self;
+        match &self.caution {
+            Some(caution) => format!("{cause} {fix} Caution: {caution}"),
+            None => format!("{cause} {fix}"),
+        }
     }
 }
 
@@ -97,18 +114,26 @@ pub(super) enum Finding {
     InjectedFault,
     KeyStore,
     LockedOut,
+    LoggedIn,
+    MutualTls,
+    NoCsr,
+    NoHsms,
+    NoMatch,
     NoUser,
     NotActivated,
     OneHsm,
     PasswordDiffers,
+    SecondFactor,
     ShellCommand,
     SomeHsms,
+    TooFewQuorumKeys,
     ToolCommand,
     ToolElsewhere,
     ToolMissing,
     ToolPath,
     WrongAddress,
     WrongPassword,
+    WrongPin,
     WrongPort,
     WrongType,
 }

@@ -11,6 +11,6 @@ pub use self::{
     article::{Article, Body, articles},
     commands::{Command, commands},
     diagnosis::{Diagnosis, diagnose},
-    errors::{Cause, ErrorEntry, Wording, errors},
+    errors::{Cause, ErrorEntry, UNTESTED_ADVICE, Wording, errors},
     search::{QUERY_BYTES_MAX, search, search_among},
 };

@@ -3,7 +3,7 @@
 
 use dojo_base::{
     crypto::keys::{Algorithm, KeyFile, Task, TaskOutput},
-    event::HsmChange,
+    event::{Clue, HsmChange},
     reason::Reason,
 };
 
@@ -80,7 +80,15 @@ impl CloudhsmCli {
         if matches!(change, Change::Flag(Flag::Derive, _)) && is_hsm1_rsa {
             change = Change::ReadOnly;
         }
-        self.client(context).check_change(&found, &change)?;
+        let convert = |error: ClientError| {
+            let error = CommandError::from(error);
+            let needs_admin = error.id == Reason::NotPermitted
+                && matches!(change, Change::Flag(Flag::Trusted, _));
+            error.with_clue(needs_admin.then_some(Clue::Underlying(Reason::TrustedNeedsAdmin)))
+        };
+        self.client(context)
+            .check_change(&found, &change)
+            .map_err(convert)?;
 
         let approvals = self.key_approvals(request, "approval", replay, context)?;
         self.client(context)
@@ -89,7 +97,7 @@ impl CloudhsmCli {
                 ClientError::KeyOperation(error @ HsmError::AttributeReadOnly) => {
                     CommandError::new(error.reason(), setting.not_allowed_message())
                 }
-                other => other.into(),
+                other => convert(other),
             })?;
         Ok(message("Attribute set successfully"))
     }

@@ -3,7 +3,7 @@
 
 use dojo_base::{
     diagnosis::{self, Expected},
-    event::{HsmChange, ToolEvent},
+    event::{Clue, HsmChange, ToolEvent},
     reason::Reason,
 };
 use sha2::{Digest, Sha256};
@@ -353,6 +353,15 @@ fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Resul
                 Expected::Binary,
             ));
         }
+    }
+    if let Err(error) = response
+        && let Some(reason) = context
+            .network
+            .cluster()
+            .hsm_at(&target.server().hostname)
+            .and_then(|hsm| hsm.approver_problem(error, records, &approvals))
+    {
+        context.console.report_clue(Clue::Underlying(reason));
     }
     response.map_err(|error| match error {
         HsmError::NoSuchUser => CommandError::from(error).with_id(Reason::ApproverUnknown),

@@ -7,17 +7,21 @@ use dojo_cluster::{
 };
 use dojo_lab::course::Scene;
 use dojo_world::{
-    host::{ClientConfig, World, daemon_state},
+    host::{ClientConfig, daemon_state},
     probe::Component,
 };
 
 use super::{Failure, Finding};
 
-pub(super) fn unreachable(failure: &Failure, world: &World) -> Option<Finding> {
+pub(super) fn unreachable(failure: &Failure, scene: &Scene) -> Option<Finding> {
+    let world = scene.world;
     let tried = failure.clues.iter().find_map(|clue| match clue {
         Clue::Unreachable(tried) => Some(tried),
         _ => None,
-    })?;
+    });
+    let Some(tried) = tried else {
+        return has_no_hsms(scene).then_some(Finding::NoHsms);
+    };
     // A client needs only one of its addresses, so a stale one matters only if they all are.
     let (host, port) = tried
         .iter()
@@ -27,13 +31,23 @@ pub(super) fn unreachable(failure: &Failure, world: &World) -> Option<Finding> {
         _ => CMU_PORT,
     };
     if *port == expected_port {
-        obstacle(host, *port, world)
+        obstacle(host, *port, scene)
     } else {
         Some(Finding::WrongPort)
     }
 }
 
-fn obstacle(host: &str, port: u16, world: &World) -> Option<Finding> {
+/// Returns `true` if the cluster exists but has no active HSM, as when it's paused.
+fn has_no_hsms(scene: &Scene) -> bool {
+    let record = scene
+        .world
+        .account()
+        .and_then(|it| it.record_of(scene.cluster));
+    record.is_some_and(|record| record.active_hsms().next().is_none())
+}
+
+fn obstacle(host: &str, port: u16, scene: &Scene) -> Option<Finding> {
+    let world = scene.world;
     let is_pending = || {
         let records = world.account().into_iter().flat_map(|it| &it.clusters);
         records
@@ -44,6 +58,7 @@ fn obstacle(host: &str, port: u16, world: &World) -> Option<Finding> {
         Some(cluster) if !cluster.allows_port(port) => Some(Finding::ClosedPort),
         Some(cluster) => (!cluster.is_reachable(host)).then_some(Finding::HsmDown),
         None if is_pending() => Some(Finding::HsmNotReady),
+        None if has_no_hsms(scene) => Some(Finding::NoHsms),
         None => Some(Finding::WrongAddress),
     }
 }
@@ -55,5 +70,5 @@ pub(super) fn daemon(scene: &Scene) -> Option<Finding> {
     }
     let config = ClientConfig::read(&scene.world.instance, Component::Daemon);
     let server = config.entries().first()?.servers().first()?;
-    obstacle(&server.hostname, SDK_PORT, scene.world)
+    obstacle(&server.hostname, SDK_PORT, scene)
 }

@@ -1,10 +1,13 @@
 //! Works out which of an error's causes applies in a lab.
 //!
 //! Each cause in the catalog says which rejections it can explain. Where several causes share a
-//! reason, a [`Finding`] from the lab's state decides between them.
+//! reason, a [`Finding`] from the lab's state decides between them. Without one, they're only
+//! possibilities.
 
+mod choice;
 mod connection;
 mod failure;
+mod key_store;
 mod typing;
 mod users;
 
@@ -15,8 +18,8 @@ use dojo_base::{
 use dojo_cluster::cloud::Cluster;
 use dojo_lab::course::Scene;
 
-use self::failure::Failure;
-use super::{Cause, ErrorEntry, errors, errors::Finding};
+use self::{choice::choose, failure::Failure};
+use super::{Cause, ErrorEntry, errors::Finding};
 
 /// Why a command failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,44 +27,54 @@ use super::{Cause, ErrorEntry, errors, errors::Finding};
 pub struct Diagnosis {
     /// The error that the command reported.
     pub entry: &'static ErrorEntry,
-    /// The one of its causes that applies.
+    /// The one of its causes that applies, or the first of the `possibilities`.
     pub cause: &'static Cause,
-    /// The cause and its fix in a sentence or two, with code in backticks.
+    /// The whole explanation as one paragraph, with code in backticks.
     pub text: String,
+    /// The causes that might apply, if the lab doesn't prove one. It's empty if `cause` is certain.
+    pub possibilities: Vec<&'static Cause>,
+}
+
+impl Diagnosis {
+    /// Introduces the [`possibilities`](Self::possibilities), for a front end that lists them.
+    pub const UNCERTAIN: &str = "The lab can't confirm what went wrong. Possible causes:";
 }
 
 /// Explains the failure in one command's `events`. `scene` is the state right after the command.
 ///
-/// If several things failed, this explains the first that it can. Returns `None` if the error
-/// speaks for itself, the feature isn't simulated, or the evidence fits no cause. The text comes
-/// entirely from the catalog, so it never repeats anything that was typed.
+/// If several things failed, this explains the first that it can. If nothing was rejected, it
+/// explains a failed resource that the command showed. Returns `None` if the error speaks for
+/// itself, the feature isn't simulated, or the evidence fits no cause. The text comes entirely from
+/// the catalog, so it never repeats anything that was typed.
 pub fn diagnose(events: &[ToolEvent], scene: &Scene) -> Option<Diagnosis> {
-    (0..events.len())
+    let mut failures = (0..events.len())
         .filter_map(|index| Failure::at(events, index))
+        .peekable();
+    if failures.peek().is_none() {
+        return events.iter().find_map(|event| match event {
+            ToolEvent::Clue(Clue::FailedResource { state }) => explain_state(state, scene),
+            _ => None,
+        });
+    }
+    failures
         .take_while(|failure| failure.reason != Reason::NotSimulated)
         .find_map(|failure| explain(&failure, scene))
 }
 
 fn explain(failure: &Failure, scene: &Scene) -> Option<Diagnosis> {
     let finding = investigate(failure, scene);
-    let (entry, cause) = errors()
-        .iter()
-        .flat_map(|entry| entry.causes.iter().map(move |cause| (entry, cause)))
-        .filter(|(entry, cause)| match finding {
-            Some(Finding::InjectedFault) => cause.when == finding,
-            _ => failure.fits(entry, cause) && (cause.when.is_none() || cause.when == finding),
-        })
-        .max_by_key(|(_, cause)| specificity(cause))?;
-    let text = format!("{} {}", cause.cause, cause.fix);
-    Some(Diagnosis { entry, cause, text })
+    let fits = |entry: &ErrorEntry, cause: &Cause| match finding {
+        Some(Finding::InjectedFault) => cause.when == finding,
+        _ => failure.fits(entry, cause) && (cause.when.is_none() || cause.when == finding),
+    };
+    choose(Some(failure.reason), fits)
 }
 
-fn specificity(cause: &Cause) -> [bool; 3] {
-    [
-        cause.when.is_some() || cause.logged.is_some(),
-        !cause.commands.is_empty(),
-        !cause.programs.is_empty(),
-    ]
+fn explain_state(state: &str, scene: &Scene) -> Option<Diagnosis> {
+    let finding = key_store::obstacle(state, scene.world);
+    choose(None, |_, cause| {
+        cause.state.as_deref() == Some(state) && (cause.when.is_none() || cause.when == finding)
+    })
 }
 
 fn investigate(failure: &Failure, scene: &Scene) -> Option<Finding> {
@@ -70,15 +83,24 @@ fn investigate(failure: &Failure, scene: &Scene) -> Option<Finding> {
     }
     match failure.reason {
         Reason::UserMissing => users::missing(failure, scene.cluster),
-        Reason::LoginFailure | Reason::SecondFactorRequired => users::login(failure, scene.cluster),
+        Reason::LoginFailure | Reason::SecondFactorRequired => users::login(failure, scene),
         Reason::NotPermitted => users::has_preco(scene.cluster).then_some(Finding::NotActivated),
-        Reason::UserBusy => users::busy(failure, scene),
-        Reason::NoHsm | Reason::ServerUnreachable => connection::unreachable(failure, scene.world),
+        Reason::UserBusy => Some(users::busy(failure, scene)),
+        Reason::QuorumMissing => users::too_few_quorum_keys(failure, scene.cluster),
+        Reason::NoHsm | Reason::ServerUnreachable | Reason::CallFailed => {
+            connection::unreachable(failure, scene)
+        }
+        Reason::NoRequest => {
+            let record = scene.world.account()?.record_of(scene.cluster)?;
+            let is_new = !record.has_identity() && !record.is_restored();
+            (is_new && scene.cluster.nodes().is_empty()).then_some(Finding::NoCsr)
+        }
         Reason::NoDaemon => connection::daemon(scene),
         Reason::ConfigFile if failure.has_clue(&Clue::AddressPlaceholder) => {
             Some(Finding::AddressPlaceholder)
         }
         Reason::NoKey if failure.has_clue(&Clue::HiddenKey) => Some(Finding::HiddenKey),
+        Reason::NoKey => Some(Finding::NoMatch),
         Reason::KeyUnavailable => too_few_hsms(scene.cluster),
         Reason::CommandNotFound | Reason::NoSuchFile => typing::not_found(failure.command(), scene),
         Reason::UnknownCommand | Reason::Usage

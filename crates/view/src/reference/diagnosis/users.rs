@@ -1,12 +1,15 @@
 //! Finds out why a user couldn't be found or couldn't log in.
 
-use dojo_base::event::{Clue, HsmChange, ToolEvent};
+use dojo_base::{
+    event::{Clue, HsmChange, ToolEvent},
+    reason::Reason,
+};
 use dojo_cluster::{
     cloud::{Cluster, Node},
-    cloudhsm_cli::Role,
-    hsm::{Hsm, UserType},
+    cloudhsm_cli::{self, Role},
+    hsm::{Hsm, Service, UserType},
     hsm_text::parse_user_type,
-    service::KMS_USER,
+    service::{KMS_USER, KeyStore},
 };
 use dojo_lab::course::Scene;
 
@@ -60,6 +63,14 @@ impl<'a> Subject<'a> {
         })
     }
 
+    /// Returns the key store that AWS KMS logs in for, if this is its user.
+    fn key_store<'s>(&self, scene: &Scene<'s>) -> Option<&'s KeyStore> {
+        let mut stores = scene.world.account()?.key_stores.iter();
+        stores
+            .find(|store| store.uses_cluster(scene.cluster.id()))
+            .filter(|_| self.name.eq_ignore_ascii_case(KMS_USER))
+    }
+
     /// Explains why no HSM has the user.
     fn absence(&self, cluster: &Cluster) -> Finding {
         match (self.user_type == UserType::Preco, has_preco(cluster)) {
@@ -92,7 +103,8 @@ pub(super) fn missing(failure: &Failure, cluster: &Cluster) -> Option<Finding> {
     }
 }
 
-pub(super) fn login(failure: &Failure, cluster: &Cluster) -> Option<Finding> {
+pub(super) fn login(failure: &Failure, scene: &Scene) -> Option<Finding> {
+    let cluster = scene.cluster;
     let subject = Subject::of(failure).filter(|subject| !subject.is_changed_in(failure.later))?;
     let copies: Vec<_> = hsms(cluster)
         .filter_map(|hsm| Some((hsm, hsm.user(subject.user_type, subject.name)?)))
@@ -102,17 +114,48 @@ pub(super) fn login(failure: &Failure, cluster: &Cluster) -> Option<Finding> {
     };
     if copies.iter().any(|(hsm, user)| hsm.is_locked(user)) {
         Some(Finding::LockedOut)
+    } else if failure.reason == Reason::SecondFactorRequired {
+        Some(Finding::SecondFactor)
     } else if subject.has_right_password {
         let differs = copies.iter().any(|(_, user)| !user.shares_password(first));
         differs.then_some(Finding::PasswordDiffers)
+    } else if subject.key_store(scene).is_some() {
+        Some(Finding::KeyStore)
+    } else if failure.rejection.program == cloudhsm_cli::PROGRAM
+        && !failure.command().starts_with("login")
+    {
+        // Every other command logs in with `CLOUDHSM_PIN`.
+        Some(Finding::WrongPin)
     } else {
         Some(Finding::WrongPassword)
     }
 }
 
-pub(super) fn busy(failure: &Failure, scene: &Scene) -> Option<Finding> {
-    let mut stores = scene.world.account()?.key_stores.iter();
-    let is_kms = Subject::of(failure)?.name.eq_ignore_ascii_case(KMS_USER)
-        && stores.any(|store| store.is_connected() && store.uses_cluster(scene.cluster.id()));
-    is_kms.then_some(Finding::KeyStore)
+pub(super) fn busy(failure: &Failure, scene: &Scene) -> Finding {
+    let store = Subject::of(failure).and_then(|subject| subject.key_store(scene));
+    if store.is_some_and(KeyStore::is_connected) {
+        Finding::KeyStore
+    } else {
+        Finding::LoggedIn
+    }
+}
+
+/// Checks whether enough admins could approve the command. A key's quorum doesn't involve them.
+pub(super) fn too_few_quorum_keys(failure: &Failure, cluster: &Cluster) -> Option<Finding> {
+    let service = match failure.command().split(' ').next()? {
+        "user" | "createUser" | "deleteUser" | "changePswd" => Service::Users,
+        "quorum" | "setMValue" => Service::Quorum,
+        "cluster" => Service::Cluster,
+        _ => return None,
+    };
+    let is_short = |hsm: &Hsm| {
+        let officers = hsm
+            .users()
+            .into_iter()
+            .filter(|it| it.user_type().is_officer());
+        officers.filter(|it| it.has_quorum_key()).count() < hsm.m_value(service) as usize
+    };
+    hsms(cluster)
+        .any(is_short)
+        .then_some(Finding::TooFewQuorumKeys)
 }

@@ -6,6 +6,7 @@ use dojo_base::reason::Reason;
 use dojo_lab::course::Exercise;
 use dojo_test_lab::root;
 use dojo_view::reference::{Cause, errors};
+use regex_lite::Regex;
 
 /// Reasons that only the shells, SSH, OpenSSL, and other general-purpose programs report. A feature
 /// that isn't simulated has its own notice.
@@ -14,7 +15,6 @@ const SELF_EXPLANATORY: &[Reason] = &[
     Reason::HostKey,
     Reason::IsADirectory,
     Reason::KeyMismatch,
-    Reason::NoRequest,
     Reason::NoSuchHost,
     Reason::NoSuchPackage,
     Reason::NoSuchService,
@@ -73,11 +73,30 @@ fn entries_are_complete_and_have_unique_ids() {
             let name = format!("{id}/{}", cause.id);
             assert!(ids.insert(name.clone()), "{name} appears twice");
             assert!(!cause.sign.ends_with('.'), "{name}");
-            for text in [&entry.summary, &cause.sign, &cause.cause, &cause.fix] {
+            for text in [&entry.summary, &cause.sign, &cause.advice()] {
                 assert_eq!(text.matches('`').count() % 2, 0, "{name}: {text}");
             }
         }
     }
+}
+
+#[test]
+fn a_risky_fix_has_a_caution() {
+    let risky = Regex::new(concat!(
+        r"(?i)(^|[.,] |then |or |and )(delete|deregister|recreate)\b",
+        r"|change-password|changePswd|(reset|set|change) (the|its|a new) password|as trusted",
+        r"|--disable-|--level none|key share|extractable replacement|remove the passphrase",
+    ))
+    .unwrap();
+    let mut missing = Vec::new();
+    for entry in errors() {
+        for cause in &entry.causes {
+            if risky.is_match(&cause.fix) && cause.caution.is_none() {
+                missing.push(format!("{}/{}: {}", entry.id, cause.id, cause.fix));
+            }
+        }
+    }
+    assert!(missing.is_empty(), "{missing:#?}");
 }
 
 #[test]

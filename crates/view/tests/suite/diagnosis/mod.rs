@@ -25,8 +25,14 @@ fn cases() -> String {
     files.join("\n")
 }
 
+/// Returns `ENTRY/CAUSE`, or `ENTRY/CAUSE?CAUSE?` for a list of possibilities.
 fn name(diagnosis: &Diagnosis) -> String {
-    format!("{}/{}", diagnosis.entry.id, diagnosis.cause.id)
+    let possibilities = diagnosis.possibilities.iter();
+    let causes = match possibilities.fold(String::new(), |list, it| list + &it.id + "?") {
+        list if list.is_empty() => diagnosis.cause.id.clone(),
+        list => list,
+    };
+    format!("{}/{causes}", diagnosis.entry.id)
 }
 
 fn appears_in(wording: &Wording, output: &str) -> bool {
@@ -55,17 +61,44 @@ fn each_case_gets_its_own_cause_and_prints_one_of_the_wordings() {
 #[test]
 fn every_simulated_cause_has_a_case() {
     let cases = cases();
+    let mut covered = Vec::new();
+    for (heading, _) in script::blocks(&cases) {
+        let (expected, _) = heading.split_once(" in ").unwrap();
+        if let Some((entry, causes)) = expected.split_once('/') {
+            covered.extend(causes.split('?').map(|cause| format!("{entry}/{cause}")));
+        }
+    }
     for entry in errors() {
         for cause in entry.causes.iter().filter(|it| !it.reasons().is_empty()) {
             let name = format!("{}/{}", entry.id, cause.id);
-            let heading = format!("{name} in ");
             assert!(
-                cases.lines().any(|line| line.starts_with(&heading))
-                    || CAPACITY_LIMITS.iter().any(|(limit, _)| *limit == name),
+                covered.contains(&name) || CAPACITY_LIMITS.iter().any(|(limit, _)| *limit == name),
                 "{name} needs a case"
             );
         }
     }
+}
+
+#[test]
+fn an_unproven_cause_is_not_stated_as_a_fact() {
+    let terminal = Terminal::sandbox(Preset::Single);
+    let explain = |reason| {
+        let events = [ToolEvent::failed("cloudhsm-cli", "new-command", reason)];
+        diagnose(&events, &terminal.scene()).unwrap().text
+    };
+    for reason in [
+        Reason::InvalidInput,
+        Reason::UserMissing,
+        Reason::BadSignature,
+    ] {
+        assert!(
+            explain(reason).starts_with(Diagnosis::UNCERTAIN),
+            "{reason:?}"
+        );
+    }
+    let certain = explain(Reason::UserExists);
+    assert!(certain.starts_with("That user already exists"), "{certain}");
+    assert!(certain.contains("Caution: An application"), "{certain}");
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Runs the scripts in `cases/`.
 //!
 //! A case is headed `ENTRY/CAUSE in START`, where `START` is a preset, `LESSON:`, or `LESSON:STEP`.
+//! If the lab can't prove a cause, each possibility ends with `?`, as in `ENTRY/ONE?OTHER?`.
 //! Its lines are as in a lesson's solution, plus [`ABBREVIATIONS`], `@NAME` for a block of
 //! `snippets.txt`, `!fault SPEC` for a fault on the first HSM, and `!throttle` for one in the API.
 

@@ -48,6 +48,14 @@ fn fragments_and_everyday_words_find_an_error() {
             "error/jce-duplicate-alias",
         ),
         ("unlock", "error/login-failure"),
+        ("deleted a key by mistake", "error/key-deleted"),
+        ("KMSInvalidStateException", "error/kms-cannot-communicate"),
+        ("CloudHsmAccessDeniedException", "error/iam-access-denied"),
+        (
+            "2026-09-01T10:15:02.118Z ERROR [4711] ThreadId(1) [cloudhsm_provider::hsm1::session] \
+             Object handle 12 not found",
+            "error/openssl-provider-unsupported",
+        ),
         ("RET_USER_LOGIN_FAILURE", "error/login-failure"),
         ("This user doesn’t exist", "error/user-missing"),
         (
