@@ -1,5 +1,6 @@
 //! Explains the latest command's error, or offers to.
 
+use dojo_view::reference::Diagnosis;
 use yew::prelude::*;
 
 use crate::{
@@ -73,12 +74,21 @@ fn Why(WhyProps { handle }: &WhyProps) -> Html {
         <Button name="Dismiss explanation" icon={Icon::Close} variant={Variant::Quiet} {onclick} />
     };
     let href = addresses::reference_hash(&format!("error/{}", diagnosis.entry.id));
-    html! {
-        <Callout tone={Tone::Info} class="note why" {actions}>
-            <p>
-                <strong>{ "Why? " }</strong>{ marked_up(&diagnosis.text) }{ " " }
-                <a {href}>{ "More about this error" }</a>
-            </p>
-        </Callout>
-    }
+    let more = html! { <a {href}>{ "More about this error" }</a> };
+    let body = if diagnosis.possibilities.is_empty() {
+        html! { <p><strong>{ "Why? " }</strong>{ marked_up(&diagnosis.text) }{ " " }{ more }</p> }
+    } else {
+        let items = diagnosis
+            .possibilities
+            .iter()
+            .map(|cause| html! { <li>{ marked_up(&cause.advice()) }</li> });
+        html! {
+            <>
+                <p><strong>{ "Why? " }</strong>{ Diagnosis::UNCERTAIN }</p>
+                <ul>{ for items }</ul>
+                <p>{ more }</p>
+            </>
+        }
+    };
+    html! { <Callout tone={Tone::Info} class="note why" {actions}>{ body }</Callout> }
 }

@@ -5,7 +5,9 @@ use std::{
     io::{self, IsTerminal, Read},
 };
 
-use dojo_view::reference::{self, Article, Body, Command, ErrorEntry, QUERY_BYTES_MAX};
+use dojo_view::reference::{
+    self, Article, Body, Command, ErrorEntry, QUERY_BYTES_MAX, UNTESTED_ADVICE,
+};
 use serde_json::{Value, json};
 
 use crate::{
@@ -90,7 +92,11 @@ impl Page {
             self.item("If you see: ", &cause.sign);
             self.item("Cause:      ", &cause.cause);
             self.item("Fix:        ", &cause.fix);
+            if let Some(caution) = &cause.caution {
+                self.item("Caution:    ", caution);
+            }
         }
+        self.paragraph(UNTESTED_ADVICE);
         self.paragraph("Wordings:");
         for wording in &error.wordings {
             let label = if wording.attested { "" } else { " (inferred)" };
@@ -154,7 +160,15 @@ fn to_json(article: &Article) -> Value {
             object["causes"] = error
                 .causes
                 .iter()
-                .map(|it| json!({ "id": it.id, "sign": it.sign, "cause": it.cause, "fix": it.fix }))
+                .map(|it| {
+                    json!({
+                        "id": it.id,
+                        "sign": it.sign,
+                        "cause": it.cause,
+                        "fix": it.fix,
+                        "caution": it.caution,
+                    })
+                })
                 .collect();
             object["wordings"] = error
                 .wordings
@@ -162,6 +176,7 @@ fn to_json(article: &Article) -> Value {
                 .map(|it| json!({ "tool": it.tool, "text": it.text, "attested": it.attested }))
                 .collect();
             object["sources"] = json!(error.sources);
+            object["note"] = json!(UNTESTED_ADVICE);
             object["practice"] = json!(error.practice);
         }
         Body::Command(command) => {

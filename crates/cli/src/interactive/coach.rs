@@ -413,7 +413,15 @@ fn current_tool_notice(lab: &Lab) -> Vec<String> {
 }
 
 pub(crate) fn explanation(lab: &Lab, diagnosis: &Diagnosis, width: usize) -> Vec<String> {
-    let mut lines = prose::wrap(&format!("Why? {}", diagnosis.text), "", width);
+    let lead = if diagnosis.possibilities.is_empty() {
+        &diagnosis.text
+    } else {
+        Diagnosis::UNCERTAIN
+    };
+    let mut lines = prose::wrap(&format!("Why? {lead}"), "", width);
+    for cause in &diagnosis.possibilities {
+        lines.extend(prose::wrap(&cause.advice(), "- ", width));
+    }
     if !lab.has_just_failed() {
         lines.insert(
             0,

@@ -1,6 +1,6 @@
 //! The open entry on the Reference page.
 
-use dojo_view::reference::{Article, Body, Command, ErrorEntry};
+use dojo_view::reference::{Article, Body, Cause, Command, ErrorEntry, UNTESTED_ADVICE};
 use yew::prelude::*;
 
 use crate::web::{
@@ -52,11 +52,12 @@ pub fn render(article: &'static Article) -> Html {
 
 fn error(error: &'static ErrorEntry) -> Html {
     let rows = error.causes.iter().map(|cause| {
-        let cells = COLUMNS
-            .into_iter()
-            .zip([&cause.sign, &cause.cause, &cause.fix]);
+        let cells =
+            COLUMNS
+                .into_iter()
+                .zip([marked_up(&cause.sign), marked_up(&cause.cause), fix(cause)]);
         cells
-            .map(|(label, text)| html! { <td data-label={label}>{ marked_up(text) }</td> })
+            .map(|(label, cell)| html! { <td data-label={label}>{ cell }</td> })
             .collect()
     });
     let wordings = error.wordings.iter().map(|wording| {
@@ -81,6 +82,7 @@ fn error(error: &'static ErrorEntry) -> Html {
     html! {
         <>
             { table(&COLUMNS, rows.collect()) }
+            <p class="help">{ UNTESTED_ADVICE }</p>
             if let Some(id) = &error.practice {
                 <p>{ link_button(Variant::Primary, &lesson_hash(id), "Practice this") }</p>
             }
@@ -92,6 +94,17 @@ fn error(error: &'static ErrorEntry) -> Html {
                 <summary>{ "Sources" }</summary>
                 <ul role="list">{ for sources }</ul>
             </details>
+        </>
+    }
+}
+
+fn fix(cause: &Cause) -> Html {
+    html! {
+        <>
+            { marked_up(&cause.fix) }
+            if let Some(caution) = &cause.caution {
+                <p class="lookup-caution"><strong>{ "Caution: " }</strong>{ marked_up(caution) }</p>
+            }
         </>
     }
 }
