@@ -1,6 +1,7 @@
 //! Triggers each simulated cause with real commands, and checks the diagnosis.
 
 mod catalog;
+mod scenarios;
 mod script;
 
 use std::fs;
