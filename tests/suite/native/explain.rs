@@ -26,6 +26,20 @@ fn a_piped_log_is_explained_as_json_despite_invalid_bytes() {
 }
 
 #[test]
+fn advice_comes_with_its_caution_and_says_that_it_is_untested() {
+    let native = NativeEnv::new();
+    let text = run_dojo(&native, &["explain", "error/user-exists"]).stdout;
+    for expected in ["Caution:    An application", "wasn't tested on AWS"] {
+        assert!(text.contains(expected), "{text}");
+    }
+
+    let json = run_dojo(&native, &["explain", "--json", "error/user-exists"]).stdout;
+    let best: serde_json::Value = serde_json::from_str(json.lines().next().unwrap()).unwrap();
+    assert!(best["causes"][0]["caution"].is_string());
+    assert!(best["note"].is_string());
+}
+
+#[test]
 fn no_match_and_endless_input_fail_without_output() {
     for (script, message) in [
         ("hsm-dojo explain --json npm ERR", "No match"),

@@ -149,10 +149,7 @@ pub(super) fn too_few_quorum_keys(failure: &Failure, cluster: &Cluster) -> Optio
         _ => return None,
     };
     let is_short = |hsm: &Hsm| {
-        let officers = hsm
-            .users()
-            .into_iter()
-            .filter(|it| it.user_type().is_officer());
+        let officers = hsm.users().iter().filter(|it| it.user_type().is_officer());
         officers.filter(|it| it.has_quorum_key()).count() < hsm.m_value(service) as usize
     };
     hsms(cluster)
