@@ -10,7 +10,7 @@ use dojo_lab::{course::Achievement, lab::GoalResult};
 
 use super::{
     AttemptEntry, CheckedResult, ClassReport, ExamEnd, GradeOverride, Warning, WarningKind,
-    lesson_record, remarks::warnings_in,
+    exam_warnings, lesson_record, remarks::warnings_in,
 };
 
 /// One learner's grade for one exercise. Only a verified result that isn't a copy has a score, a
@@ -180,6 +180,7 @@ pub fn grades(results: &[CheckedResult]) -> Vec<Grade> {
         })
         .collect();
     lesson_record::combine(results, &mut grades);
+    exam_warnings::add(results, &mut grades);
     grades
 }
 
@@ -231,12 +232,6 @@ fn grade(index: usize, checked: &CheckedResult, cohort: &Cohort<'_>) -> Grade {
             .map(|message| Warning::new(WarningKind::SideEffect, message)),
     );
     warnings.extend(extra_time(checked, cohort));
-    if !cohort.time_limits.is_empty() && time_limit(checked).is_none() {
-        warnings.push(Warning::new(
-            WarningKind::NotAnExam,
-            "This is a practice result, but other learners took the exercise as an exam.",
-        ));
-    }
     warnings.extend(compare(checked, classmates, outcome));
     warnings.sort_by_key(|warning| warning.kind);
 

@@ -12,6 +12,7 @@ mod checksum;
 mod claim;
 mod class;
 mod course;
+mod exam_warnings;
 mod file;
 mod grade;
 mod grade_override;
@@ -29,8 +30,8 @@ pub use checksum::with_checksum;
 pub use claim::{Claim, ClaimIds, Mistake};
 pub use class::{CheckedResult, ClassReport, CommonMistake, LearnerRow};
 pub use course::{
-    CourseReport, CourseResult, CourseRow, LessonGrade, MissedQuestion, Submissions,
-    course_gradebook_csv,
+    CourseReport, CourseResult, CourseRow, LessonGrade, LessonVersion, MissedQuestion, ScoreSource,
+    Submissions, course_gradebook_csv,
 };
 pub use dojo_lab::lab::ReplayRunner;
 #[cfg(not(target_arch = "wasm32"))]

@@ -29,13 +29,14 @@ pub enum WarningKind {
     SideEffect,
     /// The learner's exam had a longer time limit than most of the class's.
     ExtraTime,
-    /// The learner only practiced an exercise that others took as an exam.
+    /// The learner only practiced an exercise that others took as an exam, in any of its versions,
+    /// or didn't submit the exam that was assigned.
     NotAnExam,
     /// The learner practiced the exercise before taking it as an exam.
     PracticedBefore,
     /// The learner practiced the exercise while the exam was running.
     PracticedDuring,
-    /// The learner took the exam again.
+    /// The learner took the exam again, in the same version of the lesson or another one.
     Retake,
     /// The learner continued the exam in two places.
     SecondTab,

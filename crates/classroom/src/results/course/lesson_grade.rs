@@ -4,7 +4,10 @@ use std::cmp::Reverse;
 
 use dojo_lab::course::Achievement;
 
-use crate::results::{AttemptEntry, CheckedResult, Grade, GradeOutcome, WarningKind};
+use super::{LessonVersion, ScoreSource, exam_rules::ExamRules};
+use crate::results::{
+    AttemptEntry, CheckedResult, Grade, GradeOutcome, GradeOverride, WarningKind,
+};
 
 /// How a learner did in a lesson, across its hosts and its guided, unaided, and exam attempts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,6 +18,7 @@ pub struct LessonGrade {
     /// A better achievement that the learner's browser reports without a recording to confirm it.
     pub unverified: Option<Achievement>,
     /// The index of the result that decides the points: the first exam, or else the best practice.
+    /// If the assigned exam is missing, this result earns points only through an override.
     pub result: Option<usize>,
     /// The outcome of the result that decides the points.
     pub outcome: Option<GradeOutcome>,
@@ -24,17 +28,25 @@ pub struct LessonGrade {
     pub is_exam: bool,
     /// The warnings on any of the lesson's results, most serious first.
     pub warnings: Vec<WarningKind>,
+    /// The kind of work that decides the points, or `None` if there's no result or assigned exam.
+    pub source: Option<ScoreSource>,
+    /// The version that the points come from, or `None` if there's no result or the assigned exam
+    /// is missing.
+    pub version: Option<LessonVersion>,
+    /// The instructor's own grade, if it decides the points.
+    pub grade_override: Option<GradeOverride>,
 }
 
 impl LessonGrade {
     pub(super) fn new(
+        rules: &ExamRules,
         results: &[CheckedResult],
         grades: &[&Grade],
         reported: Option<Achievement>,
     ) -> Self {
         let exams = grades.iter().filter_map(|grade| {
-            let attempt = results[grade.index].result.graded()?;
-            attempt.start.exam.map(|_| (&attempt.began, grade))
+            let exam = rules.eligible_exam(&results[grade.index].result)?;
+            Some((&exam.began, grade))
         });
         // ISO 8601 timestamps in UTC sort chronologically as strings.
         let first_exam = exams.min_by_key(|(began, grade)| (*began, grade.outcome));
@@ -54,20 +66,26 @@ impl LessonGrade {
             .iter()
             .filter_map(|grade| grade.best_achievement)
             .max();
-        let mut warnings: Vec<_> = grades
-            .iter()
-            .flat_map(|grade| grade.warning_kinds())
-            .collect();
-        warnings.sort();
-        warnings.dedup();
+        let source = rules.source(first_exam.is_some(), deciding.is_some());
+        let is_missing = source == Some(ScoreSource::MissingExam);
+        let grade_override = deciding.and_then(|grade| grade.grade_override.clone());
         let mut lesson = Self {
             achievement,
             unverified: None,
             result: deciding.map(|grade| grade.index),
             outcome: deciding.map(|grade| grade.outcome),
-            percent: deciding.and_then(|grade| percent(results, grade)),
+            percent: if is_missing && grade_override.is_none() {
+                Some(0)
+            } else {
+                deciding.and_then(|grade| percent(results, grade))
+            },
             is_exam: first_exam.is_some(),
-            warnings,
+            warnings: rules.warnings(source, results, grades),
+            source,
+            version: deciding
+                .filter(|_| !is_missing)
+                .and_then(|grade| rules.version_of(&results[grade.index].result)),
+            grade_override,
         };
         if reported > achievement && !lesson.is_disputed() {
             lesson.unverified = reported;
@@ -112,6 +130,19 @@ impl LessonGrade {
     pub fn score_label(&self) -> Option<String> {
         let prefix = if self.is_exam { "Exam: " } else { "" };
         Some(format!("{prefix}{}%", self.percent?))
+    }
+
+    /// Describes where the points come from, as in `Guided practice`, `Assigned exam missing`, or
+    /// `Unaided exam (overridden)`.
+    pub fn source_label(&self) -> Option<String> {
+        let mut label = match self.source? {
+            ScoreSource::MissingExam => "Assigned exam missing".to_owned(),
+            _ => self.version?.attempt_label(self.is_exam),
+        };
+        if self.grade_override.is_some() {
+            label += " (overridden)";
+        }
+        Some(label)
     }
 }
 

@@ -4,14 +4,19 @@
 //! [`Submissions`] collects files of both kinds, and a [`CourseReport`] arranges their grades by
 //! learner and lesson.
 
+mod exam_rules;
 mod file;
 mod gradebook;
 mod lesson_grade;
+mod lesson_version;
 mod report;
+mod score_source;
 mod submissions;
 
 pub use file::CourseResult;
 pub use gradebook::course_gradebook_csv;
 pub use lesson_grade::LessonGrade;
+pub use lesson_version::LessonVersion;
 pub use report::{CourseReport, CourseRow, MissedQuestion};
+pub use score_source::ScoreSource;
 pub use submissions::Submissions;

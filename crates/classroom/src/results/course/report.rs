@@ -5,8 +5,9 @@ use std::{cmp::Reverse, collections::BTreeMap};
 use dojo_lab::course::{COURSES, Course, CourseLesson};
 
 use super::{
-    LessonGrade, Submissions,
-    submissions::{CourseFile, Source, all_versions, lab_keys},
+    LessonGrade, LessonVersion, Submissions,
+    exam_rules::ExamRules,
+    submissions::{CourseFile, Source, lab_keys},
 };
 use crate::results::{CheckedResult, Grade};
 
@@ -118,6 +119,11 @@ impl CourseReport {
     ) -> Self {
         let results = &submissions.results;
         let lessons: Vec<_> = course.lessons().into_iter().map(shared_title).collect();
+        let rules: Vec<_> = course
+            .lessons()
+            .into_iter()
+            .map(|lesson| ExamRules::new(lesson, submissions))
+            .collect();
         let mut rows = Vec::new();
         let mut questions = Questions::new();
         for namesakes in group_by_learner(work_by_file(course, submissions), results).values() {
@@ -131,7 +137,7 @@ impl CourseReport {
                         .map(|source| source.file.to_owned())
                         .collect(),
                     lessons: (0..lessons.len())
-                        .map(|lesson| work.grade(lesson, results, grades))
+                        .map(|lesson| work.grade(lesson, &rules[lesson], results, grades))
                         .collect(),
                     answered: 0,
                     correct: 0,
@@ -157,6 +163,7 @@ impl<'a> Work<'a> {
     fn grade(
         &self,
         lesson: usize,
+        rules: &ExamRules,
         results: &[CheckedResult],
         grades: &BTreeMap<usize, &Grade>,
     ) -> LessonGrade {
@@ -170,7 +177,7 @@ impl<'a> Work<'a> {
             .course_files
             .iter()
             .filter_map(|file| file.progress[lesson].achievement);
-        LessonGrade::new(results, &grades, reported.max())
+        LessonGrade::new(rules, results, &grades, reported.max())
     }
 
     /// Counts each question once. It's missed if the first answer in any version was wrong.
@@ -223,7 +230,7 @@ fn work_by_file<'a>(
 ) -> BTreeMap<Source<'a>, Work<'a>> {
     let mut positions = BTreeMap::new();
     for (position, lesson) in course.lessons().into_iter().enumerate() {
-        positions.extend(all_versions(lesson).map(|entry| (entry.id, position)));
+        positions.extend(LessonVersion::all(lesson).map(|version| (version.id(), position)));
     }
 
     let mut files: BTreeMap<_, Work<'_>> = BTreeMap::new();

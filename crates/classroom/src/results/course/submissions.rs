@@ -6,11 +6,14 @@ use std::{
 };
 
 use dojo_base::text::escape_control;
-use dojo_lab::course::{Achievement, Course, CourseLesson, Entry, Exercise, Lesson};
+use dojo_lab::course::{Achievement, Course, Exercise, Lesson};
 use dojo_view::view;
 
-use super::CourseResult;
-use crate::results::{CheckedResult, ClassReport, ParsedResult, ReplayRunner, ResultFile, check};
+use super::{CourseResult, LessonVersion};
+use crate::results::{
+    CheckedResult, ClassReport, ParsedResult, ReplayRunner, ResultFile, check,
+    exam_warnings::graded_exam,
+};
 
 /// The contents of any number of files, after verification.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -18,6 +21,7 @@ pub struct Submissions {
     /// Every result, including those that are embedded in course results.
     pub results: Vec<CheckedResult>,
     pub(super) courses: Vec<CourseFile>,
+    assigned_exams: BTreeSet<&'static str>,
 }
 
 /// What a course result contains besides its results.
@@ -90,11 +94,6 @@ pub(super) fn lab_keys(checked: &CheckedResult) -> impl Iterator<Item = LabKey<'
         .map(|attempt| (name.to_lowercase(), exercise.as_str(), attempt.start.seed))
 }
 
-/// Iterates over a lesson's guided and unaided versions on every host.
-pub(super) fn all_versions(lesson: CourseLesson) -> impl Iterator<Item = &'static Entry> {
-    lesson.versions().flat_map(Entry::with_unaided)
-}
-
 impl Submissions {
     /// Reads a result or a course result and replays its attempts. `load` supplies the lessons.
     ///
@@ -159,10 +158,35 @@ impl Submissions {
         self.results.is_empty() && self.courses.is_empty()
     }
 
-    /// Adds the files in `other`.
+    /// Records whether the instructor assigned `version` as an exam. If a lesson has any assigned
+    /// exams, a [`CourseReport`](super::CourseReport) takes its score only from those.
+    pub fn set_assigned_exam(&mut self, version: LessonVersion, is_assigned: bool) {
+        if is_assigned {
+            self.assigned_exams.insert(version.id());
+        } else {
+            self.assigned_exams.remove(version.id());
+        }
+    }
+
+    /// Returns `true` if the instructor [assigned](Self::set_assigned_exam) `version` as an exam.
+    pub fn is_assigned_exam(&self, version: LessonVersion) -> bool {
+        self.assigned_exams.contains(version.id())
+    }
+
+    /// Returns `true` if anyone submitted a verified exam for `version`.
+    pub fn has_exam(&self, version: LessonVersion) -> bool {
+        self.results.iter().any(|checked| {
+            checked.result.exercise == version.id()
+                && checked.is_verified()
+                && graded_exam(&checked.result).is_some()
+        })
+    }
+
+    /// Adds the files and the assigned exams in `other`.
     pub fn append(&mut self, other: Self) {
         self.results.extend(other.results);
         self.courses.extend(other.courses);
+        self.assigned_exams.extend(other.assigned_exams);
     }
 
     /// Drops any file that was added again with the same name and contents.
@@ -276,7 +300,7 @@ async fn course_file(
     let mut progress = Vec::new();
     for lesson in course.lessons() {
         let mut combined = LessonProgress::default();
-        for entry in all_versions(lesson) {
+        for entry in LessonVersion::all(lesson).map(LessonVersion::entry) {
             let Some(reported) = contents.progress.get(entry.id) else {
                 continue;
             };
