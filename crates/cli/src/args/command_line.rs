@@ -72,7 +72,7 @@ fn clap_arg(flag: &Flag) -> Arg {
         .long(flag.name)
         .short(flag.short())
         .help(flag.summary());
-    let arg = if matches!(flag.name, "subnets" | "allow-host" | "set") {
+    let arg = if matches!(flag.name, "subnets" | "allow-host" | "set" | "exam") {
         arg.action(ArgAction::Append)
     } else {
         arg
@@ -220,6 +220,9 @@ fn parse_subcommand(
         cluster_id: init.cluster_id.clone(),
         csv: is_set(matches, "csv"),
         gradebook: is_set(matches, "gradebook"),
+        exams: raw_values(matches, "exam")
+            .map(|id| lookup::exam(&id.to_string_lossy()))
+            .collect::<Result<_, _>>()?,
         fail_on: parse_value(matches, "fail-on", lookup::failing_status)?,
         aws: is_set(matches, "aws"),
         init,

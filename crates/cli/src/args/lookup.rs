@@ -1,12 +1,13 @@
 //! Looks up presets, lessons, operating systems, and HSMs by the names that users type. Each error
 //! lists the valid values.
 
+use dojo_classroom::results::LessonVersion;
 use dojo_cluster::{
     cloud::{Cluster, ClusterState},
     kmu::Wording,
     service::ClusterIndex,
 };
-use dojo_lab::course::{self, Exercise, drill::Level};
+use dojo_lab::course::{self, COURSES, Course, Exercise, drill::Level};
 use dojo_lesson::ReviewStatus;
 use dojo_world::host::{Flavour, Preset, World};
 
@@ -34,6 +35,26 @@ pub(crate) fn unaided(exercise: Option<Exercise>) -> Result<Exercise, Failure> {
             exercise.id()
         ))),
     }
+}
+
+/// Finds the version of a course lesson that `--exam` names.
+pub(crate) fn exam(id: &str) -> Result<LessonVersion, Failure> {
+    let versions = || {
+        let lessons = COURSES.iter().flat_map(Course::lessons);
+        lessons.flat_map(LessonVersion::all)
+    };
+    versions().find(|it| it.id() == id).ok_or_else(|| {
+        let ids: Vec<_> = versions().map(LessonVersion::id).collect();
+        Failure::Usage(if Exercise::find(id).is_some() {
+            format!("--exam applies only to course grades, and {id} isn't part of a course.")
+        } else {
+            format!(
+                "--exam: no course has a lesson with the ID {id:?}.{} Use the ID in the exam's \
+                 link, between '#/lesson/' and '?exam='.",
+                suggestion(id, &ids)
+            )
+        })
+    })
 }
 
 pub(crate) fn level(name: &str) -> Result<Level, Failure> {

@@ -9,6 +9,7 @@
 use std::{ffi::OsString, net::IpAddr, path::PathBuf};
 
 use clap_complete::Shell;
+use dojo_classroom::results::LessonVersion;
 use dojo_cluster::{aws_cli, cloudhsm_cli, cmu, kmu};
 use dojo_lab::course::{Exercise, drill::Level};
 use dojo_lesson::ReviewStatus;
@@ -215,7 +216,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 36] = [
+pub(crate) const FLAGS: [Flag; 37] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -428,6 +429,13 @@ pub(crate) const FLAGS: [Flag; 36] = [
         "Print the course gradebook as CSV, with one row for each learner",
     ),
     flag(
+        "exam",
+        Value::Text("ID"),
+        Scope::Only(&[Some(Subcommand::Verify)]),
+        "Name an exercise that you assigned as an exam. In course grades, only that exam earns \
+         points for its lesson. You can repeat the option",
+    ),
+    flag(
         "generate",
         Value::Choice("FORMAT", generate_format_names),
         TOP_LEVEL,
@@ -467,6 +475,8 @@ pub(crate) struct CommandArgs {
     pub json: bool,
     pub csv: bool,
     pub gradebook: bool,
+    /// The exercises that the instructor assigned as exams.
+    pub exams: Vec<LessonVersion>,
     /// The least serious finding that makes `review` fail.
     pub fail_on: Option<ReviewStatus>,
     pub cluster_id: Option<String>,
@@ -614,7 +624,7 @@ impl Subcommand {
             Self::Review => "hsm-dojo review FILE [--json] [--fail-on STATUS]",
             Self::Certificate => "hsm-dojo certificate FILE",
             Self::Explain => "hsm-dojo explain [TEXT] [--json]",
-            Self::Verify => "hsm-dojo verify FILE... [--json | --csv | --gradebook]",
+            Self::Verify => "hsm-dojo verify FILE... [--json | --csv | --gradebook] [--exam ID]...",
             Self::Lesson => {
                 "hsm-dojo lesson check FILE... | template [TOOL] | schema | answers DRILL..."
             }

@@ -22,6 +22,7 @@ pub(super) fn lines(report: &CourseReport) -> Vec<String> {
         for (title, lesson) in report.lessons.iter().zip(&row.lessons) {
             let mut parts = vec![lesson.label()];
             parts.extend(lesson.score_label());
+            parts.extend(lesson.source_label());
             parts.extend(lesson.warnings.iter().map(|kind| kind.label().to_owned()));
             lines.push(format!("    {title:width$}  {}", parts.join("; ")));
         }

@@ -8,7 +8,7 @@ use dojo_base::{
     text::{escape_bidi, escape_control},
 };
 use dojo_classroom::results::{
-    self, CheckedResult, ClassReport, CourseReport, ExamEnd, Grade, Submissions,
+    self, CheckedResult, ClassReport, CourseReport, ExamEnd, Grade, LessonVersion, Submissions,
 };
 use dojo_view::view;
 use serde_json::{Value, json};
@@ -33,6 +33,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         json,
         csv,
         gradebook,
+        exams,
         ..
     } = command_args;
     if operands.is_empty() {
@@ -46,8 +47,16 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
             Subcommand::Verify.usage_error("--gradebook can't be used with --json or --csv")
         );
     }
+    if !exams.is_empty() && (json || csv) {
+        return Err(Subcommand::Verify.usage_error(
+            "--exam applies only to course grades, so it can't be used with --json or --csv",
+        ));
+    }
 
     let mut submissions = Submissions::default();
+    for &exam in &exams {
+        submissions.set_assigned_exam(exam, true);
+    }
     let mut has_unreadable_file = false;
     for path in operands.iter().map(Path::new) {
         let file = path.display().to_string();
@@ -71,6 +80,9 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let reports = &submissions.results;
     let grades = results::grades(reports);
     let courses = CourseReport::all(&submissions, &grades);
+    if !check_exams(&exams, &submissions, &courses) {
+        return Ok(EXIT_FAILED);
+    }
     // A file that duplicates another one has no grade.
     let grades: BTreeMap<_, _> = grades.iter().map(|grade| (grade.index, grade)).collect();
     let graded_reports = reports
@@ -111,6 +123,33 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     } else {
         EXIT_UNVERIFIED
     })
+}
+
+/// Prints a notice about any `--exam` that looks like a mistake. Returns `false` if one of them
+/// isn't part of any of the `courses`.
+fn check_exams(
+    exams: &[LessonVersion],
+    submissions: &Submissions,
+    courses: &[CourseReport],
+) -> bool {
+    for &exam in exams {
+        let id = exam.id();
+        let mut lessons = courses.iter().flat_map(|report| report.course.lessons());
+        if !lessons.any(|lesson| LessonVersion::all(lesson).any(|version| version == exam)) {
+            screen::print_notice(&format!(
+                "--exam {id} needs a course result that covers that lesson. Check the ID and the \
+                 files."
+            ));
+            return false;
+        }
+        if !submissions.has_exam(exam) {
+            screen::print_notice(&format!(
+                "No one submitted a verified exam for {id}. Check that it's the version you \
+                 assigned."
+            ));
+        }
+    }
+    true
 }
 
 /// Names the files that are duplicates or weren't verified, on standard error.

@@ -184,14 +184,22 @@ pub(super) fn description(command: Subcommand) -> Page {
 }
 
 fn verify_description() -> Page {
-    vec![Block::text(
-        "Verify result files that learners saved with 'Save result' in the web app. For each \
+    vec![
+        Block::text(
+            "Verify result files that learners saved with 'Save result' in the web app. For each \
          attempt at a lesson or drill, the command replays the learner's recorded input and \
          confirms that it produces the result stated in the file. If a file was edited, the \
          output shows which part was changed. Verification can't tell you who typed the \
          commands or whether they had help. For course results, the output also has each \
          learner's grade in each lesson and the most missed questions.",
-    )]
+        ),
+        Block::text(
+            "A lesson's score comes from the learner's first exam in any version of the lesson, or \
+         else from their best practice result. If you assigned an exam, name it with --exam, as \
+         in '--exam users-cloudhsm-cli-unaided'. A learner who didn't submit that exam gets 0% \
+         for the lesson. To accept both Linux and Windows, name both versions.",
+        ),
+    ]
 }
 
 fn rehearse_description() -> Page {
