@@ -77,6 +77,43 @@ async fn course_results_fill_one_table_and_gradebook() {
 }
 
 #[wasm_bindgen_test]
+async fn an_assigned_exam_decides_the_score_until_the_results_are_cleared() {
+    const EXAM: &str = "input[value=activate-linux-unaided]";
+    const CELL: &str = ".course-grades tbody td:nth-of-type(2)";
+    let files = [("a.json", include_str!("../samples/course_result_1.json"))];
+    let mut page = TestPage::fresh("#/instructors/results").await;
+    choose_files(&page, &files);
+    page.provide_certificates(certificates()).await;
+    wait_for_text(&page, "100%Guided practice on Linux").await;
+
+    page.click_element(EXAM).await;
+    assert_contains(&page.text(CELL), "Completed0%Assigned exam missing");
+    let gradebook = download(&page, "Export gradebook").await;
+    assert_contains(&gradebook, r#""a.json","missing-exam","","""#);
+    page.click_element(EXAM).await;
+    assert_contains(&page.text(CELL), "100%");
+
+    page.click_element(EXAM).await;
+    page.click_element(&format!("{CELL} a")).await;
+    wait_for_text(&page, "All learners").await;
+    fill_field(&page, "Points", "1").await;
+    fill_field(&page, "Reason", "Oral exam").await;
+    page.click("Apply override").await;
+    page.click("All learners").await;
+    wait_for_text(&page, "Assigned exam missing (overridden)").await;
+    assert!(page.find(&format!("{EXAM}:checked")).is_some());
+
+    page.click("Clear all").await;
+    page.click("Clear results").await;
+    wait_for_text(&page, "Explore a sample class").await;
+    choose_files(&page, &files);
+    wait_for_text(&page, "Guided practice on Linux (overridden)").await;
+    page.click("Clear all").await;
+    page.click("Clear results").await;
+    page.close().await;
+}
+
+#[wasm_bindgen_test]
 async fn class_results_are_verified_and_shown_but_not_stored() {
     let ann = result_file_for("<img src=x>", &["ls", "frobnicate"]).await;
     let bob = result_file_for("=Bob", &["frobnicate"]).await;

@@ -5,9 +5,11 @@ use std::rc::Rc;
 use dojo_base::text::escape_control;
 use yew::prelude::*;
 
-use super::{details_hash, files::Class};
+use super::{assigned_exams, details_hash, files::Class};
 use crate::{
-    results::{self, CourseReport, CourseRow, LessonGrade, MissedQuestion, WarningKind},
+    results::{
+        self, CourseReport, CourseRow, LessonGrade, MissedQuestion, ScoreSource, WarningKind,
+    },
     web::{
         browser,
         elements::{group, primary_button, text_element, text_node},
@@ -18,9 +20,10 @@ use crate::{
 /// How many missed questions are shown initially. The rest are collapsed.
 const VISIBLE_QUESTIONS: usize = 5;
 
-const LEGEND: &str = "Each lesson shows the learner's best achievement. The first exam decides the \
-    score, or the best practice result if there's no exam. Watched lessons don't count as \
-    completed. Unverified progress has no recording to confirm it and earns no points.";
+const LEGEND: &str = "Each lesson shows the learner's best achievement. The score comes from the \
+    exam that you assigned. If you didn't choose one, it comes from the learner's first exam, or \
+    else their best practice result. Watched lessons don't count as completed. Unverified \
+    progress has no recording to confirm it and earns no points.";
 
 pub fn reports(class: &Rc<Class>) -> Html {
     let on_export = {
@@ -39,6 +42,7 @@ pub fn reports(class: &Rc<Class>) -> Html {
                         { primary_button("Export gradebook", on_export.clone()) }
                     </div>
                 </div>
+                { assigned_exams::chooser(&class.files, report) }
                 { table(class, report) }
                 <p class="small-print">{ LEGEND }</p>
                 { missed_questions(report) }
@@ -95,8 +99,22 @@ fn cell(class: &Class, lesson: &LessonGrade) -> Html {
             .score_label()
             .map(|score| text_element("div", "", &score)),
     );
-    // The label already covers a result that wasn't verified.
-    let is_labeled = |kind| kind == WarningKind::NotVerified && lesson.percent.is_none();
+    let is_missing = lesson.source == Some(ScoreSource::MissingExam);
+    children.extend(lesson.source_label().map(|label| {
+        if lesson.grade_override.is_some() {
+            html! { <Badge {label} tone={Tone::Info} /> }
+        } else if is_missing {
+            html! { <Badge {label} tone={Tone::Warning} /> }
+        } else {
+            text_element("div", "muted", &label)
+        }
+    }));
+    // The labels already cover a result that wasn't verified and a missing exam.
+    let is_labeled = |kind| match kind {
+        WarningKind::NotVerified => lesson.percent.is_none(),
+        WarningKind::NotAnExam => is_missing,
+        _ => false,
+    };
     let warnings = lesson.warnings.iter().copied();
     children.extend(warnings.filter(|kind| !is_labeled(*kind)).map(warning));
     group(

@@ -14,7 +14,8 @@ use yew::{platform::spawn_local, prelude::*};
 use crate::{
     course::{Exercise, Lesson},
     results::{
-        self, ClassReport, CourseReport, ExerciseSummary, GradeOverride, ResultFile, Submissions,
+        self, ClassReport, CourseReport, ExerciseSummary, GradeOverride, LessonVersion, ResultFile,
+        Submissions,
     },
     web::{browser, network, storage, teaching::runner::BrowserRunner},
 };
@@ -179,6 +180,16 @@ pub fn set_override(index: usize, grade: Option<GradeOverride>) {
     }
     files.results[index].grade_override = grade;
     update(|store| {
+        store.class = Rc::new(Class::new(files, class.errors.clone(), class.is_sample));
+    });
+}
+
+/// Records whether the instructor assigned `version` as an exam, and grades the class again.
+pub fn set_assigned_exam(version: LessonVersion, is_assigned: bool) {
+    update(|store| {
+        let class = &store.class;
+        let mut files = class.files.clone();
+        files.set_assigned_exam(version, is_assigned);
         store.class = Rc::new(Class::new(files, class.errors.clone(), class.is_sample));
     });
 }

@@ -1,6 +1,7 @@
 //! The "Class results" page, which verifies result files by replaying them and shows the grades for
 //! each course and for one exercise at a time.
 
+mod assigned_exams;
 mod course;
 mod details;
 mod files;
