@@ -114,7 +114,7 @@ pub(super) fn private_subnets(account: &Account, cluster: &Cluster) -> Finding {
 }
 
 pub(super) fn two_zones(account: &Account, cluster: &Cluster) -> Finding {
-    const RISK: &str = "If one HSM or its Availability Zone fails, your applications can't use \
+    const RISK: &str = "If that Availability Zone fails, your applications can't use \
         their keys, and any key created since the last backup may be lost.";
 
     let Some(record) = live_record(account, cluster) else {
