@@ -137,14 +137,14 @@ fn existing_problems_count() {
 
 #[test]
 fn client_that_cannot_be_tested_does_not_pass() {
-    for command in ["sudo rm", "echo { | sudo tee"] {
+    for (command, headline) in [
+        ("sudo rm", "couldn't check everything"),
+        ("echo { | sudo tee", "isn't ready"),
+    ] {
         let mut terminal = Terminal::before("tear-down", "inventory");
         terminal.play(&[format!("{command} /opt/cloudhsm/etc/cloudhsm-cli.cfg")]);
         assert_eq!(finding(&terminal).status, ReviewStatus::NotApplicable);
-        assert_contains(
-            Review::of(terminal.lab.world()).headline(),
-            "couldn't check everything",
-        );
+        assert_contains(Review::of(terminal.lab.world()).headline(), headline);
     }
 }
 
