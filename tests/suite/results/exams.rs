@@ -123,7 +123,7 @@ fn drill_exam_is_graded_on_the_final_state_alone() {
         "server 0",
         "deleteUser CU old_app",
     ];
-    let extra_user = ["exit", "createUser CU eve password1", "y"];
+    let extra_user = ["exit", "createUser CU eve Own-Passw0rd", "y"];
     let deletion = ["exit", "deleteUser CU payroll"];
     let open_prompt = &extra_user[..2];
     for (lines, after, score, warnings) in [
