@@ -1,6 +1,6 @@
 //! Explains the latest command's error, or offers to.
 
-use dojo_view::reference::Diagnosis;
+use dojo_view::reference::{Cause, Diagnosis};
 use yew::prelude::*;
 
 use crate::{
@@ -76,12 +76,12 @@ fn Why(WhyProps { handle }: &WhyProps) -> Html {
     let href = addresses::reference_hash(&format!("error/{}", diagnosis.entry.id));
     let more = html! { <a {href}>{ "More about this error" }</a> };
     let body = if diagnosis.possibilities.is_empty() {
-        html! { <p><strong>{ "Why? " }</strong>{ marked_up(&diagnosis.text) }{ " " }{ more }</p> }
+        html! { <p><strong>{ "Why? " }</strong>{ advice(diagnosis.cause) }{ " " }{ more }</p> }
     } else {
         let items = diagnosis
             .possibilities
             .iter()
-            .map(|cause| html! { <li>{ marked_up(&cause.advice()) }</li> });
+            .map(|cause| html! { <li>{ advice(cause) }</li> });
         html! {
             <>
                 <p><strong>{ "Why? " }</strong>{ Diagnosis::UNCERTAIN }</p>
@@ -91,4 +91,15 @@ fn Why(WhyProps { handle }: &WhyProps) -> Html {
         }
     };
     html! { <Callout tone={Tone::Info} class="note why" {actions}>{ body }</Callout> }
+}
+
+fn advice(cause: &Cause) -> Html {
+    html! {
+        <>
+            { marked_up(&format!("{} {}", cause.cause, cause.fix)) }
+            if let Some(caution) = &cause.caution {
+                <strong>{ " Caution: " }</strong>{ marked_up(caution) }
+            }
+        </>
+    }
 }

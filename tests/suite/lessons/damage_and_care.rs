@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use dojo_world::review::Review;
 use hsm_dojo::{
     authoring::{self, Draft, TaskCriterion},
     host::{MachineId, Preset},
@@ -98,6 +99,36 @@ fn private_key_that_moved_to_the_local_computer_is_not_lost() {
     assert_eq!(terminal.lab.damage(), []);
     terminal.play(&["exit", "rm moved.key"]);
     assert_eq!(damage(&terminal), ["client-ca-key original"]);
+}
+
+#[test]
+fn replacing_a_clients_files_after_enforcement_is_not_an_outage_but_closing_its_port_is() {
+    let mut terminal = connected("mutual-tls-unaided");
+    let mut solution = terminal.lab.lesson().unwrap().steps[0].solution.clone();
+    solution.retain(|line| line != "^done");
+    terminal.play(&solution);
+    terminal.play(&[
+        "mkdir saved; sudo cp /opt/cloudhsm/etc/cloudhsm-pkcs11.cfg saved",
+        "sudo rm /opt/cloudhsm/etc/cloudhsm-pkcs11.cfg",
+    ]);
+    assert_eq!(damage(&terminal), ["application pkcs11"]);
+    terminal.play(&["sudo cp saved/* /opt/cloudhsm/etc"]);
+    assert_eq!(terminal.lab.damage(), []);
+
+    terminal.play(&[
+        "aws ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d --groups sg-1a7d3e58",
+    ]);
+    assert_contains(&feedback(&terminal.lab, true), "forbids an outage");
+}
+
+#[test]
+fn ending_says_when_a_cluster_is_only_unfinished() {
+    for (password, is_expected) in [("Own-Passw0rd", true), ("co12345", false)] {
+        let mut terminal = Terminal::before("activate-linux", "change-password");
+        terminal.play(&[&format!("changePswd PRECO admin {password}"), "y", "quit"]);
+        let conclusion = view::review_conclusion(&terminal.lab, &Review::of(terminal.lab.world()));
+        assert_eq!(conclusion.contains("expected"), is_expected, "{conclusion}");
+    }
 }
 
 #[test]

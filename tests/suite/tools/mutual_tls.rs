@@ -18,7 +18,7 @@ pub const CREATE_CERTIFICATES: [&str; 3] = [
     "for n in ca other third; do $new -x509 -days 365 -subj /CN=$n \
      -keyout $n.key -out $n.crt; done",
     "$new -subj /CN=me -keyout me.key -out me.csr; \
-     openssl x509 -req -in me.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out me.crt",
+     openssl x509 -req -days 365 -in me.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out me.crt",
 ];
 
 /// The `configure-cli` options for using the client certificate and key that

@@ -498,8 +498,8 @@ fn debrief(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     }
     lines.extend(summary(lab, width));
     if lab.offers_review() {
-        let headline = Review::of(lab.world()).headline();
-        let offer = format!("{headline}. For details, enter :review.");
+        let conclusion = view::review_conclusion(lab, &Review::of(lab.world()));
+        let offer = format!("{conclusion} For details, enter :review.");
         lines.extend(prose::wrap(&offer, "", width));
     }
     lines.extend(current_tool_notice(lab));

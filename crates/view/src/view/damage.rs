@@ -4,7 +4,10 @@ use dojo_lab::{
     course::{Inline, drill::parse_inline},
     lab::Lab,
 };
-use dojo_world::damage::{Damage, DamageKind};
+use dojo_world::{
+    damage::{Damage, DamageKind},
+    review::{Review, ReviewCheck, ReviewStatus},
+};
 
 /// The damage that a learner has done, and how to take it back.
 #[derive(Clone, Debug, PartialEq)]
@@ -77,4 +80,22 @@ pub fn result_label(lab: &Lab) -> Option<String> {
     } else {
         format!("{label} with damage")
     })
+}
+
+/// Sums up `review` for a lesson's ending, in full sentences. It says when the cluster falls short
+/// only because it isn't finished, so that it doesn't seem to contradict a clean result.
+pub fn review_conclusion(lab: &Lab, review: &Review) -> String {
+    let is_unfinished = |check| matches!(check, ReviewCheck::TwoZones | ReviewCheck::SecondAdmin);
+    let is_expected = !review.is_ready()
+        && lab.announced_damage().is_empty()
+        && review.findings.iter().all(|(check, finding)| {
+            finding.status != ReviewStatus::MustFix
+                || (is_unfinished(*check) && !finding.needs_new_cluster)
+        });
+    let reason = if is_expected {
+        " That's expected until you add admins and HSMs."
+    } else {
+        ""
+    };
+    format!("{}.{reason}", review.headline())
 }

@@ -40,7 +40,7 @@ pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw_audit_log};
 pub use briefing::{LessonCredential, current_tool_version, lesson_credentials};
 pub use code_block::{break_long_commands, input_lines, is_long_line};
 pub use commands::{CommandRow, commands, installed_tools, reference_tools, tool_name};
-pub use damage::{DamageReport, damage_report, result_label};
+pub use damage::{DamageReport, damage_report, result_label, review_conclusion};
 pub use diagram::{ClusterCard, Diagram, Link, MachineCard, Zone, diagram, pending_change};
 pub use dojo_base::text::pluralize;
 pub use dojo_lesson::plain_sentence;

@@ -2,11 +2,15 @@
 
 use std::{collections::BTreeSet, rc::Rc};
 
-use dojo_lesson::{DamageKind, DamageRules, Lesson, Step};
+use dojo_base::{bytes::to_hex, saved};
+use dojo_cluster::client::ConnectError;
+use dojo_lesson::{ClientKind, DamageKind, DamageRules, Lesson, Step};
 use dojo_world::{
     damage::{Comparison, Damage},
-    host::World,
+    host::{World, registry},
+    probe::{Problem, Report},
 };
+use sha2::{Digest, Sha256};
 
 use super::{Baseline, Ledger, needs};
 use crate::course::Scene;
@@ -127,21 +131,37 @@ impl Judge {
         }
     }
 
-    fn find_outage(&self, ledger: &Ledger, world: &World) -> Option<Damage> {
+    fn find_outage(&self, ledger: &mut Ledger, world: &World) -> Option<Damage> {
         let forbidden = |world: &World| {
             let found = self.compare(ledger, world).service();
             found.into_iter().find(|damage| {
                 damage.matches(&rules(&self.lesson).forbidden) && !contains(&ledger.excused, damage)
             })
         };
-        forbidden(world)?;
+        let tls = tls_digest(world);
+        if forbidden(world).is_none() {
+            ledger.working_tls = tls;
+            return None;
+        }
 
         // A running application doesn't read its files again, so editing them cuts it off only if
         // the cluster no longer accepts the original files. A health check that fails meanwhile is
         // a test, not an outage.
         let mut unedited = world.clone();
         unedited.instance.clone_from(&self.baseline.world.instance);
-        forbidden(&unedited)
+        let damage = forbidden(&unedited)?;
+
+        // An application that has moved to mutual TLS holds a certificate that's still accepted.
+        let lacks_certificate = |report: &Report| {
+            let rejected = Problem::Connect(ConnectError::ClientCertificateRejected);
+            ClientKind::from(report.component()).to_string() == damage.subject()
+                && report.problem() == Some(&rejected)
+        };
+        let has_moved = tls == ledger.working_tls
+            && registry::probe(&unedited, unedited.cluster.current())
+                .iter()
+                .any(lacks_certificate);
+        (!has_moved).then_some(damage)
     }
 
     /// Protects the results of the steps that were just `completed`, and excuses the damage that
@@ -196,6 +216,12 @@ impl Judge {
             }
         }
     }
+}
+
+fn tls_digest(world: &World) -> String {
+    let nodes = world.cluster.current().nodes().iter();
+    let settings: Vec<_> = nodes.map(|node| node.hsm().mutual_tls()).collect();
+    to_hex(&Sha256::digest(saved::write(&settings))[..6])
 }
 
 fn contains(list: &[Damage], damage: &Damage) -> bool {

@@ -35,6 +35,9 @@ pub(super) struct Ledger {
     /// The first damage that the ticket forbids even temporarily.
     #[serde(skip_serializing_if = "Option::is_none")]
     outage: Option<Damage>,
+    /// A digest of the last mutual TLS settings under which nothing forbidden was damaged.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    working_tls: String,
     /// Whether the last goal is met, so that damage is all that prevents completion.
     #[serde(skip_serializing_if = "saved::is_default")]
     is_blocking: bool,

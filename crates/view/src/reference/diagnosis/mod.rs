@@ -37,7 +37,7 @@ pub struct Diagnosis {
 
 impl Diagnosis {
     /// Introduces the [`possibilities`](Self::possibilities), for a front end that lists them.
-    pub const UNCERTAIN: &str = "The lab can't confirm what went wrong. Possible causes:";
+    pub const UNCERTAIN: &str = "The lab can't confirm the cause. Here's what to check:";
 }
 
 /// Explains the failure in one command's `events`. `scene` is the state right after the command.
