@@ -1,5 +1,6 @@
 //! Tests for result files, result verification, and class reports.
 
+mod added_lessons;
 mod assigned_exams;
 mod class;
 mod common;

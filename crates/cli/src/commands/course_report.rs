@@ -12,7 +12,7 @@ pub(super) fn lines(report: &CourseReport) -> Vec<String> {
             "  {}: {} of {} lessons completed, {}% ({})",
             row.name,
             row.completed(),
-            row.lessons.len(),
+            row.total(),
             row.percent(),
             row.files.join(", ")
         ));

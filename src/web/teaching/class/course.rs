@@ -23,7 +23,8 @@ const VISIBLE_QUESTIONS: usize = 5;
 const LEGEND: &str = "Each lesson shows the learner's best achievement. The score comes from the \
     exam that you assigned. If you didn't choose one, it comes from the learner's first exam, or \
     else their best practice result. Watched lessons don't count as completed. Unverified \
-    progress has no recording to confirm it and earns no points.";
+    progress has no recording to confirm it and earns no points. A lesson marked \
+    \"Added later\" wasn't in the learner's version of the course, so it doesn't affect their score.";
 
 pub fn reports(class: &Rc<Class>) -> Html {
     let on_export = {
@@ -80,7 +81,7 @@ fn row(class: &Class, learner: &CourseRow) -> Html {
                 }
             </th>
             <td>
-                <div>{ format!("{} of {}", learner.completed(), learner.lessons.len()) }</div>
+                <div>{ format!("{} of {}", learner.completed(), learner.total()) }</div>
                 <div class="muted">{ format!("Score: {}%", learner.percent()) }</div>
             </td>
             { for cells }

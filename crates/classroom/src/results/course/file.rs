@@ -6,9 +6,10 @@ use dojo_base::{
     saved::{self, PROGRAM, Value},
     text::escape_control,
 };
-use dojo_lab::course::{Achievement, Course};
+use dojo_lab::course::{Achievement, Course, CourseLesson};
 use serde::{Deserialize, Serialize};
 
+use super::{LessonVersion, original_lessons::is_original};
 use crate::{
     exchange_file::{self, BYTES_MAX, COURSE_RESULT_KIND},
     results::{NAME_MAX, ResultFile, VERSION, checksum, file::clean_name},
@@ -29,6 +30,9 @@ pub struct CourseResult {
     pub(super) name: String,
     pub(super) date: String,
     pub(super) course: String,
+    /// The IDs of the course's lessons when the file was saved. Earlier releases didn't write them.
+    #[serde(default)]
+    lessons: Vec<String>,
     /// Keyed by exercise ID.
     pub(super) progress: BTreeMap<String, ReportedProgress>,
     /// Each one is written with its own checksum, which locates an edit.
@@ -58,6 +62,11 @@ impl CourseResult {
                 .collect(),
             date: date.to_owned(),
             course: course.id.to_owned(),
+            lessons: course
+                .lessons()
+                .iter()
+                .map(|lesson| lesson.linux.id.to_owned())
+                .collect(),
             progress: BTreeMap::new(),
             results: Vec::new(),
         }
@@ -114,6 +123,19 @@ impl CourseResult {
     pub fn file_name(&self) -> String {
         let name = exchange_file::file_stem(&self.name);
         format!("hsm-dojo-course-{name}-{}.json", self.course)
+    }
+
+    /// Returns `true` if the learner's release had `lesson`, which must be in the file's course.
+    ///
+    /// Anyone can recompute the checksum, so the list can only add lessons. Leaving one out has no
+    /// effect if anything else in the file shows that the learner had it.
+    pub(super) fn covers(&self, lesson: CourseLesson) -> bool {
+        let mut attempts = self.results.iter().flat_map(|result| &result.attempts);
+        is_original(lesson)
+            || self.lessons.iter().any(|id| id == lesson.linux.id)
+            || LessonVersion::all(lesson).any(|version| self.progress.contains_key(version.id()))
+            || self.version == VERSION
+            || attempts.any(|attempt| attempt.version.contains(VERSION))
     }
 
     fn write(&self) -> Result<String, saved::Error> {

@@ -1,6 +1,6 @@
 //! Exports course grades as CSV, with one row per learner and course.
 
-use super::{CourseReport, CourseRow, LessonGrade, LessonVersion, ScoreSource};
+use super::{CourseReport, CourseRow, LessonGrade, original_lessons::is_original};
 use crate::results::{WarningKind, spreadsheet};
 
 const FIRST_HEADERS: [&str; 7] = [
@@ -15,64 +15,114 @@ const FIRST_HEADERS: [&str; 7] = [
 
 const SUMMARY_HEADERS: [&str; 2] = ["Warnings", "Files"];
 
-/// The suffixes of each lesson's source columns. These columns come last, because the positions of
-/// the others are stable.
-const SOURCE_SUFFIXES: [&str; 3] = ["source", "exercise", "override"];
+/// One of a lesson's columns.
+struct Field {
+    /// What follows the lesson's title in the header.
+    suffix: &'static str,
+    cell: fn(&LessonGrade) -> Option<String>,
+}
+
+static SCORE_FIELDS: [Field; 2] = [
+    Field {
+        suffix: "",
+        cell: |lesson| Some(lesson.label()),
+    },
+    Field {
+        suffix: " (%)",
+        cell: |lesson| Some(spreadsheet::number(lesson.percent)),
+    },
+];
+
+static SOURCE_FIELDS: [Field; 3] = [
+    Field {
+        suffix: " (source)",
+        cell: |lesson| Some(lesson.source?.name().to_owned()),
+    },
+    Field {
+        suffix: " (exercise)",
+        cell: |lesson| Some(lesson.version?.id().to_owned()),
+    },
+    Field {
+        suffix: " (override)",
+        cell: |lesson| Some(lesson.grade_override.as_ref()?.reason.clone()),
+    },
+];
+
+/// A field of one lesson in one course.
+struct Column<'a> {
+    report: &'a CourseReport,
+    /// The lesson's position in the course.
+    lesson: usize,
+    field: &'static Field,
+}
+
+impl Column<'_> {
+    fn header(&self) -> String {
+        format!("{}{}", self.report.lessons[self.lesson], self.field.suffix)
+    }
+
+    fn cell(&self, report: &CourseReport, row: &CourseRow) -> String {
+        if report.course == self.report.course {
+            (self.field.cell)(&row.lessons[self.lesson]).unwrap_or_default()
+        } else {
+            String::new()
+        }
+    }
+}
 
 /// Formats one gradebook, with a status, a percentage, and the score's source for each lesson. If
 /// there are several courses, a row leaves the other courses' columns empty.
 pub fn course_gradebook_csv(reports: &[CourseReport]) -> String {
-    let titles = || reports.iter().flat_map(|report| &report.lessons);
-    let source_headers: Vec<_> = titles()
-        .flat_map(|title| SOURCE_SUFFIXES.map(|suffix| format!("{title} ({suffix})")))
+    let (before_summary, after_summary) = lesson_columns(reports);
+    let headers: Vec<_> = (FIRST_HEADERS.map(str::to_owned).into_iter())
+        .chain(before_summary.iter().map(Column::header))
+        .chain(SUMMARY_HEADERS.map(str::to_owned))
+        .chain(after_summary.iter().map(Column::header))
         .collect();
-    let lesson_headers: Vec<_> = titles()
-        .flat_map(|&title| [title.to_owned(), format!("{title} (%)")])
-        .collect();
-    let mut headers = FIRST_HEADERS.to_vec();
-    headers.extend(lesson_headers.iter().map(String::as_str));
-    headers.extend(SUMMARY_HEADERS);
-    headers.extend(source_headers.iter().map(String::as_str));
 
     let mut rows = Vec::new();
-    let mut earlier_lessons = 0;
     for report in reports {
         for row in &report.rows {
             let mut cells = vec![row.name.clone(), report.course.title.to_owned()];
             let totals = [
                 row.percent(),
                 row.completed(),
-                row.lessons.len(),
+                row.total(),
                 row.correct,
                 row.answered,
             ];
             cells.extend(totals.map(|total| total.to_string()));
-            cells.resize(FIRST_HEADERS.len() + 2 * earlier_lessons, String::new());
-            for lesson in &row.lessons {
-                cells.extend([lesson.label(), spreadsheet::number(lesson.percent)]);
-            }
-            cells.resize(FIRST_HEADERS.len() + lesson_headers.len(), String::new());
+            cells.extend(before_summary.iter().map(|column| column.cell(report, row)));
             cells.extend([warnings(report, row), row.files.join(" | ")]);
-            cells.resize(
-                cells.len() + SOURCE_SUFFIXES.len() * earlier_lessons,
-                String::new(),
-            );
-            cells.extend(row.lessons.iter().flat_map(source_cells));
-            cells.resize(headers.len(), String::new());
+            cells.extend(after_summary.iter().map(|column| column.cell(report, row)));
             rows.push(cells);
         }
-        earlier_lessons += report.lessons.len();
     }
+    let headers: Vec<_> = headers.iter().map(String::as_str).collect();
     spreadsheet::write(&headers, rows)
 }
 
-fn source_cells(lesson: &LessonGrade) -> [String; SOURCE_SUFFIXES.len()] {
-    [
-        lesson.source.map(ScoreSource::name),
-        lesson.version.map(LessonVersion::id),
-        lesson.grade_override.as_ref().map(|it| it.reason.as_str()),
-    ]
-    .map(|cell| cell.unwrap_or_default().to_owned())
+/// Returns the columns that come before and after [`SUMMARY_HEADERS`]. Scripts depend on the
+/// positions of the original lessons' columns, so a lesson that was added later goes at the end.
+fn lesson_columns(reports: &[CourseReport]) -> (Vec<Column<'_>>, Vec<Column<'_>>) {
+    let (mut scores, mut sources, mut added) = (Vec::new(), Vec::new(), Vec::new());
+    for report in reports {
+        for (lesson, versions) in report.course.lessons().into_iter().enumerate() {
+            let column = |field| Column {
+                report,
+                lesson,
+                field,
+            };
+            if is_original(versions) {
+                scores.extend(SCORE_FIELDS.iter().map(column));
+                sources.extend(SOURCE_FIELDS.iter().map(column));
+            } else {
+                added.extend(SCORE_FIELDS.iter().chain(&SOURCE_FIELDS).map(column));
+            }
+        }
+    }
+    sources.append(&mut added);
+    (scores, sources)
 }
 
 fn warnings(report: &CourseReport, row: &CourseRow) -> String {

@@ -35,6 +35,9 @@ pub struct LessonGrade {
     pub version: Option<LessonVersion>,
     /// The instructor's own grade, if it decides the points.
     pub grade_override: Option<GradeOverride>,
+    /// Whether the lesson counts toward the course percentage. It doesn't if it was added after the
+    /// learner's release, unless they submitted work for it or it has an assigned exam.
+    pub is_counted: bool,
 }
 
 impl LessonGrade {
@@ -43,6 +46,7 @@ impl LessonGrade {
         results: &[CheckedResult],
         grades: &[&Grade],
         reported: Option<Achievement>,
+        is_covered: bool,
     ) -> Self {
         let exams = grades.iter().filter_map(|grade| {
             let exam = rules.eligible_exam(&results[grade.index].result)?;
@@ -86,6 +90,7 @@ impl LessonGrade {
                 .filter(|_| !is_missing)
                 .and_then(|grade| rules.version_of(&results[grade.index].result)),
             grade_override,
+            is_counted: is_covered || source.is_some(),
         };
         if reported > achievement && !lesson.is_disputed() {
             lesson.unverified = reported;
@@ -122,6 +127,7 @@ impl LessonGrade {
                 format!("{recorded}, reported as {reported} (unverified)")
             }
             (None, Some(reported)) => format!("{reported} (unverified)"),
+            (None, None) if !self.is_counted => "Added later".to_owned(),
             (recorded, None) => recorded.unwrap_or("Not started").to_owned(),
         }
     }

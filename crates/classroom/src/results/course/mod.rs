@@ -9,6 +9,7 @@ mod file;
 mod gradebook;
 mod lesson_grade;
 mod lesson_version;
+mod original_lessons;
 mod report;
 mod score_source;
 mod submissions;

@@ -66,14 +66,23 @@ impl CourseRow {
             .count()
     }
 
-    /// Returns the average of the lessons' percentages, rounded down. An ungraded lesson is 0.
+    /// Returns the number of lessons that [count](LessonGrade::is_counted) for this learner.
+    pub fn total(&self) -> usize {
+        self.lessons
+            .iter()
+            .filter(|lesson| lesson.is_counted)
+            .count()
+    }
+
+    /// Returns the average of the counted lessons' percentages, rounded down. An ungraded lesson is
+    /// 0.
     pub fn percent(&self) -> usize {
         let sum: usize = self
             .lessons
             .iter()
             .filter_map(|lesson| lesson.percent)
             .sum();
-        sum / self.lessons.len().max(1)
+        sum / self.total().max(1)
     }
 }
 
@@ -124,6 +133,11 @@ impl CourseReport {
             .into_iter()
             .map(|lesson| ExamRules::new(lesson, submissions))
             .collect();
+        let class_files: Vec<_> = submissions
+            .courses
+            .iter()
+            .filter(|file| file.course == course)
+            .collect();
         let mut rows = Vec::new();
         let mut questions = Questions::new();
         for namesakes in group_by_learner(work_by_file(course, submissions), results).values() {
@@ -137,7 +151,10 @@ impl CourseReport {
                         .map(|source| source.file.to_owned())
                         .collect(),
                     lessons: (0..lessons.len())
-                        .map(|lesson| work.grade(lesson, &rules[lesson], results, grades))
+                        .map(|lesson| {
+                            let is_covered = work.covers(lesson, &class_files);
+                            work.grade(lesson, is_covered, &rules[lesson], results, grades)
+                        })
                         .collect(),
                     answered: 0,
                     correct: 0,
@@ -160,9 +177,21 @@ impl CourseReport {
 }
 
 impl<'a> Work<'a> {
+    /// Returns `true` if the learner's release had the lesson. Results for single lessons don't say,
+    /// so a learner without a course result gets every lesson that a classmate had.
+    fn covers(&self, lesson: usize, class_files: &[&CourseFile]) -> bool {
+        let files = if self.course_files.is_empty() {
+            class_files
+        } else {
+            &self.course_files
+        };
+        files.iter().any(|file| file.covered[lesson])
+    }
+
     fn grade(
         &self,
         lesson: usize,
+        is_covered: bool,
         rules: &ExamRules,
         results: &[CheckedResult],
         grades: &BTreeMap<usize, &Grade>,
@@ -177,7 +206,7 @@ impl<'a> Work<'a> {
             .course_files
             .iter()
             .filter_map(|file| file.progress[lesson].achievement);
-        LessonGrade::new(rules, results, &grades, reported.max())
+        LessonGrade::new(rules, results, &grades, reported.max(), is_covered)
     }
 
     /// Counts each question once. It's missed if the first answer in any version was wrong.

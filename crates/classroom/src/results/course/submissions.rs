@@ -33,6 +33,8 @@ pub(super) struct CourseFile {
     pub course: &'static Course,
     /// One for each lesson in the course.
     pub progress: Vec<LessonProgress>,
+    /// For each lesson in the course, whether the learner's release had it.
+    pub covered: Vec<bool>,
 }
 
 /// The unverified progress in all of a lesson's versions.
@@ -298,7 +300,9 @@ async fn course_file(
         )
     })?;
     let mut progress = Vec::new();
+    let mut covered = Vec::new();
     for lesson in course.lessons() {
+        covered.push(contents.covers(lesson));
         let mut combined = LessonProgress::default();
         for entry in LessonVersion::all(lesson).map(LessonVersion::entry) {
             let Some(reported) = contents.progress.get(entry.id) else {
@@ -322,6 +326,7 @@ async fn course_file(
         date: contents.date.clone(),
         course,
         progress,
+        covered,
     })
 }
 
