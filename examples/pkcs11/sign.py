@@ -17,7 +17,7 @@ def main(library: str, label: str, path: str) -> None:
     token = pkcs11.lib(library).get_token(token_label="hsm1")
     with token.open(rw=True, user_pin=os.environ["CLOUDHSM_PIN"]) as session:
         public, private = session.generate_keypair(
-            pkcs11.KeyType.RSA, 2048, label=label, store=True
+            pkcs11.KeyType.RSA, 2048, id=os.urandom(16), label=label, store=True
         )
         signature = private.sign(
             Path(path).read_bytes(), mechanism=pkcs11.Mechanism.SHA256_RSA_PKCS
