@@ -193,6 +193,16 @@ pub enum Reason {
     LastAnchor,
     SameCertificate,
     TrustedNeedsAdmin,
+
+    // Errors from the OpenSSL engine and provider
+    ModuleConfig,
+    ModuleKeyLabel,
+    ModuleMissing,
+    ModulePin,
+    ModuleQuorum,
+    ReferenceKeyHidden,
+    ReferenceKeyMissing,
+    ReferenceWithoutModule,
 }
 
 impl Reason {

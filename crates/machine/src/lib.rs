@@ -37,6 +37,8 @@
 mod deprecated;
 pub mod files;
 mod kernel;
+#[doc(hidden)]
+pub mod key_module;
 mod programs;
 mod shell;
 mod support;

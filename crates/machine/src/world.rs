@@ -50,6 +50,12 @@ pub trait World: Any {
         false
     }
 
+    /// Returns the engine and provider that `openssl` can load, if the simulator has them.
+    #[doc(hidden)]
+    fn key_module(&self) -> Option<&'static dyn crate::key_module::KeyModule> {
+        None
+    }
+
     /// Called after one of the extension's services starts.
     fn service_started(&mut self, _machine: MachineId, _service: &Service) {}
 

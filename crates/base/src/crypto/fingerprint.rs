@@ -10,9 +10,9 @@ use sha2::{Digest, Sha256};
 
 use crate::bytes::to_hex;
 
-const INTEGER: u8 = 0x02;
+pub(super) const INTEGER: u8 = 0x02;
 const BIT_STRING: u8 = 0x03;
-const OCTET_STRING: u8 = 0x04;
+pub(super) const OCTET_STRING: u8 = 0x04;
 const SEQUENCE: u8 = 0x30;
 /// The tag of the `publicKey` field in a SEC 1 private key.
 const EC_PUBLIC_KEY: u8 = 0xa1;
@@ -50,12 +50,22 @@ impl Fingerprint {
 
     /// Identifies the public key in an X.509 certificate.
     pub fn of_certified_key(der: &[u8]) -> Option<Self> {
-        let (_, body) = *sequence(der).first()?;
         // The key follows the signature algorithm, issuer, validity, and subject.
+        Self::of_signed_key(der, 4)
+    }
+
+    /// Identifies the public key in a certificate signing request.
+    pub fn of_requested_key(der: &[u8]) -> Option<Self> {
+        // The key follows the subject.
+        Self::of_signed_key(der, 1)
+    }
+
+    fn of_signed_key(der: &[u8], position: usize) -> Option<Self> {
+        let (_, body) = *sequence(der).first()?;
         let (_, key) = elements(body)
             .into_iter()
             .filter(|(tag, _)| *tag == SEQUENCE)
-            .nth(4)?;
+            .nth(position)?;
         Self::of_key_bits(elements(key))
     }
 
@@ -80,10 +90,10 @@ impl Fingerprint {
 }
 
 /// A DER element's tag and contents.
-type Element<'a> = (u8, &'a [u8]);
+pub(super) type Element<'a> = (u8, &'a [u8]);
 
 /// Returns the elements of the sequence that `der` starts with, or none if there's no sequence.
-fn sequence(der: &[u8]) -> Vec<Element<'_>> {
+pub(super) fn sequence(der: &[u8]) -> Vec<Element<'_>> {
     match split_element(der) {
         Some(((SEQUENCE, contents), _)) => elements(contents),
         _ => Vec::new(),
@@ -97,7 +107,7 @@ fn elements(der: &[u8]) -> Vec<Element<'_>> {
         .collect()
 }
 
-fn split_element(der: &[u8]) -> Option<(Element<'_>, &[u8])> {
+pub(super) fn split_element(der: &[u8]) -> Option<(Element<'_>, &[u8])> {
     let (tag, length, rest) = match der {
         [tag, 0x82, high, low, rest @ ..] => (*tag, u16::from_be_bytes([*high, *low]), rest),
         [tag, 0x81, length, rest @ ..] | [tag, length @ ..=0x7f, rest @ ..] => {

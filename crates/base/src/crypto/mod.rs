@@ -10,6 +10,7 @@
 mod digest;
 mod fingerprint;
 mod job;
+mod key_reference;
 pub mod keys;
 mod search;
 pub mod x509;
@@ -17,6 +18,8 @@ pub mod x509;
 pub use digest::Hasher;
 pub use fingerprint::Fingerprint;
 pub use job::{Encryption, Job, JobError, JobOutput, KeyFormat, KeyKind};
+#[doc(hidden)]
+pub use key_reference::KeyReference;
 pub use search::RsaKeySearch;
 
 #[doc(hidden)]

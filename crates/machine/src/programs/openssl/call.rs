@@ -30,6 +30,9 @@ use crate::{
 
 const MICROS_PER_SECOND: u64 = 1_000_000;
 
+/// The options that nearly every OpenSSL 3 command has.
+const PROVIDER_OPTIONS: [&str; 3] = ["-propquery", "-provider", "-provider-path"];
+
 /// Why a command returned early: it's waiting for a [`Need`], or it exited with a status.
 pub(super) type Stop = replay::Stop<i32, Need>;
 
@@ -69,8 +72,11 @@ pub(super) struct Progress {
     pub started: LabTime,
     /// The state of RSA key generation, which searches for primes over several jobs.
     pub search: Option<RsaKeySearch>,
-    /// The generated RSA key, or `None` until the search for primes has finished.
+    /// The RSA key that was generated, or the key that a module authorized a signature with.
     pub key: Option<Bytes>,
+    /// Whether the engine or provider has been loaded.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_module: bool,
     pub input: BufferedInput,
     pub input_has_ended: bool,
     /// The original contents of each file read so far. When the command is rerun, it reads these
@@ -97,10 +103,10 @@ pub(super) struct Progress {
 /// The context for a single run of an `openssl` command. A run ends when the command exits or has
 /// to wait for input or a cryptographic job. After a wait, the command is rerun with a new `Call`.
 pub(super) struct Call<'a, 'b> {
-    progress: &'a mut Progress,
+    pub progress: &'a mut Progress,
     /// The command name, such as `genrsa`.
     pub name: &'a str,
-    arguments: &'a [String],
+    pub arguments: &'a [String],
     pub context: &'a mut ProgramContext<'b>,
     /// The number of writes (printed messages and [`Self::write_file`] calls) attempted in this
     /// run, including those skipped because an earlier run performed them.
@@ -131,14 +137,23 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Parses the command's arguments. If they're invalid, prints an error and stops the command.
     pub fn options(&mut self, spec: &OptionSpec) -> Result<Options, Stop> {
-        Options::parse(self.arguments, spec).map_err(|error| match error {
+        let options = Options::parse(self.arguments, spec).map_err(|error| match error {
             ParseError::Unsupported(option) => self.report_unsupported(&option),
+            ParseError::Unknown(option)
+                if self.is_v3() && PROVIDER_OPTIONS.contains(&option.as_str()) =>
+            {
+                self.report_unsupported(&option)
+            }
             ParseError::Unknown(argument) => self.unknown_argument(spec, &argument),
             ParseError::MissingValue if self.is_v3() => {
                 self.usage_error(&format!("{}: Use -help for summary.", self.name))
             }
             ParseError::MissingValue => self.usage_error(spec.usage),
-        })
+        })?;
+        if options.has("provider") && !self.is_v3() {
+            return Err(self.unknown_argument(spec, "-provider"));
+        }
+        Ok(options)
     }
 
     /// Returns `true` if the machine has OpenSSL 3, and `false` if it has 1.0.2.

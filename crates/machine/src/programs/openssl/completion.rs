@@ -5,7 +5,7 @@ use dojo_base::completion::Completions;
 use super::{COMMANDS, find_command, help, keygen, options::OptionSpec};
 
 /// The options that can appear more than once in a command.
-const REPEATABLE: [&str; 2] = ["addext", "pkeyopt"];
+const REPEATABLE: [&str; 3] = ["addext", "pkeyopt", "provider"];
 
 /// Returns the possible values of `word`, which comes after `arguments`.
 pub(super) fn complete(arguments: &[String], word: &str) -> Completions {
@@ -58,8 +58,10 @@ fn values(option: &str, word: &str) -> Completions {
         "pass" | "passin" | "passout" if word.starts_with("file:") => {
             Completions::Files { scheme: "file:" }
         }
-        "addext" | "attime" | "checkend" | "days" | "extensions" | "newkey" | "pass" | "passin"
-        | "passout" | "pkeyopt" | "set_serial" | "subj" => Completions::NONE,
+        "addext" | "attime" | "checkend" | "days" | "engine" | "provider" | "extensions"
+        | "newkey" | "pass" | "passin" | "passout" | "pkeyopt" | "set_serial" | "subj" => {
+            Completions::NONE
+        }
         _ => Completions::FILES,
     }
 }

@@ -2,7 +2,7 @@
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::{self, Encryption, Job, JobError, JobOutput, KeyFormat, KeyKind},
+    crypto::{self, Encryption, Job, JobError, JobOutput, KeyFormat, KeyKind, KeyReference},
     reason::Reason,
 };
 
@@ -67,6 +67,9 @@ impl Call<'_, '_> {
         };
 
         let bytes = self.read_key_bytes(&source)?;
+        if KeyReference::read(&bytes).is_some() {
+            return Err(self.report_unsupported("with a reference key"));
+        }
         let matches_format = is_der != messages::has_pem_header(&bytes, is_public);
         let is_encrypted = matches_format && !is_public && crypto::is_protected(&bytes);
         let passphrase = if is_encrypted && source.passphrase.is_none() {
@@ -92,11 +95,7 @@ impl Call<'_, '_> {
             });
         }
 
-        let summary = if self.is_v3() {
-            version_3::read_error(source.v3_name(), source.file)
-        } else {
-            format!("unable to load {name}")
-        };
+        let summary = self.unreadable_key(&source);
         let (reason, details) = if output == JobOutput::Failed(JobError::WrongPassphrase) {
             let details = if self.is_v3() {
                 version_3::error_lines(&version_3::BAD_DECRYPT)
@@ -114,6 +113,15 @@ impl Call<'_, '_> {
             )
         };
         Err(self.reject(reason, format!("{summary}\n{details}").trim_end()))
+    }
+
+    /// Returns the first line of the error for a file that has no usable key.
+    pub fn unreadable_key(&self, source: &KeyFile) -> String {
+        if self.is_v3() {
+            version_3::read_error(source.v3_name(), source.file)
+        } else {
+            format!("unable to load {}", source.name)
+        }
     }
 
     fn read_key_bytes(&mut self, source: &KeyFile) -> Result<Vec<u8>, Stop> {

@@ -21,11 +21,13 @@ mod help;
 mod key_io;
 mod keygen;
 mod messages;
+mod modules;
 mod options;
 mod passphrase;
 mod rand;
 mod req;
 mod signing;
+mod signing_key;
 mod subject;
 mod verify;
 mod version;
@@ -63,8 +65,10 @@ const COMMANDS: &[(&str, CommandFn, &OptionSpec)] = &[
     ("dgst", signing::dgst, &signing::DGST),
     ("ecparam", keygen::ecparam, &keygen::ECPARAM),
     ("enc", base64::base64, &base64::BASE64),
+    ("engine", modules::engine, &modules::ENGINE),
     ("genpkey", keygen::genpkey, &keygen::GENPKEY),
     ("genrsa", keygen::genrsa, &keygen::GENRSA),
+    ("list", modules::list, &modules::LIST),
     ("md5", signing::dgst, &signing::DGST),
     ("pkey", convert::pkey, &convert::PKEY),
     ("pkeyutl", signing::pkeyutl, &signing::PKEYUTL),
@@ -88,10 +92,10 @@ fn find_command(name: &str) -> Option<(CommandFn, &'static OptionSpec)> {
 /// Commands that the real OpenSSL has but the simulator doesn't.
 const UNSUPPORTED_COMMANDS: &str = "\
     aes-128-cbc aes-256-cbc asn1parse ca ciphers cms crl crl2pkcs7 des3 dh dhparam dsa dsaparam ec \
-    engine errstr gendh gendsa md4 mdc2 nseq ocsp passwd pkcs12 pkcs7 pkcs8 pkeyparam prime \
+    errstr gendh gendsa md4 mdc2 nseq ocsp passwd pkcs12 pkcs7 pkcs8 pkeyparam prime \
     ripemd160 rmd160 rsautl s_client s_server s_time sess_id sha sha1 smime speed spkac ts";
 
-/// Like [`UNSUPPORTED_COMMANDS`], but for commands that OpenSSL 1.0 lacks.
+/// Commands that OpenSSL 1.0 lacks. Only those in [`COMMANDS`] are simulated.
 const NEWER_COMMANDS: [&str; 8] = [
     "cmp",
     "fipsinstall",
@@ -190,7 +194,9 @@ impl Openssl {
         let Some((name, arguments)) = self.arguments.split_first() else {
             return Outcome::Exited(context.report_unsupported("openssl without a command"));
         };
-        let Some((command, _)) = find_command(name) else {
+        let is_v3 = context.machine().era.versions().openssl >= OpenSsl::V3;
+        let exists = is_v3 || !NEWER_COMMANDS.contains(&name.as_str());
+        let Some((command, _)) = find_command(name).filter(|_| exists) else {
             return Outcome::Exited(reject_command(name, context));
         };
 

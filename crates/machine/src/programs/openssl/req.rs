@@ -16,16 +16,18 @@ use super::{
     describe::{self, NameStyle},
     key_io::KeyFile,
     keygen,
+    modules::Module,
     options::{OptionSpec, Options},
+    signing_key::SigningKey,
     subject::{Field, configured_fields, read_subject},
 };
 
 pub(super) const REQ: OptionSpec = OptionSpec {
-    with_value: "addext config days extensions in inform key keyform keyout newkey out outform \
-                 passin passout pkeyopt set_serial subj",
+    with_value: "addext config days engine extensions in inform key keyform keyout newkey out \
+                 outform passin passout pkeyopt provider set_serial subj",
     flags: "batch modulus new nodes noenc noout pubkey sha256 sha384 sha512 subject text utf8 \
             verify x509",
-    unsupported: "CA CAkey engine md5 multivalue-rdn nameopt newhdr rand reqexts reqopt \
+    unsupported: "CA CAkey md5 multivalue-rdn nameopt newhdr rand reqexts reqopt \
                   sha1 sha224 sigopt verbose",
     operands_are_files: false,
     options_after_operands: true,
@@ -47,6 +49,7 @@ pub(super) fn req(call: &mut Call) -> Result<(), Stop> {
         return Err(call.unknown_argument(&REQ, &format!("-{name}")));
     }
 
+    let module = call.load_module(&options)?;
     let config = options
         .get("config")
         .map(|file| Config::load(call, file))
@@ -60,7 +63,7 @@ pub(super) fn req(call: &mut Call) -> Result<(), Stop> {
     let is_new =
         options.has("new") || options.has("newkey") || (options.has("x509") && !options.has("in"));
     let request = if is_new {
-        create(call, &options, fields.as_deref(), extensions)?
+        create(call, &options, module, fields.as_deref(), extensions)?
     } else if options.has("x509") {
         return Err(call.report_unsupported("-x509 -in"));
     } else {
@@ -141,6 +144,7 @@ fn collect_extensions(
 fn create(
     call: &mut Call,
     options: &Options,
+    module: Option<Module>,
     fields: Option<&[Field]>,
     extensions: Vec<(bool, Extension)>,
 ) -> Result<Certificate, Stop> {
@@ -156,18 +160,22 @@ fn create(
     let key = match options.get("key") {
         Some(file) => {
             let passphrase = call.resolve_passphrase(options.get("passin"))?;
-            call.read_key(KeyFile {
+            let source = KeyFile {
                 file: Some(file),
                 form: options.get("keyform"),
                 is_public: false,
                 passphrase,
                 name: "Private Key",
-            })?
-            .bytes
+            };
+            call.read_signing_key(source, module)?
+        }
+        None if module.is_some() => {
+            return Err(call.report_unsupported("generating a key with an engine or provider"));
         }
         None => new_key(call, options)?,
     };
     let subject = read_subject(call, options, fields)?;
+    let key = call.use_key(key, options)?;
     let issuance = is_certificate.then(|| call.issuance(subject.clone(), serial, days));
     call.sign(Template {
         key,
@@ -180,8 +188,8 @@ fn create(
 }
 
 /// Generates a key as specified by `-newkey` (RSA-2048 by default), writes it to the `-keyout`
-/// file, and returns it in DER format.
-fn new_key(call: &mut Call, options: &Options) -> Result<Bytes, Stop> {
+/// file, and returns it.
+fn new_key(call: &mut Call, options: &Options) -> Result<SigningKey, Stop> {
     let key_spec = options.get("newkey").unwrap_or("rsa");
     let setting = |name: &str| {
         options
@@ -235,5 +243,5 @@ fn new_key(call: &mut Call, options: &Options) -> Result<Bytes, Stop> {
     let contents = call.encode_key(key.clone(), form)?;
     call.write_private_file(file, &contents)?;
     call.print_stderr("-----");
-    Ok(key)
+    Ok(SigningKey::InFile { der: key, kind })
 }

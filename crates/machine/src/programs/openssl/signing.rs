@@ -12,6 +12,7 @@ use super::{
     call::{Call, Stop},
     key_io::{Key, KeyFile},
     messages::{self, error_lines},
+    modules::Module,
     options::{OptionSpec, Options},
 };
 use crate::{files::FileError, support::wording};
@@ -32,9 +33,9 @@ const UNSUPPORTED_DIGESTS: [&str; 8] = [
 ];
 
 pub(super) const DGST: OptionSpec = OptionSpec {
-    with_value: "keyform out passin prverify rand sign signature verify",
+    with_value: "engine keyform out passin provider prverify rand sign signature verify",
     flags: "binary c hex md5 r sha224 sha256 sha384 sha512",
-    unsupported: "d dss1 engine engine_impl fips-fingerprint hmac mac macopt md4 mdc2 \
+    unsupported: "d dss1 engine_impl fips-fingerprint hmac mac macopt md4 mdc2 \
                   non-fips-allow ripemd160 rmd160 sha sha1 sigopt whirlpool",
     operands_are_files: true,
     options_after_operands: false,
@@ -83,6 +84,7 @@ pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
     if verifies && !options.has("signature") {
         return Err(call.fail("No signature to verify: use the -signature option"));
     }
+    let module = call.load_module(&options)?;
     let passphrase = call.resolve_passphrase(options.get("passin"))?;
     call.open_output(options.get("out"), |file, error| {
         format!(
@@ -107,49 +109,69 @@ pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
         return print_digests(call, &options, name);
     };
 
-    let is_public = options.has("verify");
-    let key = call.read_key(KeyFile {
+    let source = KeyFile {
         file: Some(key_file),
         form: options.get("keyform"),
-        is_public,
+        is_public: options.has("verify"),
         passphrase,
         name: "key file",
-    })?;
-    let signature = match options.get("signature") {
-        Some(file) if verifies => Some(read_signature(call, file, &key)?),
-        _ => None,
     };
-    let file = options.operands.first().map(String::as_str);
-    let Some(bytes) = read_data(call, file)? else {
-        return Err(Stop::Ended(1));
-    };
-    let digest = Bytes(digest(name, &bytes).unwrap_or_default());
-
-    if let Some(signature) = signature {
-        let is_valid = verify_signature(call, key, is_public, |key| Job::Verify {
-            key,
-            digest,
-            signature,
-        })?;
-        if is_valid {
-            call.write("Verified OK\n".as_bytes());
-            return Ok(());
-        }
-        let failure = if call.is_v3() {
-            "Verification failure\n"
-        } else {
-            "Verification Failure\n"
-        };
-        call.write(failure.as_bytes());
-        return Err(Stop::Ended(1));
+    match options.get("signature").filter(|_| verifies) {
+        Some(signature) => verify_file(call, &options, name, source, signature),
+        None => sign_file(call, &options, name, source, module),
     }
+}
 
-    let format = OutputFormat::new(&options, name, Some(key.kind), call.is_v3());
-    match call.job(Job::Sign {
-        key: key.bytes,
+/// Hashes the one file that `dgst` signs or verifies.
+fn digest_input(call: &mut Call, options: &Options, name: &str) -> Result<Bytes, Stop> {
+    let file = options.operands.first().map(String::as_str);
+    let bytes = read_data(call, file)?.ok_or(Stop::Ended(1))?;
+    Ok(Bytes(digest(name, &bytes).unwrap_or_default()))
+}
+
+fn verify_file(
+    call: &mut Call,
+    options: &Options,
+    name: &str,
+    source: KeyFile,
+    signature_file: &str,
+) -> Result<(), Stop> {
+    let is_public = source.is_public;
+    let key = call.read_key(source)?;
+    let signature = read_signature(call, signature_file, &key)?;
+    let digest = digest_input(call, options, name)?;
+    let is_valid = verify_signature(call, key, is_public, |key| Job::Verify {
+        key,
         digest,
-    })? {
+        signature,
+    })?;
+    if is_valid {
+        call.write("Verified OK\n".as_bytes());
+        return Ok(());
+    }
+    let failure = if call.is_v3() {
+        "Verification failure\n"
+    } else {
+        "Verification Failure\n"
+    };
+    call.write(failure.as_bytes());
+    Err(Stop::Ended(1))
+}
+
+fn sign_file(
+    call: &mut Call,
+    options: &Options,
+    name: &str,
+    source: KeyFile,
+    module: Option<Module>,
+) -> Result<(), Stop> {
+    let key = call.read_signing_key(source, module)?;
+    let digest = digest_input(call, options, name)?;
+    let format = OutputFormat::new(options, name, Some(key.is_rsa()), call.is_v3());
+    let key = call.use_key(key, options)?;
+    match call.job(Job::Sign { key, digest })? {
         JobOutput::Data(Bytes(signature)) => {
+            let file = options.operands.first().map(String::as_str);
             call.write(&format.render(&signature, file));
             Ok(())
         }
@@ -296,13 +318,14 @@ struct OutputFormat {
 }
 
 impl OutputFormat {
-    fn new(options: &Options, digest: &str, key: Option<KeyKind>, is_v3: bool) -> Self {
+    /// `is_rsa` is `None` for a plain digest.
+    fn new(options: &Options, digest: &str, is_rsa: Option<bool>, is_v3: bool) -> Self {
         let encoding = options
             .names()
             .rfind(|name| ["hex", "binary"].contains(name));
-        let key_prefix = match key {
-            Some(KeyKind::Rsa(_)) => "RSA-",
-            Some(KeyKind::P256 | KeyKind::P384) => "EC-",
+        let key_prefix = match is_rsa {
+            Some(true) => "RSA-",
+            Some(false) => "EC-",
             None => "",
         };
         let mut algorithm = digest.to_uppercase();
@@ -312,7 +335,7 @@ impl OutputFormat {
 
         Self {
             // By default, signatures are binary and digests are hex.
-            is_binary: encoding.map_or(key.is_some(), |name| name == "binary"),
+            is_binary: encoding.map_or(is_rsa.is_some(), |name| name == "binary"),
             is_coreutils: options.has("r"),
             separator: if options.has("c") { ":" } else { "" },
             label: format!("{key_prefix}{algorithm}"),

@@ -1,9 +1,11 @@
 //! Messages from OpenSSL 3, which is installed on machines with 2026 software
 //! (`docs/reference/cluster-setup.md` §7).
 
-use crate::{files::FileError, support::wording};
+use crate::{files::FileError, key_module::ModuleKind, support::wording};
 
 pub(super) const VERSION: &str = "OpenSSL 3.2.2 4 Jun 2024 (Library: OpenSSL 3.2.2 4 Jun 2024)";
+
+pub(super) const NUMBER: &str = "3.2.2";
 
 /// The thread ID at the start of each library error. In the real OpenSSL, it varies between runs.
 const THREAD_ID: &str = "40B7FE03EB7F0000";
@@ -54,8 +56,77 @@ pub(super) const STRING_TOO_LONG: &str = "\
     06800097:asn1 encoding routines:ASN1_mbstring_ncopy:string too long:\
     ../crypto/asn1/a_mbstr.c:106:maxsize=";
 
+/// The error after an engine or provider fails to sign (inferred).
+pub(super) const SIGNING_FAILED: &str = "\
+    06880006:asn1 encoding routines:ASN1_item_sign_ctx:EVP lib:../crypto/asn1/a_sign.c:284:";
+
+/// Returns the lines that come before the library errors when a provider can't be loaded.
+pub(super) fn provider_error(command: &str, id: &str) -> String {
+    format!(
+        "{command}: unable to load provider {id}\n\
+         Hint: use -provider-path option or OPENSSL_MODULES environment variable."
+    )
+}
+
+/// Returns the library errors for a module that's missing, or else for one that failed to start.
+pub(super) fn module_errors(kind: ModuleKind, id: &str, is_missing: bool) -> Vec<String> {
+    let not_found = |directory: &str| {
+        let path = format!("/usr/lib64/{directory}/{id}.so");
+        vec![
+            format!(
+                "12800067:DSO support routines:dlfcn_load:could not load the shared library:\
+                 ../crypto/dso/dso_dlfcn.c:115:filename({path}): {path}: cannot open shared object \
+                 file: No such file or directory"
+            ),
+            "12800067:DSO support routines:DSO_load:could not load the shared library:\
+             ../crypto/dso/dso_lib.c:152:"
+                .to_owned(),
+        ]
+    };
+    let provider_init = |error: &str, text: &str| {
+        format!(
+            "{error}:common libcrypto routines:provider_init:{text}:\
+             ../crypto/provider_core.c:923:name={id}"
+        )
+    };
+    match (kind, is_missing) {
+        (ModuleKind::Provider, true) => [
+            not_found("ossl-modules"),
+            vec![provider_init("07880025", "reason(524325)")],
+        ]
+        .concat(),
+        (ModuleKind::Provider, false) => vec![provider_init("078C0105", "init fail")],
+        (ModuleKind::Engine, true) => [
+            not_found("engines-3"),
+            vec![
+                "13000084:engine routines:dynamic_load:dso not found:\
+                 ../crypto/engine/eng_dyn.c:433:"
+                    .to_owned(),
+                format!(
+                    "13000074:engine routines:ENGINE_by_id:no such engine:\
+                     ../crypto/engine/eng_list.c:428:id={id}"
+                ),
+            ],
+        ]
+        .concat(),
+        (ModuleKind::Engine, false) => vec![
+            "1300006D:engine routines:dynamic_load:init failed:../crypto/engine/eng_dyn.c:514:"
+                .to_owned(),
+        ],
+    }
+}
+
+/// Returns the error for `-keyform engine`, with an engine that can't look up keys.
+pub(super) fn no_load_function(id: &str, label: &str) -> String {
+    let details = error_lines(
+        &["1300007D:engine routines:ENGINE_load_private_key:no load \
+        function:../crypto/engine/eng_pkey.c:74:"],
+    );
+    format!("Could not find private key from org.openssl.engine:{id}:{label}\n{details}")
+}
+
 /// Formats library errors as OpenSSL 3 does: one per line, each prefixed with the thread ID.
-pub(super) fn error_lines(errors: &[&str]) -> String {
+pub(super) fn error_lines(errors: &[impl std::fmt::Display]) -> String {
     let lines: Vec<String> = errors
         .iter()
         .map(|text| format!("{THREAD_ID}:error:{text}"))

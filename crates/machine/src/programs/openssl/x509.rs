@@ -3,10 +3,7 @@
 
 use dojo_base::{
     bytes::{Bytes, from_hex, to_hex},
-    crypto::{
-        KeyFormat,
-        x509::{Certificate, Extension, Template},
-    },
+    crypto::x509::{Certificate, Extension, Template},
 };
 
 use super::{
@@ -16,16 +13,17 @@ use super::{
     describe::{self, NameStyle},
     key_io::KeyFile,
     messages,
+    modules::Module,
     options::{OptionSpec, Options, is_pem},
     signing::digest,
 };
 
 pub(super) const X509: OptionSpec = OptionSpec {
-    with_value: "CA CAkey CAkeyform CAserial checkend days extensions extfile in inform key out \
-                 outform passin set_serial signkey",
+    with_value: "CA CAkey CAkeyform CAserial checkend days engine extensions extfile in inform key \
+                 out outform passin provider set_serial signkey",
     flags: "CAcreateserial dates enddate fingerprint hash issuer issuer_hash md5 modulus noout \
             pubkey req serial sha1 sha256 sha384 sha512 startdate subject subject_hash text",
-    unsupported: "CAform addtrust alias certopt clrext copy_extensions email engine ext \
+    unsupported: "CAform addtrust alias certopt clrext copy_extensions email ext \
                   force_pubkey keyform nameopt new ocsp_uri ocspid purpose sha224 subj trustout \
                   x509toreq",
     operands_are_files: false,
@@ -39,8 +37,9 @@ pub(super) fn x509(call: &mut Call) -> Result<(), Stop> {
     if let Some(operand) = options.operands.first() {
         return Err(call.unknown_argument(&X509, operand));
     }
+    let module = call.load_module(&options)?;
     let certificate = if options.has("req") {
-        sign_request(call, &options)?
+        sign_request(call, &options, module)?
     } else if options.has("extfile") || options.has("extensions") {
         return Err(call.report_unsupported("-extfile or -extensions without -req"));
     } else {
@@ -133,7 +132,11 @@ fn format_fingerprint(certificate: &Certificate, options: &Options, is_v3: bool)
 
 /// Issues a certificate for the CSR. The certificate is either signed by the `-CA` issuer or
 /// self-signed with the `-signkey` key.
-fn sign_request(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
+fn sign_request(
+    call: &mut Call,
+    options: &Options,
+    module: Option<Module>,
+) -> Result<Certificate, Stop> {
     let days = call.days(options)?;
     let is_v3 = call.is_v3();
     let self_signing_key = options.get("signkey").or(options.get("key"));
@@ -189,23 +192,26 @@ fn sign_request(call: &mut Call, options: &Options) -> Result<Certificate, Stop>
         None => (self_signing_key, "Private key"),
     };
     let passphrase = call.resolve_passphrase(options.get("passin"))?;
-    let key = call.read_key(KeyFile {
+    let source = KeyFile {
         file,
         form: options.get("CAkeyform"),
         is_public: false,
         passphrase,
         name,
-    })?;
+    };
+    let key = call.read_signing_key(source, module)?;
     let (serial, serial_file) = choose_serial(call, options)?;
-    let public_key = call.encode_key(key.bytes.clone(), KeyFormat::Public { pem: false })?;
-    if ca.as_ref().is_some_and(|ca| ca.public_key.0 != public_key) {
+    // Recorded attempts have this job even without a CA, so it can't be skipped.
+    let is_ca_key = call.is_private_half(&key, &ca.as_ref().unwrap_or(&request).public_key.0)?;
+    if ca.is_some() && !is_ca_key {
         return Err(call.reject_key_mismatch());
     }
+    let key = call.use_key(key, options)?;
 
     let issuer = ca.as_ref().unwrap_or(&request).subject.clone();
     let issuance = call.issuance(issuer, serial.clone(), days);
     let certificate = call.sign(Template {
-        key: key.bytes,
+        key,
         digest_bits: digest_bits(options),
         subject: request.subject,
         public_key: ca.is_some().then_some(request.public_key),
