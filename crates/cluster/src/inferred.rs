@@ -167,6 +167,12 @@ messages! {
     /// CloudHSM CLI's error when a required environment variable is unset or malformed
     /// (`docs/reference/cloudhsm-cli.md` §10).
     CLI_ENVIRONMENT = "Environment variable {name} is missing or invalid";
+    /// The OpenSSL engine's or provider's error when `CLOUDHSM_PIN` is unset or has no username
+    /// (`docs/reference/openssl-modules.md` §4).
+    MODULE_PIN = "CLOUDHSM_PIN must be set to <username>:<password>";
+    /// The OpenSSL engine's or provider's error when the user has no key that matches a reference
+    /// (`docs/reference/openssl-modules.md` §4).
+    MODULE_NO_KEY = "No private key was found for key reference {handle}";
     /// CloudHSM CLI's error when its configuration file is missing or malformed
     /// (`docs/reference/cloudhsm-cli.md` §9).
     CLI_CONFIG_UNREADABLE = "Could not read configuration file at location {path}";

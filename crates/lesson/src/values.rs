@@ -42,6 +42,10 @@ pub enum ClientKind {
     Cmu,
     /// The Client SDK 3 daemon.
     Daemon,
+    /// The OpenSSL Provider.
+    OpensslProvider,
+    /// The OpenSSL Dynamic Engine.
+    OpensslEngine,
 }
 
 impl ClientKind {
@@ -52,6 +56,8 @@ impl ClientKind {
             Self::Pkcs11 => "The PKCS #11 library",
             Self::Cmu => "CMU",
             Self::Daemon => "The client daemon",
+            Self::OpensslProvider => "The OpenSSL provider",
+            Self::OpensslEngine => "The OpenSSL engine",
         }
     }
 }

@@ -146,7 +146,7 @@ fn key_reference_file_comes_with_a_warning() {
         let notices = std::mem::take(&mut shell.0.notices);
         assert_eq!(notices.len(), 1);
         assert!(
-            notices[0].starts_with("key.pem contains a reference to the key in the HSM"),
+            notices[0].starts_with("This file contains a reference to the key in the HSM"),
             "{notices:?}"
         );
     }

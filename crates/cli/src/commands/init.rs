@@ -127,6 +127,7 @@ pub(crate) const UNSIMULATED_PROGRAMS: &[&str] = &[
     "client_info",
     "configure-dyn",
     "configure-jce",
+    "configure-openssl-provider",
     "dyn_info",
     "jce_info",
     "pkcs11_info",

@@ -282,7 +282,7 @@ impl CloudhsmCli {
         self.log_in(role, username, password, &SecondFactors::new(), context)
     }
 
-    fn log_in(
+    pub(super) fn log_in(
         &mut self,
         role: Role,
         name: &str,

@@ -94,6 +94,12 @@ impl Environment {
         credentials("", self.role.as_deref(), self.pin.as_ref()).map(Some)
     }
 
+    /// Returns the username and password in `CLOUDHSM_PIN`, or `None` if it's unset or malformed.
+    pub(super) fn pin(&self) -> Option<(&str, &Secret)> {
+        let pin = self.pin.as_ref().filter(|pin| !pin.name.is_empty())?;
+        Some((&pin.name, &pin.password))
+    }
+
     /// Returns the credentials for the destination cluster of a replication.
     ///
     /// # Errors

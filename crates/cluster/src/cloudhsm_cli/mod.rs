@@ -24,6 +24,7 @@ mod keys;
 pub mod line;
 mod log;
 mod mtls;
+mod openssl_module;
 mod parser;
 mod replay;
 mod reply;

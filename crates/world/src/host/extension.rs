@@ -6,7 +6,7 @@ use dojo_cluster::{
     client::{CMU_PORT, SDK_PORT},
     cloudhsm_cli::Environment,
 };
-use dojo_machine::{Extension, Machine, MachineId, Port, Service};
+use dojo_machine::{Extension, Machine, MachineId, Port, Service, key_module::KeyModule};
 
 use super::{
     World, account,
@@ -76,6 +76,10 @@ impl dojo_machine::World for World {
 
     fn archived(&self, name: &str) -> Option<&'static str> {
         account::root_certificate(name)
+    }
+
+    fn key_module(&self) -> Option<&'static dyn KeyModule> {
+        registry::key_module()
     }
 
     fn service_started(&mut self, machine: MachineId, _: &Service) {

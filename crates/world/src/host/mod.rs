@@ -27,6 +27,8 @@ pub use change::{NodeChange, Unchanged};
 #[doc(hidden)]
 pub use client::daemon::state as daemon_state;
 #[doc(hidden)]
+pub use client::install::set_up_openssl_module;
+#[doc(hidden)]
 pub use client::{ClientConfig, ClientEntry};
 pub use client::{
     ClientFiles, ClientPaths, StandaloneDaemon,

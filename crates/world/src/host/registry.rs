@@ -13,25 +13,26 @@ use dojo_cluster::{
     },
 };
 use dojo_lesson::Stage;
-use dojo_machine::ProgramCode;
+use dojo_machine::{ProgramCode, key_module::KeyModule};
 
 pub use self::lookup::{
     if_loaded, loaded_groups, register, register_comparison, register_review, register_staging,
 };
-use super::World;
+use super::{World, tools::openssl_module::OpensslModule};
 use crate::{
     damage::{self, ClusterPair, Comparison, Damage, Depth},
     probe::Report,
     review::{ReviewCheck, ReviewStatus},
 };
 
-/// The checks that start clients or parse certificates, which load together.
+/// The code that starts clients or parses certificates, which loads together.
 #[derive(Clone, Copy)]
 struct ReviewCode {
     status: fn(ReviewCheck, &World, &Cluster) -> ReviewStatus,
     probe: fn(&World, &Cluster) -> Vec<Report>,
     ca_key_damage: fn(&ClusterPair) -> Vec<Damage>,
     review_damage: fn(&ClusterPair, &[Damage]) -> Vec<Damage>,
+    key_module: &'static dyn KeyModule,
 }
 
 const REVIEW_CODE: ReviewCode = ReviewCode {
@@ -39,6 +40,7 @@ const REVIEW_CODE: ReviewCode = ReviewCode {
     probe: crate::probe::run,
     ca_key_damage: damage::ca_key_damage,
     review_damage: damage::review_damage,
+    key_module: &OpensslModule,
 };
 
 /// Runs one check from the readiness review for a goal. Returns `None` if the review's code hasn't
@@ -59,6 +61,10 @@ pub(crate) fn ca_key_damage(pair: &ClusterPair) -> Vec<Damage> {
 
 pub(crate) fn review_damage(pair: &ClusterPair, found: &[Damage]) -> Vec<Damage> {
     lookup::review().map_or_else(Vec::new, |code| (code.review_damage)(pair, found))
+}
+
+pub(super) fn key_module() -> Option<&'static dyn KeyModule> {
+    lookup::review().map(|code| code.key_module)
 }
 
 type ComparisonCode = fn(Comparison, Depth) -> Vec<Damage>;

@@ -178,7 +178,9 @@ impl Client<'_> {
     pub fn start(&self, offline: &[&str]) -> Result<(), Problem> {
         let sandbox = Sandbox::new(self, offline);
         match self.component {
-            Component::Cli => sdk5::cli(sandbox),
+            Component::Cli | Component::OpensslProvider | Component::OpensslEngine => {
+                sdk5::cli(sandbox)
+            }
             Component::Pkcs11 => sdk5::pkcs11(sandbox),
             Component::Cmu => sdk3::cmu(sandbox),
             Component::Daemon => sdk3::daemon(sandbox),

@@ -246,7 +246,10 @@ fn fix_addresses(finding: Finding, client: &Client) -> Finding {
     let addresses: Vec<_> = nodes.map(|node| node.eni_ip.as_str()).collect();
     let first = addresses.first().copied().unwrap_or_default();
     match client.component {
-        Component::Cli | Component::Pkcs11 => finding
+        Component::Cli
+        | Component::Pkcs11
+        | Component::OpensslProvider
+        | Component::OpensslEngine => finding
             .fix(format!(
                 "Give `{configure}` every HSM's IP address, or have it look them up with \
                  `--cluster-id` and `--region`. Do this again whenever an HSM is added or replaced."

@@ -128,15 +128,6 @@ impl CloudhsmCli {
 
         let path = request.option("path").unwrap_or_default();
         replay::write_file(replay, path, file.0)?;
-        if form != KeyFile::Public {
-            context.console.not_simulated(format!(
-                "{path} contains a reference to the key in the HSM, not the private key itself. \
-                 To use this file, you need AWS CloudHSM's OpenSSL engine or provider, which HSM \
-                 Dojo doesn't simulate. On its own, OpenSSL either rejects the file or signs with \
-                 the file's placeholder values, which produces invalid signatures and \
-                 certificates. To sign with this key, run 'crypto sign' instead."
-            ));
-        }
 
         let origin = self.client(context).origin(found.servers()[0]);
         context

@@ -2,9 +2,13 @@
 
 use dojo_cluster::{cloudhsm_cli, cmu};
 use dojo_lesson::ClientKind;
-use dojo_machine::Flavour;
+use dojo_machine::{Flavour, Machine};
 
-use super::{ClientPaths, install::PKCS11_LIBRARY};
+use super::{
+    ClientPaths,
+    install::PKCS11_LIBRARY,
+    openssl::{ENGINE, PROVIDER},
+};
 use crate::host::World;
 
 /// A client that has its own configuration file.
@@ -19,14 +23,30 @@ pub enum Component {
     Cmu,
     /// The Client SDK 3 daemon, which `key_mgmt_util` connects through.
     Daemon,
+    /// The OpenSSL Provider.
+    OpensslProvider,
+    /// The OpenSSL Dynamic Engine.
+    OpensslEngine,
 }
 
 impl Component {
     /// Every component, in order.
-    pub const ALL: &[Self] = &[Self::Cli, Self::Pkcs11, Self::Cmu, Self::Daemon];
+    pub const ALL: &[Self] = &[
+        Self::Cli,
+        Self::Pkcs11,
+        Self::Cmu,
+        Self::Daemon,
+        Self::OpensslProvider,
+        Self::OpensslEngine,
+    ];
 
     /// The components of Client SDK 5, which share a configuration format.
-    pub const SDK_5: &[Self] = &[Self::Cli, Self::Pkcs11];
+    pub const SDK_5: &[Self] = &[
+        Self::Cli,
+        Self::Pkcs11,
+        Self::OpensslProvider,
+        Self::OpensslEngine,
+    ];
 
     /// Returns the component's name, as it appears in the middle of a sentence.
     pub const fn name(self) -> &'static str {
@@ -35,6 +55,8 @@ impl Component {
             Self::Pkcs11 => "the PKCS #11 library",
             Self::Cmu => "CMU",
             Self::Daemon => "the client daemon",
+            Self::OpensslProvider => "the OpenSSL provider",
+            Self::OpensslEngine => "the OpenSSL engine",
         }
     }
 
@@ -44,6 +66,8 @@ impl Component {
             Self::Cli => "configure-cli",
             Self::Pkcs11 => "configure-pkcs11",
             Self::Cmu | Self::Daemon => "configure",
+            Self::OpensslProvider => PROVIDER.configure_tool,
+            Self::OpensslEngine => ENGINE.configure_tool,
         }
     }
 
@@ -53,19 +77,26 @@ impl Component {
             Self::Pkcs11 => dojo_pkcs11::config::PATH,
             Self::Cmu => flavour.cmu_config(),
             Self::Daemon => flavour.daemon_config(),
+            Self::OpensslProvider => PROVIDER.config_path,
+            Self::OpensslEngine => ENGINE.config_path,
         }
     }
 
     pub(crate) fn is_installed(self, world: &World) -> bool {
-        let program = match self {
-            // Real scripts and applications use HSM Dojo's own copies, which aren't on the instance.
-            Self::Cli | Self::Pkcs11 if world.real_time.is_some() => return true,
+        // Real scripts and applications use HSM Dojo's own copies, which aren't on the instance.
+        (matches!(self, Self::Cli | Self::Pkcs11) && world.real_time.is_some())
+            || self.is_installed_on(&world.instance)
+    }
+
+    pub(crate) fn is_installed_on(self, machine: &Machine) -> bool {
+        machine.files.has_program(match self {
             Self::Cli => cloudhsm_cli::PROGRAM,
             Self::Pkcs11 => PKCS11_LIBRARY,
             Self::Cmu => cmu::PROGRAM,
             Self::Daemon => "cloudhsm_client",
-        };
-        world.instance.files.has_program(program)
+            Self::OpensslProvider => PROVIDER.library,
+            Self::OpensslEngine => ENGINE.library,
+        })
     }
 }
 
@@ -76,6 +107,8 @@ impl From<Component> for ClientKind {
             Component::Pkcs11 => Self::Pkcs11,
             Component::Cmu => Self::Cmu,
             Component::Daemon => Self::Daemon,
+            Component::OpensslProvider => Self::OpensslProvider,
+            Component::OpensslEngine => Self::OpensslEngine,
         }
     }
 }

@@ -5,14 +5,20 @@ use dojo_base::{
     clock::{Era, LabTime},
     versions::ClientSdk,
 };
-use dojo_cluster::{assets, cloudhsm_cli::ADDRESS_PLACEHOLDER};
+use dojo_cluster::{
+    assets,
+    cloudhsm_cli::{ADDRESS_PLACEHOLDER, Config},
+};
 use dojo_machine::{
     Flavour, Machine, MachineId, Package, archive,
     files::{Contents, Files, PathStyle},
 };
 
-use super::{ClientPaths, config};
-use crate::host::{Software, account::ROOTS};
+use super::{
+    ClientPaths, Component, config,
+    openssl::{self, ENGINE, ModuleFiles, PROVIDER},
+};
+use crate::host::{Software, World, account::ROOTS};
 
 /// The file name of the learner's SSH private key for the client instance.
 pub const KEY_FILE: &str = assets::LEARNER_KEY;
@@ -122,6 +128,32 @@ const PKCS11: Package = Package {
     ..CLI_2026
 };
 
+/// The OpenSSL Provider and its configure tool (`docs/reference/openssl-modules.md`).
+const OPENSSL_PROVIDER: Package = Package {
+    name: "cloudhsm-openssl-provider",
+    url: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Amzn2023/\
+          cloudhsm-openssl-provider-latest.amzn2023.x86_64.rpm",
+    programs: &[
+        ("bin/configure-openssl-provider", 11_419_016),
+        ("lib/libcloudhsm_openssl_provider.so", 18_902_448),
+    ],
+    set_up: |machine, at| set_up_module(machine, &PROVIDER, at),
+    ..PKCS11
+};
+
+/// The OpenSSL Dynamic Engine and its configure tool.
+const OPENSSL_ENGINE: Package = Package {
+    name: "cloudhsm-dyn",
+    url: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Amzn2023/\
+          cloudhsm-dyn-latest.amzn2023.x86_64.rpm",
+    programs: &[
+        ("bin/configure-dyn", 11_410_824),
+        ("lib/libcloudhsm_openssl_engine.so", 18_337_216),
+    ],
+    set_up: |machine, at| set_up_module(machine, &ENGINE, at),
+    ..PKCS11
+};
+
 /// OpenSC, from the Amazon Linux 2023 repository. Only its `pkcs11-tool` is simulated.
 const OPENSC: Package = Package {
     name: "opensc",
@@ -144,6 +176,8 @@ pub const PACKAGES: &[Package] = &[
     CLI_ON_WINDOWS,
     PKCS11,
     OPENSC,
+    OPENSSL_PROVIDER,
+    OPENSSL_ENGINE,
 ];
 
 /// Returns the release that CloudHSM CLI behaves like on `machine`.
@@ -176,7 +210,35 @@ pub fn install_pkcs11(machine: &mut Machine, at: LabTime) -> Option<()> {
 
 fn set_up_pkcs11(machine: &mut Machine, at: LabTime) {
     let text = config::pkcs11(Flavour::Linux, &[ADDRESS_PLACEHOLDER]);
-    set_up_on_linux(machine, &[(dojo_pkcs11::config::PATH, text)], at);
+    set_up_library(machine, dojo_pkcs11::config::PATH, text, at);
+}
+
+/// Installs the OpenSSL provider or engine on an Amazon Linux 2023 instance, and gives it the current
+/// cluster's HSMs. Does nothing for any other `module` or machine.
+#[doc(hidden)]
+pub fn set_up_openssl_module(world: &mut World, module: Component) {
+    let (package, files) = match module {
+        _ if !openssl::is_simulated_on(&world.instance) => return,
+        Component::OpensslProvider => (OPENSSL_PROVIDER, PROVIDER),
+        Component::OpensslEngine => (OPENSSL_ENGINE, ENGINE),
+        _ => return,
+    };
+    world.instance.install(package, world.clock);
+    let nodes = world.cluster.current().nodes();
+    let addresses: Vec<_> = nodes.iter().map(|node| node.eni_ip.as_str()).collect();
+    let config = Config::new(Flavour::Linux.customer_ca(), files.log_path, &addresses);
+    let contents = Contents::text(config.to_json());
+    (world.instance.files).put(files.config_path, contents, "root", 0o644, world.clock);
+}
+
+fn set_up_module(machine: &mut Machine, files: &ModuleFiles, at: LabTime) {
+    let trust_anchor = Flavour::Linux.customer_ca();
+    let config = Config::new(trust_anchor, files.log_path, &[ADDRESS_PLACEHOLDER]);
+    set_up_library(machine, files.config_path, config.to_json(), at);
+}
+
+fn set_up_library(machine: &mut Machine, config_path: &str, config: String, at: LabTime) {
+    set_up_on_linux(machine, &[(config_path, config)], at);
 
     // The library writes its log as whichever user runs the application.
     let run = PathStyle::Linux.path("/opt/cloudhsm/run");

@@ -7,6 +7,7 @@ pub mod daemon;
 mod files;
 pub mod install;
 pub(super) mod log;
+pub(crate) mod openssl;
 mod paths;
 mod readiness;
 mod settings;

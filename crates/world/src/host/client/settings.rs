@@ -34,7 +34,10 @@ impl ClientConfig {
             return Self::default();
         };
         let servers = match component {
-            Component::Cli | Component::Pkcs11 => return Self::read_sdk_5(machine, path),
+            Component::Cli
+            | Component::Pkcs11
+            | Component::OpensslProvider
+            | Component::OpensslEngine => return Self::read_sdk_5(machine, path),
             Component::Cmu => cmu::parse_config(&text).unwrap_or_default(),
             Component::Daemon => {
                 let host = daemon::configured_host(machine);

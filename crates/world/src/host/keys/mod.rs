@@ -4,7 +4,10 @@ mod presets;
 mod staging;
 mod syntax;
 
-use dojo_base::bytes::to_hex;
+use dojo_base::{
+    bytes::to_hex,
+    crypto::{Fingerprint, KeyReference},
+};
 use dojo_cluster::{
     cloud::{Cluster, group_by_handle},
     cloudhsm_cli::attributes::Setting,
@@ -39,14 +42,25 @@ pub fn meets_conditions(hsm: &Hsm, key: &Key, conditions: &str) -> bool {
         .is_ok_and(|predicates| predicates.iter().all(|predicate| predicate(key)))
 }
 
-/// Returns `true` if `hsm` has a private key labeled `label` whose public half is in `pem_file`.
+/// Returns `true` if `hsm` has a private key labeled `label` whose public half is in `pem_file`. The
+/// file can start with a public key, a certificate, a CSR, or a reference to the private key.
 pub fn has_private_key_for(hsm: &Hsm, label: &str, pem_file: &[u8]) -> bool {
-    pem::parse(pem_file).is_ok_and(|public| {
-        hsm.keys().iter().any(|key| {
-            key.class == Class::Private
-                && key.label == label
-                && key.material.public.0 == public.contents()
-        })
+    let Ok(block) = pem::parse(pem_file) else {
+        return false;
+    };
+    let signed_key = match block.tag().trim_start_matches("NEW ") {
+        "CERTIFICATE" => Fingerprint::of_certified_key(block.contents()),
+        "CERTIFICATE REQUEST" => Fingerprint::of_requested_key(block.contents()),
+        _ => None,
+    };
+    let reference = KeyReference::read(pem_file);
+    let is_in_file = |public: &[u8]| {
+        public == block.contents()
+            || (signed_key.is_some() && signed_key == Fingerprint::of_public_key(public))
+            || reference.as_ref().is_some_and(|it| it.matches(public))
+    };
+    hsm.keys().iter().any(|key| {
+        key.class == Class::Private && key.label == label && is_in_file(&key.material.public.0)
     })
 }
 

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use dojo_base::{
     console::{Console, Effect, PromptKind},
-    event::ToolEvent,
+    event::{HsmChange, ToolEvent},
     program::{Event, FileRequest, InputKind, Outcome, Waiting},
     versions::Versions,
 };
@@ -15,7 +15,16 @@ use dojo_machine::{Interactive, ProgramContext, Run, View, files::FileError};
 use serde::{Deserialize, Serialize};
 
 use super::{lab_world, lab_world_mut, try_print_version};
-use crate::host::{ClientPaths, client::log};
+use crate::host::{
+    ClientPaths,
+    client::{log, openssl},
+};
+
+const REFERENCE_NOTICE: &str = "This file contains a reference to the key in the HSM, not the \
+    private key itself. To use it, you need AWS CloudHSM's OpenSSL engine or provider, which HSM \
+    Dojo simulates only in its own Amazon Linux 2023 shell. On its own, OpenSSL either rejects the \
+    file or signs with the file's placeholder values, which produces invalid signatures and \
+    certificates. To sign with this key, run 'crypto sign' instead.";
 
 /// A running `cloudhsm-cli` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -68,6 +77,11 @@ impl Run for Cli {
                  doesn't have those details for hsm2m.medium.",
             );
         }
+        let can_use_references =
+            !context.is_standalone() && openssl::is_simulated_on(context.machine());
+        if !can_use_references && console.events().iter().any(saved_a_reference) {
+            console.not_simulated(REFERENCE_NOTICE);
+        }
         if !context.is_standalone() {
             console = write_log(console, context);
         }
@@ -76,8 +90,12 @@ impl Run for Cli {
     }
 }
 
+fn saved_a_reference(event: &ToolEvent) -> bool {
+    matches!(event, ToolEvent::Changed(HsmChange::KeySaved(key), _) if key.class == "private")
+}
+
 /// Writes the log lines in `console` to the emulated machine, and returns everything else.
-fn write_log(console: Console, context: &mut ProgramContext) -> Console {
+pub(super) fn write_log(console: Console, context: &mut ProgramContext) -> Console {
     let era = lab_world(context.world).era();
     let (effects, events) = console.into_parts();
     let mut rest = Console::default();

@@ -73,6 +73,18 @@ Options:
     shared_options!()
 );
 
+/// The help for `configure-dyn`, which is inferred from the other tools'.
+pub(super) const ENGINE_HELP: &str = concat!(
+    "Usage: configure-dyn[ .exe ] [OPTIONS]\n\nOptions:\n",
+    shared_options!()
+);
+
+/// The help for `configure-openssl-provider`, which is inferred from the other tools'.
+pub(super) const PROVIDER_HELP: &str = concat!(
+    "Usage: configure-openssl-provider[ .exe ] [OPTIONS]\n\nOptions:\n",
+    shared_options!()
+);
+
 /// Returns each tool's command table, with the names of the options that aren't simulated.
 #[doc(hidden)]
 pub fn configure_tables() -> [(&'static CommandSpec, &'static [&'static str]); 2] {

@@ -11,9 +11,11 @@ mod configure;
 mod configure_cli;
 mod configure_completion;
 pub(super) mod configure_help;
+mod configure_openssl;
 mod configure_pkcs11;
 mod configure_sdk5;
 mod key_mgmt_util;
+pub(super) mod openssl_module;
 mod pkcs11_tool;
 
 use std::any::Any;
@@ -42,6 +44,9 @@ const CLI: InstalledProgram = InstalledProgram::file("cli", cli::PROGRAM);
 const CONFIGURE_CLI: InstalledProgram = InstalledProgram::file("configure-cli", "configure-cli");
 const CONFIGURE_PKCS11: InstalledProgram =
     InstalledProgram::file("configure-pkcs11", "configure-pkcs11");
+const CONFIGURE_ENGINE: InstalledProgram = InstalledProgram::file("configure-dyn", "configure-dyn");
+const CONFIGURE_PROVIDER: InstalledProgram =
+    InstalledProgram::file("configure-openssl-provider", "configure-openssl-provider");
 const PKCS11_TOOL: InstalledProgram = InstalledProgram::file("pkcs11-tool", pkcs11_tool::PROGRAM);
 const KMU: InstalledProgram = InstalledProgram::file("kmu", kmu::PROGRAM);
 const AWS: InstalledProgram = InstalledProgram::linux("aws", &[aws_cli::PROGRAM]);
@@ -59,6 +64,8 @@ pub const INSTALLED: &[InstalledProgram] = &[
     KMU,
     AWS,
     AWS_ON_WINDOWS,
+    CONFIGURE_ENGINE,
+    CONFIGURE_PROVIDER,
 ];
 
 /// The part of [`TOOL_CODE`] that a new lab needs to run CMU.
@@ -81,12 +88,14 @@ pub static TOOL_CODE: &[ProgramCode] = &[
     ProgramCode::of::<configure_cli::ConfigureCli>(CONFIGURE_CLI.id),
 ];
 
-/// The code for KMU, the PKCS #11 tools, and the AWS CLI, including the simulated AWS services. The
+/// The code for KMU, the PKCS #11 and OpenSSL tools, and the AWS CLI, including the simulated AWS services. The
 /// web app loads this group last.
 pub static DEFERRED_TOOL_CODE: &[ProgramCode] = &[
     ProgramCode::of::<KeyMgmtUtil>(KMU.id),
     ProgramCode::of::<configure_pkcs11::ConfigurePkcs11>(CONFIGURE_PKCS11.id),
     ProgramCode::of::<pkcs11_tool::Pkcs11Tool>(PKCS11_TOOL.id),
+    ProgramCode::of::<configure_openssl::ConfigureEngine>(CONFIGURE_ENGINE.id),
+    ProgramCode::of::<configure_openssl::ConfigureProvider>(CONFIGURE_PROVIDER.id),
     ProgramCode::of::<aws::Aws>(AWS.id),
     ProgramCode::of::<aws::Aws>(AWS_ON_WINDOWS.id),
 ];
