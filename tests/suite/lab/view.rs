@@ -457,8 +457,12 @@ fn aws_commands_are_listed_with_their_options_and_a_description() {
 
 #[test]
 fn openssl_commands_work_as_listed() {
-    let mut terminal = Terminal::sandbox(Preset::EmptyAccount);
+    let mut terminal = Terminal::before("get-a-certificate", "request");
+    let mut world = terminal.lab.world().clone();
+    hsm_dojo::host::set_up_openssl_module(&mut world, dojo_world::probe::Component::OpensslEngine);
+    terminal.lab.set_world(world);
     terminal.play(&[
+        "cp web.key REFERENCE_KEY",
         "echo text > FILE",
         r"printf '[SECTION]\nbasicConstraints=CA:true\n' > CONFIG",
     ]);

@@ -26,7 +26,7 @@ pub(super) fn unreachable(failure: &Failure, scene: &Scene) -> Option<Finding> {
     let (host, port) = tried
         .iter()
         .min_by_key(|(host, _)| world.cluster.with_hsm_at(host).is_none())?;
-    let expected_port = match failure.rejection.program {
+    let expected_port = match failure.program() {
         cloudhsm_cli::PROGRAM => SDK_PORT,
         _ => CMU_PORT,
     };

@@ -56,7 +56,17 @@ impl<'a> Failure<'a> {
     }
 
     pub fn command(&self) -> &'a str {
-        &self.rejection.command
+        match self.reason {
+            _ if !self.is_from_module() => &self.rejection.command,
+            Reason::KeyUseDenied => "crypto sign",
+            _ => "",
+        }
+    }
+
+    /// The OpenSSL engine and provider use CloudHSM CLI's client, so they share its causes.
+    fn is_from_module(&self) -> bool {
+        self.rejection.program == "openssl"
+            && ["engine", "provider"].contains(&&*self.rejection.command)
     }
 
     /// Returns `true` if `cause` can explain this rejection, depending on the lab's state.
@@ -84,10 +94,13 @@ impl<'a> Failure<'a> {
     }
 
     /// Names the program that failed. Some tools report their errors as the shell's.
-    fn program(&self) -> &'a str {
+    pub fn program(&self) -> &'a str {
         match (self.rejection.program, self.command()) {
+            _ if self.is_from_module() => "cloudhsm-cli",
             (program, _) if self.reason == Reason::CommandNotFound => program,
-            ("shell", "configure-pkcs11") => "configure-cli",
+            ("shell", "configure-pkcs11" | "configure-dyn" | "configure-openssl-provider") => {
+                "configure-cli"
+            }
             ("shell", tool @ ("configure" | "configure-cli" | "pkcs11-tool")) => tool,
             (program, _) => program,
         }

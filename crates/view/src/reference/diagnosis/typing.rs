@@ -5,13 +5,15 @@ use dojo_lab::course::Scene;
 
 use super::Finding;
 
-const TOOLS: [&str; 6] = [
+const TOOLS: [&str; 8] = [
     cmu::PROGRAM,
     kmu::PROGRAM,
     cloudhsm_cli::PROGRAM,
     "configure",
     "configure-cli",
     "configure-pkcs11",
+    "configure-dyn",
+    "configure-openssl-provider",
 ];
 
 pub(super) fn not_found(command: &str, scene: &Scene) -> Option<Finding> {

@@ -4,7 +4,7 @@
 use super::CommandRow;
 
 /// Each entry is `(command, arguments, description)`.
-const FORMS: [(&str, &str, &str); 17] = [
+const FORMS: [(&str, &str, &str); 20] = [
     (
         "genrsa",
         "[-aes256] -out <KEY> 2048",
@@ -76,6 +76,18 @@ const FORMS: [(&str, &str, &str); 17] = [
         "-sha256 -verify <PUBLIC_KEY> -signature <SIGNATURE> <FILE>",
         "Verify a file's signature",
     ),
+    (
+        "req",
+        "-provider cloudhsm -provider default -new -sha256 -key <REFERENCE_KEY> \
+         [-subj <SUBJECT>] -out <CSR>",
+        "Create a CSR for a key in the HSMs",
+    ),
+    (
+        "list",
+        "-providers -provider cloudhsm",
+        "Test the CloudHSM OpenSSL Provider",
+    ),
+    ("engine", "-t cloudhsm", "Test the CloudHSM OpenSSL engine"),
     (
         "base64",
         "[-d] -in <FILE> -out <RESULT>",

@@ -14,7 +14,11 @@ use dojo_test_lab::Terminal;
 use dojo_view::reference::{Diagnosis, diagnose};
 use dojo_world::host::Preset;
 
-const ABBREVIATIONS: [(&str, &str); 8] = [
+const ABBREVIATIONS: [(&str, &str); 9] = [
+    (
+        "$CSR",
+        "openssl req -provider cloudhsm -provider default -new -sha256 -key web.key -subj /CN=x",
+    ),
     (
         "$AES",
         "$CLI key generate-symmetric aes --label x --key-length-bytes 32",
