@@ -2,6 +2,7 @@
 
 use dojo_machine::Extension;
 use dojo_world::host::Tool;
+use dojo_world::probe::Component;
 
 /// The SDK 3 commands that take a user type, a username, and possibly a password, in that order.
 pub(crate) const USER_COMMANDS: [&str; 4] = ["loginHSM", "createUser", "changePswd", "deleteUser"];
@@ -188,6 +189,18 @@ impl Invocation {
             })
     }
 
+    /// Returns the CloudHSM engine or provider, if this is an `openssl` command that loads one.
+    pub fn openssl_module(&self) -> Option<Component> {
+        if self.program() != "openssl" {
+            None
+        } else if self.has_pair("-provider", "cloudhsm") {
+            Some(Component::OpensslProvider)
+        } else {
+            let is_test = self.has_pair("openssl", "engine") && self.has("cloudhsm");
+            (is_test || self.has_pair("-engine", "cloudhsm")).then_some(Component::OpensslEngine)
+        }
+    }
+
     /// Returns `true` for the CloudHSM API, the HSM tools, and their configuration tools.
     pub fn is_cloudhsm(&self) -> bool {
         let program = self.program();
@@ -197,6 +210,7 @@ impl Invocation {
             .map_or(String::new(), |path| path.to_lowercase());
         self.started_tool().is_some()
             || program == "pkcs11-tool"
+            || self.openssl_module().is_some()
             || program.starts_with("configure-")
             || path == "configure"
             || path.ends_with("configure.exe")

@@ -14,16 +14,12 @@ use crate::{
 };
 
 /// Programs that come with CloudHSM packages but that the lab doesn't have.
-pub(super) const OTHER_CLIENTS: [&str; 5] = [
-    "configure-jce",
-    "configure-dyn",
-    "configure-ksp",
-    "configure-openssl-provider",
-    "pkpspeed",
-];
+pub(super) const OTHER_CLIENTS: [&str; 3] = ["configure-jce", "configure-ksp", "pkpspeed"];
 
 /// The start of a package's file name, and a program that it installs.
-const PACKAGES: [(&str, &str); 4] = [
+const PACKAGES: [(&str, &str); 6] = [
+    ("cloudhsm-dyn-", "configure-dyn"),
+    ("cloudhsm-openssl-provider-", "configure-openssl-provider"),
     ("cloudhsm-cli-", "cloudhsm-cli"),
     ("cloudhsm-client-latest", "cloudhsm_client"),
     ("cloudhsm-mgmt-util-", "cloudhsm_mgmt_util"),

@@ -11,7 +11,7 @@ use crate::spelling::{is_near, is_series};
 const YES_OR_NO: &[&str] = &["yes", "no"];
 
 /// Each assumption's allowed values. A name that ends in a colon is followed by its subject.
-const OPTIONS: [(&str, &[&str]); 21] = [
+const OPTIONS: [(&str, &[&str]); 23] = [
     ("host", &["linux", "windows"]),
     (
         "cluster",
@@ -25,6 +25,8 @@ const OPTIONS: [(&str, &[&str]); 21] = [
     ("certificate", YES_OR_NO),
     ("roots", YES_OR_NO),
     ("pkcs11", YES_OR_NO),
+    ("openssl-provider", YES_OR_NO),
+    ("openssl-engine", YES_OR_NO),
     ("daemon", &["running", "stopped"]),
     ("path", YES_OR_NO),
     ("ubuntu", YES_OR_NO),

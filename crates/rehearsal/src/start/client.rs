@@ -3,12 +3,14 @@
 use dojo_base::clock::Era;
 use dojo_cluster::service::identity;
 use dojo_lab::lab::staging;
-use dojo_lesson::{Change, Stage, WorldChange};
+use dojo_lesson::{Change, ClientKind, Stage, WorldChange};
 use dojo_machine::files::Contents;
 use dojo_world::host::{
     ClientFiles, ClientPaths, Flavour, MachineId, Preset, Software, Tool, World,
     account::{ROOTS, complete_stage},
+    set_up_openssl_module,
 };
+use dojo_world::probe::Component;
 
 use super::{
     choices::Decisions,
@@ -192,9 +194,33 @@ pub(super) fn set_up(
         if decisions.either("pkcs11", inferred, texts) {
             complete_stage(world, Stage::Pkcs11);
         }
+        decide_openssl_modules(world, script, decisions);
     }
     if matches!(software, Software::Sdk3 | Software::Both) {
         decide_daemon(world, script, decisions);
+    }
+}
+
+fn decide_openssl_modules(world: &mut World, script: &Script, decisions: &mut Decisions) {
+    for (module, package, tool) in [
+        (
+            Component::OpensslProvider,
+            "cloudhsm-openssl-provider",
+            "configure-openssl-provider",
+        ),
+        (Component::OpensslEngine, "cloudhsm-dyn", "configure-dyn"),
+    ] {
+        let inferred = script
+            .any(|call| call.openssl_module() == Some(module) || call.program() == tool)
+            .then(|| !script.any(|call| installs(call, &[package])));
+        let kind = ClientKind::from(module);
+        let texts: [&str; 2] = [
+            &format!("{} is installed and configured.", kind.title()),
+            &format!("{} isn't installed.", kind.title()),
+        ];
+        if decisions.either(&kind.to_string(), inferred, texts) {
+            set_up_openssl_module(world, module);
+        }
     }
 }
 
@@ -400,7 +426,9 @@ pub(super) fn has_path(script: &Script, document: &Document, decisions: &mut Dec
     let tools: Vec<_> = script
         .selected()
         .iter()
-        .filter(|call| call.is_cloudhsm() && !["aws", "pkcs11-tool"].contains(&call.program()))
+        .filter(|call| {
+            call.is_cloudhsm() && !["aws", "openssl", "pkcs11-tool"].contains(&call.program())
+        })
         .filter_map(|call| call.words.first())
         .collect();
     let is_bare = |word: &&String| file_name(word) == *word;

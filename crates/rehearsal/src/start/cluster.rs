@@ -110,6 +110,7 @@ fn activates(call: &Call) -> bool {
 fn needs_active_cluster(call: &Call) -> bool {
     call.tool == Some(Tool::Kmu)
         || call.program() == "pkcs11-tool"
+        || call.openssl_module().is_some()
         || call.has_any(&["loginHSM", "ACTIVE"])
         || call.keywords().any(|word| word.contains(r#""ACTIVE""#))
         || (call.tool.is_some()
@@ -134,6 +135,8 @@ fn infer_era(script: &Script, phase: Phase) -> Era {
     let needs_recent_release = |call: &Call| {
         call.program() == "dnf"
             || call.program().contains("pkcs11")
+            || call.openssl_module().is_some()
+            || ["configure-dyn", "configure-openssl-provider"].contains(&call.program())
             || (call.uses_cli()
                 && (call.has_any(&["key", "crypto", "mtls", "hsm-info", "add-cluster"])
                     || call.mentions("hsm-tls")))

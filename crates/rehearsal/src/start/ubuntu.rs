@@ -18,7 +18,8 @@ const RELEASES: [(&str, &str); 5] = [
 
 fn package() -> &'static Regex {
     regex!(
-        r"(?:CloudHsmClient/(\w+)/)?(cloudhsm-(?:cli|client|mgmt-util|pkcs11))_(latest|[\d.-]+)_",
+        r"(?:CloudHsmClient/(\w+)/)?(cloudhsm-(?:cli|client|mgmt-util|pkcs11|dyn|openssl-provider))",
+        r"_(latest|[\d.-]+)_",
         r"u(\d\d\.04)_(amd64|arm64)\.deb",
     )
 }

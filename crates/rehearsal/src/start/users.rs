@@ -113,6 +113,8 @@ fn in_pin(call: &Call, script: &Script) -> Option<Mention> {
                 .or(call.answer.as_deref())?,
             Some("CU"),
         )
+    } else if call.openssl_module().is_some() {
+        (call.pin.as_deref()?, Some("CU"))
     } else if call.tool == Some(Tool::Cli) && call.is_cloudhsm() && !call.has("interactive") {
         (call.pin.as_deref()?, call.role.as_deref())
     } else {

@@ -3,6 +3,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod built_in;
+mod certificates;
 mod dependencies;
 mod in_use;
 mod invariance;
