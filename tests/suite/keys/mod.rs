@@ -7,6 +7,7 @@ mod commands;
 mod common;
 mod kms_user;
 mod kmu_transfer;
+mod openssl_modules;
 mod reference;
 mod restrictions;
 mod scale;

@@ -204,6 +204,56 @@ fn rsa_signatures_interoperate() {
     );
 }
 
+#[test]
+fn real_openssl_verifies_what_the_provider_and_engine_sign() {
+    let mut fixture = Fixture::new();
+    for module in ["openssl-provider", "dyn"] {
+        let file = format!("cloudhsm-{module}-latest.amzn2023.x86_64.rpm");
+        fixture.shell.run_in_second_terminal(&[
+            &format!(
+                "wget https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Amzn2023/{file}"
+            ),
+            &format!("sudo yum install -y ./{file}"),
+            &format!("sudo /opt/cloudhsm/bin/configure-{module} -a 10.0.1.10"),
+        ]);
+    }
+    for (name, options) in [
+        (
+            "rsa",
+            "rsa --public-exponent 65537 --modulus-size-bits 2048",
+        ),
+        ("ec", "ec --curve prime256v1"),
+    ] {
+        fixture.generate(name, &format!("{options} --private-attributes sign=true"));
+        fixture.shell.data(&format!(
+            "key generate-file --encoding reference-pem --path web.key --filter attr.label={name}"
+        ));
+        for module in [
+            "-provider cloudhsm -provider default -sha256",
+            "-engine cloudhsm",
+        ] {
+            fixture.shell.run_in_second_terminal(&[
+                "rm -f csr crt sig; export CLOUDHSM_PIN=alice:password1",
+                &format!("openssl req {module} -new -key web.key -subj /CN=example.com -out csr"),
+                &format!("openssl x509 {module} -req -days 365 -in csr -signkey web.key -out crt"),
+                &format!("openssl dgst {module} -sign web.key -out sig data"),
+            ]);
+            for file in ["csr", "crt", "sig"] {
+                fixture.put(file, &fixture.shell.read_file(file));
+            }
+            // `req -verify` exits with 0 either way, but `x509 -req` rejects a bad signature.
+            fixture.openssl("ecparam -name prime256v1 -genkey -noout -out ca.key");
+            fixture.openssl("x509 -req -in csr -signkey ca.key");
+            fixture.openssl("verify -no_check_time -check_ss_sig -CAfile crt crt");
+            fixture.openssl("dgst -sha256 -verify pub -signature sig data");
+            assert_eq!(
+                fixture.openssl("x509 -in crt -noout -pubkey"),
+                fixture.shell.read_file("pub")
+            );
+        }
+    }
+}
+
 const DER_INTEGER: u8 = 0x02;
 const DER_SEQUENCE: u8 = 0x30;
 /// The DER prefix that introduces a one-byte length in long form (128 to 255).
