@@ -196,6 +196,7 @@ pub enum Reason {
 
     // Errors from the OpenSSL engine and provider
     ModuleConfig,
+    ModuleDigest,
     ModuleKeyLabel,
     ModuleMissing,
     ModulePin,

@@ -181,7 +181,6 @@ fn anything_else_gets_a_notice_and_never_reveals_the_key() {
         "openssl req -engine cloudhsm -new -subj /CN=x",
         "openssl req -engine pkcs11 -new -key web.key",
         "openssl req -provider fips -new -key web.key",
-        "openssl req -provider cloudhsm -new -key web.key -subj /CN=x",
         "openssl dgst -engine cloudhsm -sha512 -sign big.key ca.crt",
         "OPENSSL_CONF=x.cnf openssl req -new -key web.key",
         "openssl list -digest-algorithms",

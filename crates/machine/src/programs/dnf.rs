@@ -206,7 +206,7 @@ impl Dnf {
         };
 
         let format_row = |[name, arch, version, repository, size]: [&str; 5]| {
-            format!(" {name:<18}{arch:<12}{version:<24}{repository:<19}{size:>6}\n")
+            format!(" {name:<17} {arch:<12}{version:<24}{repository:<19}{size:>6}\n")
         };
         let header = format_row(["Package", "Arch", "Version", "Repository", "Size"]);
         let rows: String = packages

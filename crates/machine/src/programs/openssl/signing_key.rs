@@ -55,7 +55,7 @@ impl Call<'_, '_> {
         match module {
             Some(module) => Ok(SigningKey::InModule(module, reference)),
             None if self.context.variable(CONFIG_VARIABLE).is_some() => {
-                Err(self.report_unsupported(&format!("with {CONFIG_VARIABLE}")))
+                Err(self.stop_unsupported(&format!("with {CONFIG_VARIABLE}")))
             }
             None => Err(self.reject_reference(&source)),
         }
@@ -101,20 +101,31 @@ impl Call<'_, '_> {
             (Some("sha384"), _) => Hash::Sha384,
             (Some("sha512"), _) => Hash::Sha512,
             (Some(other), _) => {
-                return Err(self.report_unsupported(&format!("-{other} with a reference key")));
+                return Err(self.stop_unsupported(&format!("-{other} with a reference key")));
             }
             (None, ModuleKind::Provider) => {
-                return Err(self.report_unsupported(
-                    "-provider without a digest. AWS requires one, such as -sha256",
-                ));
+                let stop = self.fail_to_sign();
+                let event = ToolEvent::failed("openssl", module.kind.name(), Reason::ModuleDigest);
+                self.context.console.report(event);
+                return Err(stop);
             }
         };
         match (module.code).authorize_signature(module.kind, &reference, hash, self.context) {
             Ok(key) => Ok(self.progress.key.insert(key).clone()),
             Err(ModuleError::UnsupportedKey) => {
-                Err(self.report_unsupported("with a key that isn't RSA, P-256, or P-384"))
+                Err(self.stop_unsupported("with a key that isn't RSA, P-256, or P-384"))
             }
-            Err(_) => Err(self.fail(&version_3::error_lines(&[version_3::SIGNING_FAILED]))),
+            Err(_) => Err(self.fail_to_sign()),
         }
+    }
+
+    fn fail_to_sign(&mut self) -> Stop {
+        self.fail(&version_3::error_lines(&[version_3::SIGNING_FAILED]))
+    }
+
+    /// Stops with a notice that doesn't claim that nothing ran, since the output file may be open.
+    fn stop_unsupported(&mut self, what: &str) -> Stop {
+        let feature = format!("openssl {} {what}", self.name);
+        Stop::Ended(self.context.report_unsupported_midway(&feature))
     }
 }
