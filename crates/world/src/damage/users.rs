@@ -99,7 +99,7 @@ fn needed_users(
     for item in pair.needs() {
         match item {
             NeededItem::User(name) if !exists(name) => {
-                found.push(deleted(&name.to_ascii_lowercase()))
+                found.push(deleted(&name.to_ascii_lowercase()));
             }
             NeededItem::User(name) | NeededItem::PracticeUser(name) => {
                 needed.push(name.to_ascii_lowercase());
