@@ -38,6 +38,7 @@ use std::{
     sync::Arc,
 };
 
+use dojo_classroom::results;
 use dojo_store::{
     handle::WorldHandle,
     installation::Installation,
@@ -102,7 +103,7 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
 
     match command_line::parse(args)? {
         Action::Help(topic) => print(&help::help(topic)),
-        Action::Version => print(&format!("hsm-dojo {}\n", env!("CARGO_PKG_VERSION"))),
+        Action::Version { verbose } => print(&version(verbose)),
         Action::List { json } => print(&if json { list::json() } else { list::text() }),
         Action::Generate(None) => Screen::new().print(&help::man_page()).map(|()| 0),
         Action::Generate(Some(shell)) => Screen::new()
@@ -113,6 +114,15 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
         }
         Action::Command(command, command_args) => run_command(command, *command_args),
         Action::Shell(options) => shell::run(options),
+    }
+}
+
+fn version(verbose: bool) -> String {
+    let release = concat!("hsm-dojo ", env!("CARGO_PKG_VERSION"));
+    if verbose {
+        format!("{release}\nVersion in results: {}\n", results::VERSION)
+    } else {
+        format!("{release}\n")
     }
 }
 

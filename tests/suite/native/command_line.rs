@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use hsm_dojo::course;
+use hsm_dojo::{course, results};
 
 use super::helpers::{assert_status, run_dojo};
 use crate::support::{
@@ -354,6 +354,24 @@ fn prints_lesson_list_help_and_version() {
     for result in [list, help, version] {
         assert_eq!(result.stderr, "");
         assert_status(&result, 0);
+    }
+}
+
+#[test]
+fn verbose_version_adds_the_version_that_results_record() {
+    let native = NativeEnv::new();
+    let short = run_dojo(&native, &["--version"]).stdout;
+    for args in [
+        ["--version", "--verbose"],
+        ["--verbose", "--version"],
+        ["-V", "--verbose"],
+    ] {
+        let result = run_dojo(&native, &args);
+        assert_status(&result, 0);
+        assert_eq!(
+            result.stdout,
+            format!("{short}Version in results: {}\n", results::VERSION)
+        );
     }
 }
 

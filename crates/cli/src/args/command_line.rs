@@ -121,9 +121,18 @@ pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<Action, Fail
         Err(error) if error.kind() == ErrorKind::DisplayHelp => {
             return Ok(Action::Help(help_flag_topic(&args)));
         }
-        Err(error) if error.kind() == ErrorKind::DisplayVersion => return Ok(Action::Version),
+        Err(error) if error.kind() == ErrorKind::DisplayVersion => {
+            // clap stops at `--version`, so it doesn't see a `--verbose` that comes later.
+            let verbose = args.iter().any(|arg| arg == "--verbose");
+            return Ok(Action::Version { verbose });
+        }
         Err(error) => return Err(translate_error(&error, &args)),
     };
+    if is_set(&matches, "verbose") {
+        return Err(Failure::Usage(
+            "--verbose works only with --version.".to_owned(),
+        ));
+    }
     if let Some(shell) = parse_value(&matches, "generate", parse_generate_format)? {
         return Ok(Action::Generate(shell));
     }
@@ -591,6 +600,8 @@ mod tests {
             (&["--state"], "--state"),
             (&["--nonsense"], "--nonsense"),
             (&["nonsense"], "nonsense"),
+            (&["--verbose"], "only with --version"),
+            (&["--verbose", "cli", "user", "list"], "only with --version"),
             (
                 &["--json"],
                 "--list and the 'audit', 'explain', 'fault', 'rehearse', 'review', 'status',",

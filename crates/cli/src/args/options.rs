@@ -22,7 +22,9 @@ use crate::{args::lookup, failure::Failure};
 #[derive(Debug)]
 pub(crate) enum Action {
     Help(Topic),
-    Version,
+    Version {
+        verbose: bool,
+    },
     /// Print the available lessons and presets.
     List {
         json: bool,
@@ -216,7 +218,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 37] = [
+pub(crate) const FLAGS: [Flag; 38] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -444,6 +446,13 @@ pub(crate) const FLAGS: [Flag; 37] = [
     ),
     flag("help", Value::None, ALL_EXCEPT_TOOLS, "Show help"),
     flag("version", Value::None, TOP_LEVEL, "Show the version"),
+    flag(
+        "verbose",
+        Value::None,
+        TOP_LEVEL,
+        "With --version, also show the version that result files record, which ends in a digest \
+         of the simulator's code",
+    ),
 ];
 
 /// One of HSM Dojo's own subcommands, as opposed to a simulated tool. [`Self::summary`] describes
