@@ -1,5 +1,5 @@
 # Runs `.ci/run` for each push and pull request. The slow checks, and those that can fail without a new commit, run weekly.
-# A tag such as v0.1.0 publishes the web app and attaches the archives to a release. For that to work, allow `v*` tags to
+# A tag such as v0.1.1 publishes the web app and attaches the archives to a release. For that to work, allow `v*` tags to
 # deploy to the repository's github-pages environment, which initially allows only the main branch.
 name: CI
 
@@ -95,6 +95,21 @@ jobs:
           cache-directories: .tools
           save-if: ${{ github.ref == 'refs/heads/main' }}
 
+      - name: Check the tag, and take the release notes from the changelog
+        if: github.ref_type == 'tag'
+        run: |
+          mkdir -p target
+          cargo xtask notes --tag "$GITHUB_REF_NAME" \
+            --link-base "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME" >target/release-notes.md
+
+      - name: Keep the release notes
+        if: github.ref_type == 'tag'
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: notes
+          path: target/release-notes.md
+          if-no-files-found: error
+
       - name: Test
         if: env.WEEKLY == 'false'
         run: .ci/run
@@ -160,6 +175,11 @@ jobs:
           name: packages
           path: packages
 
+      - name: Fetch the release notes
+        uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: notes
+
       - name: Attach the archives to the release
         env:
           GH_REPO: ${{ github.repository }}
@@ -167,4 +187,4 @@ jobs:
         run: |
           cd packages
           sha256sum --check SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes -- *
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file ../release-notes.md -- *

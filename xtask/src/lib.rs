@@ -18,6 +18,7 @@ mod document;
 mod files;
 pub mod offline;
 mod output;
+pub mod release;
 pub mod seal;
 pub mod single;
 mod tools;

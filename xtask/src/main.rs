@@ -12,12 +12,16 @@ fn main() -> anyhow::Result<()> {
     let matches = command().get_matches();
     let (task, args) = matches.subcommand().expect("a task is required");
     let path = |name| args.get_one::<PathBuf>(name).expect("paths are required");
+    let text = |name| args.get_one::<String>(name).map(String::as_str);
     match task {
         "seal" => xtask::seal::run(path("TRUNK_DIR"), path("DIST")),
         "offline" => xtask::offline::run(path("DIST")),
         "single" => xtask::single::run(path("DIST"), path("PAGE")),
         "api" if args.get_flag("save") => xtask::api::save(),
         "api" => xtask::api::check(),
+        "manual" => xtask::release::manual::run(path("DIRECTORY")),
+        "notes" => xtask::release::notes::run(text("tag"), text("link-base")),
+        "raise-version" => xtask::release::version::raise(text("DATE").expect("it's required")),
         _ => unreachable!("clap rejects unknown tasks"),
     }
 }
@@ -48,6 +52,22 @@ fn command() -> Command {
                         .help("After checking, record the current API as released")
                         .action(ArgAction::SetTrue),
                 ),
+            Command::new("manual")
+                .about("Copy the documentation, and the files that it links to, for an archive")
+                .arg(path_arg("DIRECTORY", "The directory to add them to")),
+            Command::new("notes")
+                .about("Print this version's release notes from the changelog")
+                .args([
+                    Arg::new("tag")
+                        .long("tag")
+                        .help("Fail unless this Git tag names the version"),
+                    Arg::new("link-base")
+                        .long("link-base")
+                        .help("The URL to put before each relative link"),
+                ]),
+            Command::new("raise-version")
+                .about("Give the next release its number")
+                .arg(Arg::new("DATE").help("The release date").required(true)),
         ])
 }
 
