@@ -36,7 +36,7 @@ E2E = cargo test --locked --package dojo-e2e
 JOURNEY = $(E2E) --test journey -- --test-threads $(BROWSERS)
 SHIPPED = HSM_DOJO_DIST="$(CURDIR)/dist" $(JOURNEY)
 # SLOW=1 or ONLY=NAME includes the journeys that are too slow for CI.
-SELECTED = $(if $(SLOW)$(ONLY),--include-ignored --skip readme_demo::) $(ONLY)
+SELECTED = $(if $(SLOW)$(ONLY),--include-ignored --skip readme_demo:: --skip screenshots::overwrite) $(ONLY)
 
 # `cargo xtask` with its own target directory, so that it doesn't wait for the tests' lock on target/debug.
 XTASK_OPTIONS := --locked --package xtask --target-dir target/xtask
@@ -50,7 +50,7 @@ REMAP_PATHS := $(shell printf '%s\037%s' \
 .PHONY: help help-all setup serve test lint test-e2e build single scorm pkcs11 dist quick check check-docs test-native test-web \
 	test-programs test-plain test-journey test-release test-shipped audit test-firefox test-webkit test-long test-opentofu \
 	test-java test-valgrind oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools \
-	check-compatibility check-repository save-release serve-tools compile-app compile-release compile-xtask test-runner \
+	check-compatibility check-repository raise-version save-release serve-tools compile-app compile-release compile-xtask test-runner \
 	test-development test-fast-signing lesson-list test-lesson ci-tools background-lint check-release test-browser-runner
 
 LIST_TARGETS = awk -F ':.*\#\# ' '/^\#\#\# / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
@@ -312,11 +312,16 @@ reproducible: setup ## Build the last commit twice from scratch and check that t
 ### Maintenance
 
 needs.picture = $(needs.build) browser
-picture: build ## Regenerate the README's animated demo
-	$(SHIPPED) --ignored readme_demo::
+picture: build ## Regenerate the README's animated demo and every screenshot in docs/
+	$(SHIPPED) --include-ignored readme_demo:: screenshots::
+
+raise-version: setup ## Give the next release its number, in Cargo's files and the changelog
+	$(XTASK) raise-version "$$(date -u +%F)"
 
 save-release: setup ## Record the last commit's API, names, and sample results and labs as released
 	@git diff --quiet HEAD || { echo 'Commit your changes first. The samples are named after the commit.' >&2; exit 1; }
+	@# This fails if the changelog has changes that don't have a version yet.
+	$(XTASK) notes >/dev/null
 	$(XTASK) api --save
 	HSM_DOJO_SAVE_RELEASE=1 $(RELEASED_NAMES)
 	cargo test --locked --test suite -- --ignored released::

@@ -73,6 +73,7 @@ mod shipped {
     mod readme_demo;
     mod results;
     mod saved_files;
+    mod screenshots;
     mod service_worker;
     mod single_file;
 }

@@ -12,6 +12,9 @@ use crate::{
     page::Page,
 };
 
+/// The image's path within `docs/`.
+pub const FILE: &str = "activation.png";
+
 // The image size in pixels, chosen so that the README doesn't scale it down.
 const WIDTH: u32 = 1280;
 const HEIGHT: u32 = 760;
@@ -170,8 +173,7 @@ fn write_animated_demo() {
     let frames = record_activation();
     let palette = build_palette(&frames);
 
-    let file =
-        File::create(root().join("docs/activation.png")).expect("failed to create the image");
+    let file = File::create(root().join("docs").join(FILE)).expect("failed to create the image");
     let mut encoder = Encoder::new(file, WIDTH, HEIGHT);
     encoder.set_color(ColorType::Indexed);
     encoder.set_depth(BitDepth::Eight);
