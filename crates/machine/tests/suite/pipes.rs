@@ -1,10 +1,8 @@
 //! Tests for pipe timing and output buffering. Results that don't depend on a race are also
-//! compared with real Bash, in `real_shell/scripting.txt`.
-
-use hsm_dojo::lab::{Effect, FIRST_TERMINAL, Input};
+//! compared with real Bash, in `tests/suite/shell/real_shell/scripting.txt`.
 
 use super::helpers::{BASH_5, assert_prints_ok, assert_runs_with_warning, last_output};
-use crate::support::Terminal;
+use crate::terminal::Terminal;
 
 const RACE: &str = "timing determines";
 
@@ -78,16 +76,13 @@ fn a_busy_reader_does_not_keep_its_writer_from_running() {
 fn awk_holds_its_output_until_fflush() {
     for (program, expected) in [("{print}", "0\n"), ("{print; fflush(); print}", "1\n")] {
         let line = format!("{{ echo a; sleep 1; wc -l < f >&2; }} | awk '{program}' > f");
-        assert_eq!(
-            last_output(&mut Terminal::sandbox(BASH_5), &[&line]),
-            expected
-        );
+        assert_eq!(last_output(&mut Terminal::new(BASH_5), &[&line]), expected);
     }
 }
 
 #[test]
 fn ctrl_c_discards_buffered_output_and_says_so() {
-    let mut terminal = Terminal::sandbox(BASH_5);
+    let mut terminal = Terminal::new(BASH_5);
     terminal.play(&["grep a > f", "a", "^C", "wc -c f"]);
     assert!(terminal.screen.contains("\n0 f\n"), "{}", terminal.screen);
     assert!(
@@ -109,7 +104,7 @@ fn ctrl_c_stops_a_blocked_writer() {
     for writer in ["yes", "printf %999s {1..99}", "declare -p big"] {
         let line = format!("big=$(seq 20000); {writer} | su; echo more");
         assert_eq!(
-            last_output(&mut Terminal::sandbox(BASH_5), &[&line, "^C", "echo $?"]),
+            last_output(&mut Terminal::new(BASH_5), &[&line, "^C", "echo $?"]),
             "130\n"
         );
     }
@@ -117,10 +112,7 @@ fn ctrl_c_stops_a_blocked_writer() {
 
 #[test]
 fn buffering_does_not_split_a_character() {
-    let output = last_output(
-        &mut Terminal::sandbox(BASH_5),
-        &["yes €€ | head -3000 | cat"],
-    );
+    let output = last_output(&mut Terminal::new(BASH_5), &["yes €€ | head -3000 | cat"]);
     assert_eq!(output, "€€\n".repeat(3000));
 }
 
@@ -134,9 +126,9 @@ fn common_pipelines_finish_without_yielding() {
         "printf %999s {1..900} | cat | cat | wc -c",
         "(for i in {1..100}; do echo $i; done) | sort",
     ] {
-        let mut lab = Terminal::sandbox(BASH_5).lab;
-        let effects = lab.apply(lab.world().clock, FIRST_TERMINAL, Input::Line(line.into()));
-        assert!(matches!(effects.last(), Some(Effect::Prompt(_))), "{line}");
+        let mut terminal = Terminal::new(BASH_5);
+        terminal.enter(line);
+        assert!(terminal.prompt().is_some(), "{line}");
     }
 }
 
@@ -146,16 +138,4 @@ fn a_signal_that_might_belong_to_a_child_shows_a_warning() {
         let line = format!("(sleep 1; {command}) 2>&1 | true; echo ok");
         assert_runs_with_warning(BASH_5, &line, "a closed pipe");
     }
-}
-
-#[test]
-fn prompts_for_piped_answers_stay_out_of_the_output() {
-    let lines = [
-        "yes '' | openssl req -new -newkey rsa:1024 -nodes -keyout k > csr",
-        "head -1 csr",
-    ];
-    assert_eq!(
-        last_output(&mut Terminal::sandbox(BASH_5), &lines),
-        "-----BEGIN CERTIFICATE REQUEST-----\n"
-    );
 }

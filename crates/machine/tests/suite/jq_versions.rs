@@ -1,18 +1,35 @@
 //! Checks the differences between jq 1.5 on Amazon Linux 2 and jq 1.7.1 on Amazon Linux 2023.
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    lab::{Lab, Start},
-};
+use std::iter;
 
-use super::{helpers::assert_runs_with_warning, real_shell::run_line};
+use dojo_base::{SIMULATOR, clock::Era, console::Effect};
 
-const JQ_1_5: Preset = Preset::Activation;
-const JQ_1_7: Preset = Preset::EmptyAccount;
+use crate::{helpers::assert_runs_with_warning, terminal::Terminal};
 
-fn run(preset: Preset, line: &str) -> String {
-    let mut lab = Lab::new(Start::sandbox(preset, Flavour::Linux, 1), None);
-    run_line(&mut lab, line)
+const JQ_1_5: Era = Era::Y2023;
+const JQ_1_7: Era = Era::Y2026;
+
+/// The maximum number of times to wake a command before giving up on it.
+const MAX_WAKEUPS: usize = 200;
+
+/// Runs `line` and returns its output. Notices about unsupported features appear in brackets.
+fn run(era: Era, line: &str) -> String {
+    let mut terminal = Terminal::new(era);
+    let mut effects = terminal.enter(line);
+    effects.extend(
+        iter::from_fn(|| terminal.wake())
+            .take(MAX_WAKEUPS)
+            .flatten(),
+    );
+    assert!(terminal.prompt().is_some(), "{line} timed out");
+    effects
+        .into_iter()
+        .filter_map(|effect| match effect {
+            Effect::Print(text) => Some(text.plain()),
+            Effect::NotSimulated(text) => Some(format!("[{text}]\n")),
+            _ => None,
+        })
+        .collect()
 }
 
 #[test]
@@ -101,7 +118,10 @@ fn edge_cases_follow_each_version() {
         ("try (1 / 0) catch 2", "jq: error: Division by zero?", "2"),
         (
             "try {(0): 1} catch 2",
-            "[HSM Dojo doesn't simulate an object key that isn't a string in jq. Nothing was run.]",
+            &format!(
+                "[{SIMULATOR} doesn't simulate an object key that isn't a string in jq. Nothing \
+                 was run.]"
+            ),
             "jq: error: Cannot use number",
         ),
     ] {
@@ -133,7 +153,7 @@ fn regular_expressions_follow_each_version() {
 
 #[test]
 fn regular_expressions_that_could_differ_show_a_notice() {
-    for (preset, filter, cause) in [
+    for (era, filter, cause) in [
         (
             JQ_1_7,
             r#""é" | test("\\w")"#,
@@ -149,7 +169,7 @@ fn regular_expressions_that_could_differ_show_a_notice() {
         (JQ_1_5, r#""a – b" | gsub(" "; "_")"#, "miscounts"),
         (JQ_1_5, r#""a" | gsub("b*"; "")"#, "an empty match"),
     ] {
-        let output = run(preset, &format!("jq -n '{filter}'"));
+        let output = run(era, &format!("jq -n '{filter}'"));
         assert!(output.contains(cause), "{filter}: {output}");
     }
 }
@@ -244,7 +264,7 @@ fn negative_indexes_can_be_deleted_in_1_7() {
 
 #[test]
 fn unusual_arguments_show_a_notice() {
-    for (preset, filter, cause) in [
+    for (era, filter, cause) in [
         (JQ_1_5, "[1] | del(.[-1])", "a negative index"),
         (JQ_1_5, "[1] | .[0.5]", "a fractional index"),
         (JQ_1_5, "[{a: 1}] | del(.[] | select(.a))", "this condition"),
@@ -295,7 +315,7 @@ fn unusual_arguments_show_a_notice() {
         (JQ_1_5, "del([1] | any)", "this use of any or all"),
         (JQ_1_7, "path(until(true; .a))", "until in jq's del"),
     ] {
-        let output = run(preset, &format!("jq -n '{filter}'"));
+        let output = run(era, &format!("jq -n '{filter}'"));
         assert!(output.contains(cause), "{filter}: {output}");
     }
 }
@@ -304,13 +324,13 @@ fn unusual_arguments_show_a_notice() {
 fn a_notice_after_some_output_says_that_it_is_incomplete() {
     assert_eq!(
         run(JQ_1_7, "jq -n '1, (-1 | sqrt)'"),
-        "1\n[HSM Dojo doesn't simulate NaN in jq. The output might be incomplete.]\n"
+        format!("1\n[{SIMULATOR} doesn't simulate NaN in jq. The output might be incomplete.]\n")
     );
 }
 
 #[test]
 fn approximated_results_come_with_a_notice() {
-    for (preset, filter, cause) in [
+    for (era, filter, cause) in [
         (JQ_1_7, r#""2.50" | tonumber"#, "numbers such as 2.50"),
         (JQ_1_7, r#""\(1.0)""#, "numbers such as 1.0"),
         (JQ_1_7, "1e-05", "numbers such as 1e-05"),
@@ -328,14 +348,14 @@ fn approximated_results_come_with_a_notice() {
         (JQ_1_5, "[-1] | implode", "an invalid code point"),
         (JQ_1_5, r#""€a" | capture("(?<x>€)")"#, "non-ASCII text"),
     ] {
-        let output = run(preset, &format!("jq -n '{filter}'"));
+        let output = run(era, &format!("jq -n '{filter}'"));
         assert!(output.contains(cause), "{filter}: {output}");
     }
 }
 
 #[test]
 fn infinity_shows_a_warning_wherever_it_comes_from() {
-    for (preset, arguments) in [
+    for (era, arguments) in [
         (JQ_1_7, "-n '[pow(10; 400)] | unique'"),
         (JQ_1_7, "-n 'pow(10; 308) * -10'"),
         (JQ_1_7, "-n '[pow(10; 308, 308)] | add'"),
@@ -345,6 +365,6 @@ fn infinity_shows_a_warning_wherever_it_comes_from() {
         (JQ_1_5, ". <<< '[-1e999]'"),
     ] {
         let script = format!("jq {arguments} > /dev/null && echo ok");
-        assert_runs_with_warning(preset, &script, "infinity");
+        assert_runs_with_warning(era, &script, "infinity");
     }
 }

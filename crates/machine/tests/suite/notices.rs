@@ -1,6 +1,6 @@
 //! Checks that each Bash and jq feature that isn't simulated gets a notice.
 
-use hsm_dojo::host::Preset;
+use dojo_base::clock::Era;
 
 use super::{
     helpers::{BASH_4, BASH_5},
@@ -105,7 +105,7 @@ const UNSIMULATED: &[(&str, &str)] = &[
         "doesn't simulate",
     ),
     ("CDPATH=/opt", "CDPATH"),
-    ("(PATH=/opt/cloudhsm/bin)", "no longer includes /usr/bin"),
+    ("(PATH=/opt/tools/bin)", "no longer includes /usr/bin"),
     (
         "command_not_found_handle() { :; }; missing",
         "command_not_found_handle",
@@ -243,10 +243,10 @@ const UNSIMULATED_ON_AMAZON_LINUX_2: &[(&str, &str)] = &[
     (": a/.?", "also matches"),
 ];
 
-fn assert_notices(preset: Preset, cases: &[(&str, &str)]) {
+fn assert_notices(era: Era, cases: &[(&str, &str)]) {
     for (line, expected) in cases {
         // `run` puts notices in brackets. An ordinary error could contain the same words.
-        let output = run(preset, line, false);
+        let output = run(era, line, false);
         let (_, notices) = output.split_once('[').unwrap_or_default();
         assert!(notices.contains(expected), "{line}: {output}");
     }

@@ -1,18 +1,18 @@
 //! Tests for commands that run with a warning because a real machine might behave differently.
 
-use hsm_dojo::host::Preset;
+use dojo_base::clock::Era;
 
 use super::helpers::{BASH_4, BASH_5, assert_prints_ok, assert_runs_with_warning};
-use crate::support::Terminal;
+use crate::terminal::Terminal;
 
-fn assert_warns(preset: Preset, command: &str, expected: &str) {
+fn assert_warns(era: Era, command: &str, expected: &str) {
     let script = format!("{{ {command}; }} 2> /dev/null; echo ok");
-    assert_runs_with_warning(preset, &script, expected);
+    assert_runs_with_warning(era, &script, expected);
 }
 
 #[test]
 fn approximated_behavior_runs_with_a_warning() {
-    for (preset, command, expected) in [
+    for (era, command, expected) in [
         (BASH_4, "declare -A m; ((m[@]++))", "the subscript [@]"),
         (BASH_5, "declare -A m; let 'm[~]++'", "the subscript [~]"),
         (
@@ -73,13 +73,13 @@ fn approximated_behavior_runs_with_a_warning() {
         (BASH_5, "(trap : EXIT; exec nope)", "after exec fails"),
         (BASH_5, "read -t 1 < <(true)", "doesn't time out"),
     ] {
-        assert_warns(preset, command, expected);
+        assert_warns(era, command, expected);
     }
 }
 
 #[test]
 fn approximated_subshells_run_with_a_warning() {
-    for (preset, command, expected) in [
+    for (era, command, expected) in [
         (BASH_5, "(bash -c ': $PPID')", "a subshell started"),
         (BASH_4, "cat <(trap)", "the traps that Bash lists"),
         (
@@ -120,7 +120,7 @@ fn approximated_subshells_run_with_a_warning() {
         ),
         (BASH_5, "(set -e; (exit 3) || a[-9]=1)", "the exit status"),
     ] {
-        assert_warns(preset, command, expected);
+        assert_warns(era, command, expected);
     }
 }
 
@@ -248,7 +248,7 @@ fn reading_an_incomplete_environment_shows_a_warning() {
 
 #[test]
 fn a_reload_neither_repeats_nor_loses_a_warning() {
-    let mut terminal = Terminal::sandbox(BASH_5);
+    let mut terminal = Terminal::new(BASH_5);
     terminal.play(&["env; echo 'read x; env; : > s' > s; bash s"]);
     terminal.save_and_reload();
     terminal.play(&["a"]);

@@ -96,17 +96,6 @@ fn unusual_here_documents_in_a_substitution_get_a_notice() {
 }
 
 #[test]
-fn aws_reads_a_parameter_from_a_process_substitution() {
-    for (state, count) in [("ACTIVE", "1\n"), ("DELETED", "0\n")] {
-        let line = format!(
-            "aws cloudhsmv2 describe-clusters --query 'length(Clusters)' \
-             --filters file://<(echo states={state})"
-        );
-        assert_eq!(type_script(BASH_5, &line).0, count);
-    }
-}
-
-#[test]
 fn input_that_bash_handles_unusually_shows_a_notice() {
     assert_notice(BASH_5, r"set -e\;; echo ok", "set -;");
     assert_notice(BASH_5, "[[ @(a) == a ]]; fi", "extglob");
@@ -119,8 +108,8 @@ fn a_list_in_an_operand_warns_only_if_bash_could_merge_it() {
     let script = |ifs, word| format!("set o k; IFS={ifs}; printf '%s%s\\n' {word}");
     assert_runs_with_warning(BASH_4, &script("", r#"${1+"$@"}"#), "IFS");
     assert_runs_with_warning(BASH_5, &script(",", "${1+$@}"), "IFS");
-    for preset in [BASH_4, BASH_5] {
-        assert_prints_ok(preset, &script(r"$'\n\t'", r#"${1+"$@"}"#));
+    for era in [BASH_4, BASH_5] {
+        assert_prints_ok(era, &script(r"$'\n\t'", r#"${1+"$@"}"#));
     }
 }
 

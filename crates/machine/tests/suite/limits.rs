@@ -1,9 +1,7 @@
 //! Tests that oversized input gets a notice instead of hanging or crashing the shell.
 
-use hsm_dojo::host::Preset;
-
-use super::helpers::last_output;
-use crate::support::Terminal;
+use super::helpers::{BASH_4, BASH_5, last_output};
+use crate::terminal::Terminal;
 
 fn nest(open: &str, close: &str, depth: usize) -> String {
     format!("{}0{}", open.repeat(depth), close.repeat(depth))
@@ -11,7 +9,7 @@ fn nest(open: &str, close: &str, depth: usize) -> String {
 
 #[track_caller]
 fn assert_notice(script: &str, expected: &str) {
-    let mut terminal = Terminal::sandbox(Preset::Activation);
+    let mut terminal = Terminal::new(BASH_4);
     terminal.play(&script.lines().collect::<Vec<_>>());
     assert!(
         terminal
@@ -53,7 +51,7 @@ fn unclosed_expansions_get_a_notice() {
 
 #[test]
 fn malformed_subscripts_are_parsed_without_backtracking() {
-    let mut terminal = Terminal::sandbox(Preset::Activation);
+    let mut terminal = Terminal::new(BASH_4);
     let line = format!("false && a[\"${{ '{}'}}\"]=1; echo $?", "${x:-".repeat(25));
     assert_eq!(last_output(&mut terminal, &[&line]), "1\n");
 }
@@ -120,7 +118,7 @@ fn documented_nesting_depths_work() {
             "5\n",
         ),
     ] {
-        let mut terminal = Terminal::sandbox(Preset::Activation);
+        let mut terminal = Terminal::new(BASH_4);
         assert_eq!(
             last_output(&mut terminal, &[&line]),
             expected,
@@ -138,7 +136,7 @@ fn nested_substitutions_are_parsed_without_exponential_backtracking() {
         nest("a[$(", ")]=1", 26),
         nest("for (($(", ");;)); do :; done", 39),
     ] {
-        let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+        let mut terminal = Terminal::new(BASH_5);
         let line = format!("echo ok || {command}");
         assert_eq!(last_output(&mut terminal, &[&line]), "ok\n", "{line}");
     }
@@ -164,7 +162,7 @@ fn overflowing_numbers_get_a_notice() {
 
 #[test]
 fn diff_merges_changes_that_span_too_many_lines() {
-    let mut terminal = Terminal::sandbox(Preset::Activation);
+    let mut terminal = Terminal::new(BASH_4);
     terminal.play(&["echo 1 > first; echo 2 > second; seq 6000 > long"]);
     assert_eq!(
         last_output(&mut terminal, &["diff first long | head -1"]),

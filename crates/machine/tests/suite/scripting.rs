@@ -1,16 +1,13 @@
 //! Tests for the parts of Bash that the recordings can't cover: differences between its versions,
 //! notices, limits, and saving a script in the middle of a command.
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, Start},
-};
+use dojo_base::{SIMULATOR, clock::Era, console::Effect};
 use proptest::{prelude::*, sample::select, test_runner::TestRunner};
 
-use crate::support::load_lab;
-
-const BASH_4: Preset = Preset::Single;
-const BASH_5: Preset = Preset::ActiveCluster;
+use crate::{
+    helpers::{BASH_4, BASH_5},
+    terminal::Terminal,
+};
 
 /// Scripts that wait in the middle of each kind of command, and what they print.
 const WAITING_SCRIPTS: &[(&str, &str)] = &[
@@ -122,13 +119,13 @@ const WAITING_SCRIPTS: &[(&str, &str)] = &[
     ("(trap 'sleep 1; exit' EXIT; exit 3); echo $?", "3\n"),
 ];
 
-/// Runs `line` and returns its output, with notices in brackets. If `reloads` is set, the lab is
-/// saved and reopened whenever the command waits.
-pub fn run(preset: Preset, line: &str, reloads: bool) -> String {
-    let mut lab = Lab::new(Start::sandbox(preset, Flavour::Linux, 1), None);
-    let mut driver = Driver::line(&lab, FIRST_TERMINAL, line);
+/// Runs `line` and returns its output, with notices in brackets. If `reloads` is set, the machine
+/// is saved and reopened whenever the command waits.
+pub fn run(era: Era, line: &str, reloads: bool) -> String {
+    let mut terminal = Terminal::new(era);
+    let mut next = Some(terminal.enter(line));
     let mut output = String::new();
-    while let Some(effects) = driver.step(&mut lab) {
+    while let Some(effects) = next {
         for effect in effects {
             match effect {
                 Effect::Print(text) => output += &text.plain(),
@@ -137,8 +134,9 @@ pub fn run(preset: Preset, line: &str, reloads: bool) -> String {
             }
         }
         if reloads {
-            lab = load_lab(&lab.save()).unwrap();
+            terminal.save_and_reload();
         }
+        next = terminal.wake();
     }
     output
 }
@@ -164,16 +162,11 @@ fn scripts_survive_a_reload_at_every_wait() {
 
 #[test]
 fn a_saved_script_that_is_no_longer_invalid_stops_with_a_notice() {
-    let mut lab = Lab::new(Start::sandbox(BASH_5, Flavour::Linux, 1), None);
-    let line = Input::Line(r"bash -c $'sleep 1\nfi #invalid'".to_owned());
-    let effects = lab.apply(lab.world().clock, FIRST_TERMINAL, line);
-    let due = effects.into_iter().find_map(|effect| match effect {
-        Effect::WakeAt(due) => Some(due),
-        _ => None,
-    });
+    let mut terminal = Terminal::new(BASH_5);
+    terminal.enter(r"bash -c $'sleep 1\nfi #invalid'");
 
-    let mut lab = load_lab(&lab.save().replace("fi #invalid", "pwd")).unwrap();
-    let effects = lab.apply(due.unwrap(), FIRST_TERMINAL, Input::Tick);
+    terminal.load(&terminal.save().replace("fi #invalid", "pwd"));
+    let effects = terminal.wake().unwrap();
     assert!(effects.iter().any(
         |effect| matches!(effect, Effect::NotSimulated(text) if text.contains("older saved lab"))
     ));
@@ -248,7 +241,7 @@ fn bugs_in_bash_4_show_a_notice_only_there() {
         "for i in $LINENO; do :; done",
         r#"bash -c $'cat <<E\n${x:-\\"}\nE'"#,
     ] {
-        let has_notice = |preset| run(preset, line, false).contains("doesn't simulate that bug");
+        let has_notice = |era| run(era, line, false).contains("doesn't simulate that bug");
         assert!(has_notice(BASH_4), "{line}");
         assert!(!has_notice(BASH_5), "{line}");
     }
@@ -275,7 +268,7 @@ fn runaway_arrays_and_references_stop_with_an_error() {
 fn notice_for_an_option_does_not_list_other_commands() {
     assert_eq!(
         run(BASH_5, "printf '%(%F)T'", false),
-        "[HSM Dojo doesn't simulate printf %(. Nothing was run.]"
+        format!("[{SIMULATOR} doesn't simulate printf %(. Nothing was run.]")
     );
 }
 
@@ -308,8 +301,8 @@ fn sudo_ignores_the_callers_path_unless_env_passes_it_on() {
 #[test]
 fn error_handling_is_restored_after_a_reload_in_a_tested_eval() {
     let line = "(set -e; trap 'echo trap' ERR; eval 'sleep 1; false; echo a' || :; false; echo b)";
-    for preset in [BASH_4, BASH_5] {
-        assert_eq!(run(preset, line, true), "a\ntrap\n");
+    for era in [BASH_4, BASH_5] {
+        assert_eq!(run(era, line, true), "a\ntrap\n");
     }
 }
 

@@ -7,13 +7,13 @@ use super::helpers::{BASH_4, BASH_5, assert_notice, assert_prints_ok, assert_run
 fn everyday_patterns_match_without_a_notice() {
     for condition in [
         r"10.0.1.12 =~ ^([0-9]{1,3}\.){3}[0-9]{1,3}$",
-        "cluster-abc234 =~ ^(cluster|hsm)-[2-7a-zA-Z]+$",
+        "cluster-abc234 =~ ^(cluster|eni)-[2-7a-zA-Z]+$",
         r"$'a\nb,c' =~ (^|,)c(,|$)",
         "'  # text' =~ ^[[:space:]]*(#.*)?$",
         "yes =~ ^y$|^yes$",
         "José,1 =~ ^([^,]*),",
         "José:1 =~ ^([^:]+):",
-        "'✓ 2 HSMs' =~ [[:space:]]([0-9]+)",
+        "'✓ 2 keys' =~ [[:space:]]([0-9]+)",
         "'✓ ready' == [![:space:]]*",
         r"10.0.1.2 =~ ^([0-9]{1,3}(\.|$)){4}$",
         "a.log == *.log@(|.gz)",
@@ -22,8 +22,8 @@ fn everyday_patterns_match_without_a_notice() {
         "12 != *[!0-9]*",
         "2024-01-31 < 2024-02-01",
     ] {
-        for preset in [BASH_4, BASH_5] {
-            assert_prints_ok(preset, &format!("[[ {condition} ]] && echo ok"));
+        for era in [BASH_4, BASH_5] {
+            assert_prints_ok(era, &format!("[[ {condition} ]] && echo ok"));
         }
     }
 }
@@ -32,20 +32,20 @@ fn everyday_patterns_match_without_a_notice() {
 fn brackets_in_ordinary_words_do_not_cause_a_warning() {
     for command in [
         ": [dry-run]",
-        r#"j='{"ids":["hsm-a", "-"]}'; : $j"#,
+        r#"j='{"ids":["eni-a", "-"]}'; : $j"#,
         "a=(1 2); unset a[${#a[@]}-1]",
     ] {
-        for preset in [BASH_4, BASH_5] {
-            assert_prints_ok(preset, &format!("touch résumé; {command}; echo ok"));
+        for era in [BASH_4, BASH_5] {
+            assert_prints_ok(era, &format!("touch résumé; {command}; echo ok"));
         }
     }
 }
 
 #[test]
 fn strings_compare_in_dictionary_order() {
-    for preset in [BASH_4, BASH_5] {
-        assert_prints_ok(preset, "[[ a < B && B > b && _z > a ]] && echo ok");
-        assert_prints_ok(preset, r"[ B \< a ] && echo ok");
+    for era in [BASH_4, BASH_5] {
+        assert_prints_ok(era, "[[ a < B && B > b && _z > a ]] && echo ok");
+        assert_prints_ok(era, r"[ B \< a ] && echo ok");
     }
 }
 
@@ -60,7 +60,7 @@ fn letter_ranges_mix_cases_only_in_bash_4() {
 
 #[test]
 fn approximate_matches_run_with_a_warning() {
-    for (preset, command, expected) in [
+    for (era, command, expected) in [
         (BASH_5, "[[ é == [[:alpha:]] ]]", "non-ASCII"),
         (BASH_5, "[[ é =~ [a-z] ]]", "non-ASCII"),
         (BASH_5, "touch é; : [[:alpha:]]", "non-ASCII"),
@@ -90,7 +90,7 @@ fn approximate_matches_run_with_a_warning() {
         ),
         (BASH_5, "[[ a-b < a_b ]]", "sort order"),
     ] {
-        assert_runs_with_warning(preset, &format!("{command}; echo ok"), expected);
+        assert_runs_with_warning(era, &format!("{command}; echo ok"), expected);
     }
 }
 

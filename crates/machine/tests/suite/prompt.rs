@@ -1,10 +1,11 @@
-//! Tests for behavior that only an interactive shell has. See also `real_shell/prompt.txt`.
+//! Tests for behavior that only an interactive shell has. See also
+//! `tests/suite/shell/real_shell/prompt.txt`.
 
 use super::helpers::{
     BASH_4, BASH_5, assert_notice, assert_prints_ok, assert_runs_with_warning, last_output,
     type_script,
 };
-use crate::support::Terminal;
+use crate::terminal::Terminal;
 
 #[test]
 fn an_exclamation_point_in_double_quotes_depends_on_the_version() {
@@ -135,7 +136,7 @@ fn looking_for_dropped_history_shows_a_warning() {
 
 #[test]
 fn history_expansion_stays_off_after_a_reload() {
-    let mut terminal = Terminal::sandbox(BASH_5);
+    let mut terminal = Terminal::new(BASH_5);
     terminal.play(&["set +H"]);
     terminal.save_and_reload();
     assert_eq!(last_output(&mut terminal, &["echo a!b"]), "a!b\n");
@@ -192,8 +193,8 @@ fn a_script_runs_its_int_trap_and_its_caller_continues() {
         ("trap 'exec true' EXIT; cat", "0\n"),
         ("cat | true; echo next", ""),
     ] {
-        for preset in [BASH_4, BASH_5] {
-            let mut terminal = Terminal::sandbox(preset);
+        for era in [BASH_4, BASH_5] {
+            let mut terminal = Terminal::new(era);
             terminal.play(&["cat > s <<'END'", script, "END", "bash s; echo $?"]);
             terminal.save_and_reload();
             assert_eq!(last_output(&mut terminal, &["^C"]), expected, "{script}");
@@ -244,7 +245,7 @@ fn a_second_ctrl_c_in_a_row_stops_a_loop_that_traps_it() {
         "(while :; do trap 'echo t' INT; cat; done)",
         "(trap 'echo t' INT; while :; do read x; done)",
     ] {
-        let mut terminal = Terminal::sandbox(BASH_5);
+        let mut terminal = Terminal::new(BASH_5);
         assert_eq!(
             last_output(&mut terminal, &[command, "^C", "a", "^C"]),
             "t\n"
@@ -288,8 +289,8 @@ fn an_exit_trap_runs_in_place_and_cannot_cancel_ctrl_c() {
         ("trap 'echo t' EXIT; while :; do cat; done > log", ""),
         ("trap '(exit 0) && echo t' EXIT; read", "t\n"),
     ] {
-        for preset in [BASH_4, BASH_5] {
-            let mut terminal = Terminal::sandbox(preset);
+        for era in [BASH_4, BASH_5] {
+            let mut terminal = Terminal::new(era);
             terminal.play(&["cat > s <<'END'", script, "END", "bash s; echo next"]);
             assert_eq!(last_output(&mut terminal, &["^C"]), expected, "{script}");
             assert_eq!(
