@@ -46,12 +46,18 @@ fn every_test_file_is_declared_as_a_module() {
 
 #[test]
 fn no_test_is_in_a_library_that_cargo_test_skips() {
-    let problems: Vec<_> = ["src", "tests/effort", "tests/lab", "tests/support"]
-        .into_iter()
-        .flat_map(|directory| files_under(&root().join(directory)))
-        .filter(|path| has_extension(path, "rs") && read(path).contains("test]\n"))
-        .map(|path| format!("the tests in {} would never run", path.display()))
-        .collect();
+    let problems: Vec<_> = [
+        "src",
+        "tests/effort",
+        "tests/lab",
+        "tests/recordings",
+        "tests/support",
+    ]
+    .into_iter()
+    .flat_map(|directory| files_under(&root().join(directory)))
+    .filter(|path| has_extension(path, "rs") && read(path).contains("test]\n"))
+    .map(|path| format!("the tests in {} would never run", path.display()))
+    .collect();
     assert_no_problems(&problems);
 }
 

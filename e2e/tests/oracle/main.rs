@@ -1,5 +1,5 @@
-//! Checks the recorded command output in `tests/suite/shell/real_shell/` against the real programs
-//! on this computer. Run it with `make oracle`.
+//! Checks the recorded command output in `crates/machine/tests/suite/real_shell/` against the real
+//! programs on this computer. Run it with `make oracle`.
 //!
 //! By default, it prints each difference and fails on any that isn't explained by a `#!` note on
 //! the test case. With `--renew`, it also updates the recordings with this computer's output and

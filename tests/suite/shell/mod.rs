@@ -1,7 +1,6 @@
 //! Tests for the shells and programs on the emulated machines.
 //!
-//! Most tests compare output with `docs/reference/host.md`. The tests in `real_shell` compare it
-//! with recordings of the real programs instead. Tests that don't need a lab are in
+//! Most tests compare output with `docs/reference/host.md`. Tests that don't need a lab are in
 //! `crates/machine/tests/suite/`.
 
 mod bash;
@@ -11,7 +10,7 @@ mod openssl;
 mod piped_input;
 mod procedures;
 mod random;
-mod real_shell;
+mod real_openssl;
 mod scp;
 mod ssh;
 mod system_programs;

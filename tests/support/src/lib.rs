@@ -15,8 +15,8 @@ pub mod http;
 pub mod native;
 mod paths;
 pub mod pty;
-pub mod record;
 pub mod server;
 
 pub use dojo_test_lab::*;
+pub use dojo_test_recordings as record;
 pub use paths::*;

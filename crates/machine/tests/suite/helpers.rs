@@ -1,11 +1,34 @@
 //! Helpers that run commands in a new terminal and check their output.
 
-use dojo_base::clock::Era;
+use dojo_base::{clock::Era, console::Effect};
 
 use crate::terminal::Terminal;
 
 pub const BASH_4: Era = Era::Y2023;
 pub const BASH_5: Era = Era::Y2026;
+
+/// The maximum number of ticks to wait for a command to finish.
+const MAX_TICKS: usize = 200;
+
+/// Enters `line` and returns its output. Notices about unsupported features appear in brackets.
+pub fn run_line(terminal: &mut Terminal, line: &str) -> String {
+    let mut output = String::new();
+    let mut next = Some(terminal.enter(line));
+    for _ in 0..=MAX_TICKS {
+        let Some(effects) = next else {
+            return output;
+        };
+        for effect in effects {
+            match effect {
+                Effect::Print(text) => output += &text.plain(),
+                Effect::NotSimulated(text) => output += &format!("[{text}]\n"),
+                _ => {}
+            }
+        }
+        next = terminal.wake();
+    }
+    panic!("{line} timed out");
+}
 
 /// Enters `lines` in order and returns the last one's output, up to the next prompt.
 pub fn last_output(terminal: &mut Terminal, lines: &[&str]) -> String {

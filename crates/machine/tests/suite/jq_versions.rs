@@ -1,35 +1,17 @@
 //! Checks the differences between jq 1.5 on Amazon Linux 2 and jq 1.7.1 on Amazon Linux 2023.
 
-use std::iter;
+use dojo_base::{SIMULATOR, clock::Era};
 
-use dojo_base::{SIMULATOR, clock::Era, console::Effect};
-
-use crate::{helpers::assert_runs_with_warning, terminal::Terminal};
+use crate::{
+    helpers::{assert_runs_with_warning, run_line},
+    terminal::Terminal,
+};
 
 const JQ_1_5: Era = Era::Y2023;
 const JQ_1_7: Era = Era::Y2026;
 
-/// The maximum number of times to wake a command before giving up on it.
-const MAX_WAKEUPS: usize = 200;
-
-/// Runs `line` and returns its output. Notices about unsupported features appear in brackets.
 fn run(era: Era, line: &str) -> String {
-    let mut terminal = Terminal::new(era);
-    let mut effects = terminal.enter(line);
-    effects.extend(
-        iter::from_fn(|| terminal.wake())
-            .take(MAX_WAKEUPS)
-            .flatten(),
-    );
-    assert!(terminal.prompt().is_some(), "{line} timed out");
-    effects
-        .into_iter()
-        .filter_map(|effect| match effect {
-            Effect::Print(text) => Some(text.plain()),
-            Effect::NotSimulated(text) => Some(format!("[{text}]\n")),
-            _ => None,
-        })
-        .collect()
+    run_line(&mut Terminal::new(era), line)
 }
 
 #[test]

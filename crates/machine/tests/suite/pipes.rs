@@ -1,5 +1,5 @@
 //! Tests for pipe timing and output buffering. Results that don't depend on a race are also
-//! compared with real Bash, in `tests/suite/shell/real_shell/scripting.txt`.
+//! compared with real Bash, in `real_shell/scripting.txt`.
 
 use super::helpers::{BASH_5, assert_prints_ok, assert_runs_with_warning, last_output};
 use crate::terminal::Terminal;

@@ -1,5 +1,4 @@
-//! Tests for behavior that only an interactive shell has. See also
-//! `tests/suite/shell/real_shell/prompt.txt`.
+//! Tests for behavior that only an interactive shell has. See also `real_shell/prompt.txt`.
 
 use super::helpers::{
     BASH_4, BASH_5, assert_notice, assert_prints_ok, assert_runs_with_warning, last_output,

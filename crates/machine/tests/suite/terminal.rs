@@ -44,7 +44,7 @@ impl Terminal {
             let effects = match *line {
                 "^C" => {
                     self.screen += "^C\n";
-                    self.send(Session::interrupt)
+                    self.interrupt()
                 }
                 "^D" => self.send(Session::end_of_input),
                 _ => {
@@ -62,6 +62,11 @@ impl Terminal {
     pub fn enter(&mut self, line: &str) -> Vec<Effect> {
         assert!(self.prompt().is_some(), "there's no prompt for {line}");
         self.send(|session, world, console| session.line(line, world, console))
+    }
+
+    /// Presses Ctrl-C without waiting for a prompt.
+    pub fn interrupt(&mut self) -> Vec<Effect> {
+        self.send(Session::interrupt)
     }
 
     /// Advances the clock to the next timer and wakes the session. Returns `None` if it isn't
@@ -115,7 +120,7 @@ impl Terminal {
                 self.wake().unwrap()
             } else {
                 self.screen += "^C\n";
-                self.send(Session::interrupt)
+                self.interrupt()
             };
             self.record(effects);
         }

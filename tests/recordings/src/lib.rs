@@ -17,9 +17,21 @@
 //! your computer. If the emulated version of the program prints something else, edit the output to
 //! match, and give the reason after `#!`.
 
-use std::{fs, path::PathBuf};
+#![allow(
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "tests may use files, unlike the simulator"
+)]
+#![allow(missing_docs, reason = "test helpers aren't a public API")]
 
-use crate::root;
+mod compare;
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
+
+pub use compare::assert_matches;
 
 const NO_NEWLINE: &str = "¬⏎";
 
@@ -74,7 +86,8 @@ pub enum Entry {
 
 /// Returns the paths of all recordings, sorted by name.
 pub fn files() -> Vec<PathBuf> {
-    let directory = root().join("tests/suite/shell/real_shell");
+    let directory =
+        Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates/machine/tests/suite/real_shell");
     let mut files: Vec<PathBuf> = fs::read_dir(directory)
         .unwrap()
         .map(|entry| entry.unwrap().path())
