@@ -15,6 +15,6 @@ mod scp;
 mod ssh;
 mod system_programs;
 mod unsupported;
-mod waiting_programs;
+mod wake_ups;
 mod walkthroughs;
 mod windows;

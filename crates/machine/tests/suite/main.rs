@@ -16,4 +16,5 @@ mod real_shell;
 mod scripting;
 mod syntax;
 mod terminal;
+mod waiting_programs;
 mod warnings;

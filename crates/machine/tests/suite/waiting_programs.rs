@@ -1,19 +1,17 @@
-//! Tests for programs that read keyboard input, sleep, or run until interrupted, including how they
+//! Tests for programs that read keyboard input or run until interrupted, including how they
 //! handle a reload and Ctrl-C.
 
-use hsm_dojo::{
-    clock::LabTime,
-    host::{MachineId, Preset},
-    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab},
+use crate::{
+    helpers::{BASH_4, last_output},
+    terminal::Terminal,
 };
 
-use super::helpers::{PROMPT, last_output};
-use crate::support::Terminal;
+const PROMPT: &str = "[ec2-user@ip-10-0-0-10 ~]$ ";
 
-/// Enters `lines` and returns the screen without its first line. If `reload` is set, the lab is
-/// saved and reloaded before each line.
+/// Enters `lines` and returns the screen without its first line. If `reload` is set, the machine
+/// is saved and reloaded before each line.
 fn screen_after(lines: &[&str], reload: bool) -> String {
-    let mut terminal = Terminal::sandbox(Preset::Activation);
+    let mut terminal = Terminal::new(BASH_4);
     for line in lines {
         if reload {
             terminal.save_and_reload();
@@ -122,103 +120,15 @@ fn less_and_more_page_through_a_file() {
 }
 
 #[test]
-fn tail_follows_a_file_until_ctrl_c() {
-    let mut terminal = Terminal::sandbox(Preset::Activation);
-    terminal.play(&["echo a > f", "tail -f f"]);
-    terminal.apply(Input::PutFile {
-        machine: MachineId::Instance,
-        path: "f".to_owned(),
-        text: Some("a\nb\n".to_owned()),
-    });
-    terminal.play(&["", "^C"]);
-    assert!(
-        terminal
-            .screen
-            .ends_with(&format!("tail -f f\na\n\nb\n^C\n{PROMPT}")),
-        "{}",
-        terminal.screen
-    );
-}
-
-/// Applies `input`, then up to `max_ticks` ticks without advancing the clock. Returns the output
-/// and, if the program is still waiting, its requested wake-up time.
-fn run(lab: &mut Lab, input: Input, max_ticks: usize) -> (String, Option<LabTime>) {
-    let mut output = String::new();
-    let mut due = None;
-    let mut driver = Driver::new(lab.world().clock, FIRST_TERMINAL, input);
-    for _ in 0..=max_ticks {
-        let Some(effects) = driver.step(lab) else {
-            break;
-        };
-        for effect in effects {
-            if let Effect::Print(text) = effect {
-                output += &text.plain();
-            }
-        }
-        due = driver.due();
-        if due.is_some() {
-            driver.send(lab.world().clock, Input::Tick);
-        }
-    }
-    (output, due)
-}
-
-#[test]
-fn endless_program_yields_and_stops_on_ctrl_c() {
-    let mut lab = Terminal::sandbox(Preset::Activation).lab;
-    let (output, due) = run(&mut lab, Input::Line("yes".to_owned()), 3);
-    assert_eq!(due, Some(lab.world().clock));
-    assert!((1000..1 << 20).contains(&output.len()), "{}", output.len());
-
-    assert_eq!(run(&mut lab, Input::Interrupt, 3).1, None);
-    assert_eq!(
-        run(&mut lab, Input::Line("echo $?".to_owned()), 3).0,
-        "130\n"
-    );
-}
-
-#[test]
-fn sleep_waits_for_the_sum_of_its_arguments() {
-    let mut lab = Terminal::sandbox(Preset::Activation).lab;
-    let start = lab.world().clock;
-    let (_, due) = run(&mut lab, Input::Line("sleep 1.5 1m; echo $?".to_owned()), 0);
-    assert_eq!(due, Some(start.plus_micros(61_500_000)));
-    assert_eq!(run(&mut lab, Input::Tick, 0), (String::new(), due));
-
-    let effects = lab.apply(due.unwrap(), FIRST_TERMINAL, Input::Tick);
-    assert!(
-        effects
-            .iter()
-            .any(|effect| matches!(effect, Effect::Print(text) if text.plain() == "0\n")),
-        "{effects:?}"
-    );
-}
-
-#[test]
-fn sort_rejects_endless_input() {
-    let mut lab = Terminal::sandbox(Preset::Activation).lab;
-    let (output, due) = run(
-        &mut lab,
-        Input::Line("yes | sort; echo $?".to_owned()),
-        2000,
-    );
-    assert_eq!(output, "sort: memory exhausted\n2\n");
-    assert_eq!(due, None);
-}
-
-#[test]
 fn ctrl_c_stops_a_program_that_is_waiting_for_its_child() {
     for (command, status) in [
         ("find s s -exec bash s ';'", "130\n"),
         ("seq 2 | xargs -n1 bash s", "130\n"),
         ("watch bash s", "0\n"),
     ] {
-        let mut terminal = Terminal::sandbox(Preset::Activation);
+        let mut terminal = Terminal::new(BASH_4);
         terminal.play(&[r#"echo "trap 'exit 0' INT; sleep 60" > s"#]);
-        let now = terminal.lab.world().clock;
-        terminal
-            .lab
-            .apply(now, FIRST_TERMINAL, Input::Line(command.to_owned()));
+        terminal.enter(command);
         assert_eq!(
             last_output(&mut terminal, &["^C", "echo $?"]),
             status,
@@ -245,12 +155,9 @@ fn ctrl_c_in_a_nested_shell_does_not_interrupt_the_outer_one() {
 #[test]
 fn a_second_ctrl_c_stops_a_loop_around_watch() {
     for command in ["watch date", "watch sleep 60", "sudo watch date | cat"] {
-        let mut terminal = Terminal::sandbox(Preset::Activation);
-        let now = terminal.lab.world().clock;
-        let line = Input::Line(format!("while :; do {command}; done"));
-        for input in [line, Input::Interrupt] {
-            terminal.lab.apply(now, FIRST_TERMINAL, input);
-        }
+        let mut terminal = Terminal::new(BASH_4);
+        terminal.enter(&format!("while :; do {command}; done"));
+        terminal.interrupt();
         terminal.save_and_reload();
         assert_eq!(
             last_output(&mut terminal, &["^C", "echo $?"]),
@@ -262,11 +169,8 @@ fn a_second_ctrl_c_stops_a_loop_around_watch() {
 
 #[test]
 fn quitting_watch_outside_a_loop_does_not_affect_the_next_ctrl_c() {
-    let mut terminal = Terminal::sandbox(Preset::Activation);
-    let now = terminal.lab.world().clock;
-    let line = Input::Line("watch date; (trap 'echo t; exit' INT; cat)".to_owned());
-    for input in [line, Input::Interrupt] {
-        terminal.lab.apply(now, FIRST_TERMINAL, input);
-    }
+    let mut terminal = Terminal::new(BASH_4);
+    terminal.enter("watch date; (trap 'echo t; exit' INT; cat)");
+    terminal.interrupt();
     assert_eq!(last_output(&mut terminal, &["^C"]), "t\n");
 }
