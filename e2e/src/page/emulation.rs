@@ -16,6 +16,14 @@ impl Page {
         self.reload();
     }
 
+    /// Makes a finger the primary pointer, so that `(pointer: coarse)` matches.
+    pub fn emulate_touch_screen(&self) {
+        self.browser.cdp(
+            "Emulation.setTouchEmulationEnabled",
+            json!({ "enabled": true }),
+        );
+    }
+
     /// Resizes the viewport to `width` by `height` CSS pixels without reloading the page.
     pub fn resize(&self, width: u32, height: u32) {
         let metrics =

@@ -88,9 +88,11 @@ fn type_the_prompt_by_mistake(page: &Page) {
 }
 
 fn log_in_on_a_phone(page: &Page) {
+    page.emulate_touch_screen();
     page.emulate_phone(PHONE_WIDTH);
     follow_lesson_until(page, "changePswd");
     page.await_text("Change the password");
+    page.await_in_view(".touch-row");
 }
 
 fn log_in_to_three_hsms(page: &Page) {
