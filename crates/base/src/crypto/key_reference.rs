@@ -35,9 +35,10 @@ impl KeyReference {
         let [_, (_, algorithm), (OCTET_STRING, key)] = sequence(der)[..] else {
             return None;
         };
-        let secret = match sequence(key)[..] {
-            [_, _, _, (INTEGER, secret), ..] | [_, (OCTET_STRING, secret), ..] => secret,
-            _ => return None,
+        let ([_, _, _, (INTEGER, secret), ..] | [_, (OCTET_STRING, secret), ..]) =
+            sequence(key)[..]
+        else {
+            return None;
         };
         Some(Self {
             handle: read_handle(secret)?,

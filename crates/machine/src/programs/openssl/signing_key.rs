@@ -65,9 +65,9 @@ impl Call<'_, '_> {
         let summary = self.unreadable_key(source);
         let stop = self.reject(Reason::ReferenceWithoutModule, &summary);
         self.context.console.notice(
-            "This key file only refers to a key in an HSM. Without an engine or provider, the real \
-             OpenSSL either fails or signs with the file's placeholder values, and that signature \
-             doesn't verify.",
+            "This key file only refers to a key in hardware. Without an engine or provider, the \
+             real OpenSSL either fails or signs with the file's placeholder values, and that \
+             signature doesn't verify.",
         );
         stop
     }
