@@ -1,5 +1,6 @@
 //! Merges the runbooks, the error catalog, and the command examples into JSON documents, so that
-//! the web app doesn't need a TOML parser to show them, and lists the runbooks' names.
+//! the web app doesn't need a TOML parser to show them, lists the runbooks' names, and indexes the
+//! user guides.
 
 #![allow(
     clippy::disallowed_macros,
@@ -7,6 +8,9 @@
     clippy::disallowed_types,
     reason = "the ban on I/O applies to the simulator, not to its build script"
 )]
+
+#[path = "src/guides/indexer.rs"]
+mod indexer;
 
 use std::{
     env,
@@ -20,6 +24,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let out_dir = PathBuf::from(env::var("OUT_DIR")?);
     merge_runbooks(&out_dir)?;
     merge_commands(&out_dir)?;
+    indexer::write_index(&out_dir)?;
     merge_errors(&out_dir)
 }
 

@@ -5,6 +5,8 @@
 
 #[doc(hidden)]
 mod deprecated;
+#[doc(hidden)]
+pub mod guides;
 pub mod reference;
 pub mod runbook;
 pub mod view;

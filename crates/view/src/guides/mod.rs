@@ -1,0 +1,109 @@
+//! The user guides in `docs/`, and an index of their sections.
+//!
+//! The index is small enough for the web app's search. The full text isn't, so the web app may
+//! call [`Guide::markdown`] and [`GuideSection::markdown`] only from code that loads on demand.
+
+use std::ops::Range;
+
+include!(concat!(env!("OUT_DIR"), "/guides.rs"));
+
+/// One page of the manual.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Guide {
+    index: usize,
+    id: &'static str,
+    title: &'static str,
+    audience: &'static str,
+}
+
+/// A heading in a [`Guide`], and the text up to the next heading of any level.
+#[derive(Debug, PartialEq, Eq)]
+pub struct GuideSection {
+    guide: usize,
+    id: &'static str,
+    heading: &'static str,
+    level: u8,
+    summary: &'static str,
+    words: &'static str,
+    bytes: Range<usize>,
+}
+
+/// Returns every guide in reading order, grouped by audience.
+pub fn guides() -> &'static [Guide] {
+    GUIDES
+}
+
+/// Returns every guide's sections in reading order. A guide's first section is its introduction.
+pub fn sections() -> &'static [GuideSection] {
+    SECTIONS
+}
+
+impl Guide {
+    /// Returns the name of the guide's file without `.md`, such as `instructors`.
+    pub const fn id(&self) -> &'static str {
+        self.id
+    }
+
+    /// Returns the guide's first heading, in plain text.
+    pub const fn title(&self) -> &'static str {
+        self.title
+    }
+
+    /// Returns who the guide is for, such as `Learners`.
+    pub const fn audience(&self) -> &'static str {
+        self.audience
+    }
+
+    /// Returns one section for each heading, starting with the title.
+    pub fn sections(&self) -> impl Iterator<Item = &'static GuideSection> {
+        SECTIONS.iter().filter(|it| it.guide == self.index)
+    }
+
+    /// Returns the whole page.
+    pub fn markdown(&self) -> &'static str {
+        MARKDOWN[self.index]
+    }
+}
+
+impl GuideSection {
+    /// Looks up a section by its [ID](Self::id).
+    pub fn find(id: &str) -> Option<&'static Self> {
+        SECTIONS.iter().find(|it| it.id == id)
+    }
+
+    /// Returns the guide's ID and the heading's anchor, such as `instructors/give-an-exam`. An
+    /// introduction has the ID of its guide. The section's link is `#/reference/guide/<id>`.
+    pub const fn id(&self) -> &'static str {
+        self.id
+    }
+
+    /// Returns the guide that contains this section.
+    pub fn guide(&self) -> &'static Guide {
+        &GUIDES[self.guide]
+    }
+
+    /// Returns the heading in plain text. An introduction's heading is the guide's title.
+    pub const fn heading(&self) -> &'static str {
+        self.heading
+    }
+
+    /// Returns the heading's level, which is 1 for an introduction.
+    pub const fn level(&self) -> u8 {
+        self.level
+    }
+
+    /// Returns the start of the first paragraph in plain text, or nothing if there's no paragraph.
+    pub const fn summary(&self) -> &'static str {
+        self.summary
+    }
+
+    /// Returns the section's most distinctive words in lowercase, best first.
+    pub fn words(&self) -> impl Iterator<Item = &'static str> {
+        self.words.split_whitespace()
+    }
+
+    /// Returns the section's full text, including its heading.
+    pub fn markdown(&self) -> &'static str {
+        &self.guide().markdown()[self.bytes.clone()]
+    }
+}
