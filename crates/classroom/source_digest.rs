@@ -25,6 +25,7 @@ const SOURCES: &[&str] = &[
     "crates/pkcs11",
     "crates/view",
     "crates/world",
+    "static/answers",
     "static/assets.pem",
     "static/commands",
     "static/courses",

@@ -25,7 +25,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     merge_runbooks(&out_dir)?;
     merge_commands(&out_dir)?;
     indexer::write_index(&out_dir)?;
-    merge_errors(&out_dir)
+    merge_lists("answers", &out_dir)?;
+    merge_lists("errors", &out_dir)
 }
 
 /// Parses each TOML file in `directory`, in order of name.
@@ -49,17 +50,18 @@ fn read_tables(directory: &str) -> Result<Vec<(PathBuf, toml::Table)>, Box<dyn E
     files.into_iter().map(parse).collect()
 }
 
-fn merge_errors(out_dir: &Path) -> Result<(), Box<dyn Error>> {
-    let mut errors = Vec::new();
-    for (file, mut table) in read_tables("static/errors")? {
-        let Some(toml::Value::Array(entries)) = table.remove("errors") else {
-            return Err(format!("{}: there are no errors", file.display()).into());
+/// Joins the arrays called `name` in the files of `static/<name>/`, and writes `<name>.json`.
+fn merge_lists(name: &str, out_dir: &Path) -> Result<(), Box<dyn Error>> {
+    let mut merged = Vec::new();
+    for (file, mut table) in read_tables(&format!("static/{name}"))? {
+        let Some(toml::Value::Array(entries)) = table.remove(name) else {
+            return Err(format!("{}: there are no {name}", file.display()).into());
         };
-        errors.extend(entries);
+        merged.extend(entries);
     }
     Ok(fs::write(
-        out_dir.join("errors.json"),
-        serde_json::to_string(&errors)?,
+        out_dir.join(format!("{name}.json")),
+        serde_json::to_string(&merged)?,
     )?)
 }
 

@@ -5,8 +5,11 @@ use std::sync::LazyLock;
 use dojo_base::{clock::Era, text::pluralize};
 use dojo_lab::course::{COURSES, Course, Entry, catalog};
 
-use super::{Command, ErrorEntry, commands, commands::slug, errors, manual::MANUAL};
+use super::{
+    Answer, Command, ErrorEntry, answers, commands, commands::slug, errors, manual::MANUAL,
+};
 use crate::{
+    guides::{self, GuideSection},
     runbook::Runbook,
     view::{GLOSSARY, Term},
 };
@@ -44,6 +47,10 @@ pub enum Body {
     Runbook,
     /// A pointer to HSM Dojo's manual.
     Manual,
+    /// An answer to an everyday question.
+    Answer(&'static Answer),
+    /// A section of a user guide.
+    Guide(&'static GuideSection),
 }
 
 impl Article {
@@ -64,6 +71,8 @@ impl Article {
             Body::Lesson(_) => "Lesson",
             Body::Runbook => "Runbook",
             Body::Manual => "Manual",
+            Body::Answer(_) => "Answer",
+            Body::Guide(_) => "Guide",
         }
     }
 
@@ -97,6 +106,8 @@ pub fn articles() -> &'static [Article] {
             keywords: page.keywords.to_vec(),
             ..Article::new(Body::Manual, page.id, page.title, page.text)
         }));
+        all.extend(answers().iter().map(answer));
+        all.extend(guides::sections().iter().map(guide));
         all
     });
     &ARTICLES
@@ -147,6 +158,26 @@ fn lesson(entry: &'static Entry) -> Article {
     Article {
         caption: format!("{section}, {} min", entry.minutes),
         ..Article::new(Body::Lesson(entry), entry.id, entry.title, entry.summary)
+    }
+}
+
+fn answer(answer: &'static Answer) -> Article {
+    Article {
+        keywords: answer.keywords.iter().map(String::as_str).collect(),
+        ..Article::new(
+            Body::Answer(answer),
+            &answer.id,
+            &answer.title,
+            &answer.summary,
+        )
+    }
+}
+
+fn guide(section: &'static GuideSection) -> Article {
+    let body = Body::Guide(section);
+    Article {
+        caption: section.guide().title().to_owned(),
+        ..Article::new(body, section.id(), section.heading(), section.summary())
     }
 }
 

@@ -1,16 +1,20 @@
 //! What people can look up: errors and their causes, and one search over everything.
 
+mod answers;
 mod article;
 mod commands;
+mod common;
 mod diagnosis;
 mod errors;
 mod manual;
 mod search;
 
 pub use self::{
+    answers::{Answer, answers},
     article::{Article, Body, articles},
     commands::{Command, commands},
+    common::{common_errors, common_questions},
     diagnosis::{Diagnosis, diagnose},
     errors::{Cause, ErrorEntry, UNTESTED_ADVICE, Wording, errors},
-    search::{QUERY_BYTES_MAX, search, search_among},
+    search::{Match, QUERY_BYTES_MAX, find_matches, search, search_among},
 };

@@ -97,6 +97,8 @@ impl Index {
                     self.add_message(&mut document, symptom);
                 }
             }
+            Body::Answer(answer) => details.extend(answer.details.iter().map(String::as_str)),
+            Body::Guide(section) => details.extend(section.words()),
             Body::Term | Body::Runbook | Body::Manual => {}
         }
         for text in details {

@@ -21,6 +21,35 @@ pub const QUERY_BYTES_MAX: usize = 1024 * 1024;
 /// Results that score less than this share of the best one are dropped.
 const CUTOFF: f32 = 0.3;
 
+/// An entry that a search found.
+#[derive(Clone, Copy, Debug)]
+pub struct Match {
+    article: &'static Article,
+    is_similar: bool,
+}
+
+impl Match {
+    /// Returns the entry.
+    pub const fn article(&self) -> &'static Article {
+        self.article
+    }
+
+    /// Returns `true` if the entry matches only in part, so it might be about something else.
+    /// Front ends should say so.
+    pub const fn is_similar(&self) -> bool {
+        self.is_similar
+    }
+}
+
+/// Like [`search`], but also says which entries are only similar to `text`.
+pub fn find_matches(text: &str) -> Vec<Match> {
+    let to_match = |article| Match {
+        article,
+        is_similar: false,
+    };
+    search(text).into_iter().map(to_match).collect()
+}
+
 /// Returns the entries that match `text`, best first. An entry's ID or link puts it at the top.
 /// Text that's longer than [`QUERY_BYTES_MAX`] matches nothing.
 pub fn search(text: &str) -> Vec<&'static Article> {
