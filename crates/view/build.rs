@@ -1,6 +1,6 @@
-//! Merges the runbooks, the error catalog, and the command examples into JSON documents, so that
-//! the web app doesn't need a TOML parser to show them, lists the runbooks' names, and indexes the
-//! user guides.
+//! Merges the runbooks, errors, answers, and command examples into JSON documents, so that the web
+//! app doesn't need a TOML parser to show them, lists the runbooks' names, and indexes the user
+//! guides and the lessons.
 
 #![allow(
     clippy::disallowed_macros,
@@ -11,6 +11,8 @@
 
 #[path = "src/guides/indexer.rs"]
 mod indexer;
+#[path = "src/reference/lesson_indexer.rs"]
+mod lesson_indexer;
 
 use std::{
     env,
@@ -25,6 +27,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     merge_runbooks(&out_dir)?;
     merge_commands(&out_dir)?;
     indexer::write_index(&out_dir)?;
+    lesson_indexer::write_index(&out_dir)?;
     merge_lists("answers", &out_dir)?;
     merge_lists("errors", &out_dir)
 }

@@ -6,7 +6,8 @@ use dojo_base::{clock::Era, text::pluralize};
 use dojo_lab::course::{COURSES, Course, Entry, catalog};
 
 use super::{
-    Answer, Command, ErrorEntry, answers, commands, commands::slug, errors, manual::MANUAL,
+    Answer, Command, ErrorEntry, answers, commands, commands::slug, errors, lessons::teachings,
+    manual::MANUAL,
 };
 use crate::{
     guides::{self, GuideSection},
@@ -79,6 +80,28 @@ impl Article {
     /// Returns the part of the entry's link that follows `#/reference/`.
     pub fn path(&self) -> String {
         format!("{}/{}", self.kind().to_ascii_lowercase(), self.id)
+    }
+
+    /// Returns a course lesson's main points, with code in backticks. Other entries have none.
+    pub fn recap(&self) -> &'static [String] {
+        match self.body {
+            Body::Lesson(lesson) => teachings(lesson.id).map_or(&[], |it| &it.recap),
+            _ => &[],
+        }
+    }
+
+    /// Returns the entries to read after an answer or a pointer to the manual.
+    pub fn related(&self) -> Vec<&'static Self> {
+        match self.body {
+            Body::Answer(answer) => answer.related().collect(),
+            Body::Manual => MANUAL
+                .iter()
+                .filter(|pointer| pointer.id == self.id)
+                .flat_map(|pointer| pointer.guides)
+                .filter_map(|id| Self::find(&format!("guide/{id}")))
+                .collect(),
+            _ => Vec::new(),
+        }
     }
 
     fn new(body: Body, id: &str, title: &str, summary: &str) -> Self {

@@ -5,16 +5,19 @@ pub(super) struct Pointer {
     pub title: &'static str,
     pub keywords: &'static [&'static str],
     pub text: &'static str,
+    /// The IDs of the guide sections that say more.
+    pub guides: &'static [&'static str],
 }
 
-pub(super) static MANUAL: [Pointer; 7] = [
+pub(super) static MANUAL: [Pointer; 8] = [
     Pointer {
         id: "help",
         title: "Find the manual",
         keywords: &["help", "documentation", "docs", "user guide"],
-        text: "The manual is the `docs` directory in HSM Dojo's source code. Start with \
-               `docs/learners.md`, or with `docs/instructors.md` if you teach. For the \
-               command-line version, run `hsm-dojo help all`.",
+        text: "The manual is part of the Reference, so you can search it here or with `hsm-dojo \
+               explain`. Start with the guide for learners, or the one for instructors if you \
+               teach. For the command's options, run `hsm-dojo help all`.",
+        guides: &["learners", "instructors"],
     },
     Pointer {
         id: "ci",
@@ -26,9 +29,10 @@ pub(super) static MANUAL: [Pointer; 7] = [
             "pipeline",
             "mock",
         ],
-        text: "`hsm-dojo install` gives your scripts the simulated tools under their real names, \
-               and `hsm-dojo serve` lets boto3 and Terraform call the simulated API. Then \
-               `hsm-dojo check` tests the result. See `docs/ci.md` and `docs/native.md`.",
+        text: "`hsm-dojo install` gives your scripts the simulated tools under their real \
+               names, and `hsm-dojo serve` lets boto3 and Terraform call the simulated API. \
+               Then `hsm-dojo check` tests the result.",
+        guides: &["ci", "native"],
     },
     Pointer {
         id: "inferred-output",
@@ -39,37 +43,75 @@ pub(super) static MANUAL: [Pointer; 7] = [
             "attested",
             "differences from real AWS",
         ],
-        text: "Where a public source shows what a tool prints, HSM Dojo prints the same. The rest \
-               is inferred, so your scripts shouldn't depend on it. Each error here labels its \
-               inferred wordings. For other output, start with `docs/reference/README.md`, and \
-               look for the tag `[INF]`.",
+        text: "Where a public source shows what a tool prints, HSM Dojo prints the same. The \
+               rest is inferred, so your scripts shouldn't depend on it. Each error here labels \
+               its inferred wordings. For other output, look for the tag `[INF]` in \
+               `docs/reference/`, which comes with the source code.",
+        guides: &["stable-names"],
     },
     Pointer {
         id: "applications",
         title: "Test a PKCS #11 application",
         keywords: &["simulated library"],
         text: "HSM Dojo has a PKCS #11 library that your own application can load. It uses the \
-               same state file as the simulated tools. See `docs/pkcs11.md`.",
+               same state file as the simulated tools.",
+        guides: &["pkcs11"],
     },
     Pointer {
         id: "rehearsing",
         title: "Test your own runbook",
         keywords: &["test my runbook", "rehearse"],
-        text: "Open Runbooks, and choose Rehearse a runbook, or run `hsm-dojo rehearse FILE`. See \
-               `docs/rehearsing.md`.",
+        text: "Open Runbooks, and choose Rehearse a runbook, or run `hsm-dojo rehearse FILE`.",
+        guides: &["rehearsing"],
     },
     Pointer {
         id: "unaided",
         title: "Skip to a lesson's unaided version",
         keywords: &["unaided"],
-        text: "Search for the lesson here. If it has an unaided version, its entry links to it. In \
-               a terminal, run `hsm-dojo --lesson ID --unaided`.",
+        text: "Search for the lesson here. If it has an unaided version, its entry links to it. \
+               In a terminal, run `hsm-dojo --lesson ID --unaided`.",
+        guides: &["lessons"],
     },
     Pointer {
         id: "saved-work",
         title: "Export your progress",
-        keywords: &["save work", "import progress", "another browser"],
+        keywords: &[
+            "save work",
+            "save progress",
+            "lose progress",
+            "import progress",
+            "another browser",
+        ],
         text: "The web app saves your work in your browser. To keep a copy or move it, open \
-               Settings, and choose Export everything. See `docs/learners.md`.",
+               Settings, and choose Export everything.",
+        guides: &["saving"],
+    },
+    Pointer {
+        id: "simulator",
+        title: "Is HSM Dojo a real HSM?",
+        keywords: &[
+            "what is HSM Dojo",
+            "need an AWS account",
+            "real AWS",
+            "offline",
+            "is it safe",
+        ],
+        text: "No. HSM Dojo is a simulator that runs on your computer, so it needs no AWS account, \
+               costs nothing, and works offline. It doesn't protect keys, so never give it real \
+               keys or passwords.",
+        guides: &["learners"],
     },
 ];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::guides::GuideSection;
+
+    #[test]
+    fn every_pointer_leads_to_a_guide() {
+        for id in MANUAL.iter().flat_map(|pointer| pointer.guides) {
+            assert!(GuideSection::find(id).is_some(), "{id}");
+        }
+    }
+}

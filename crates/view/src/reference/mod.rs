@@ -6,6 +6,7 @@ mod commands;
 mod common;
 mod diagnosis;
 mod errors;
+mod lessons;
 mod manual;
 mod search;
 

@@ -3,12 +3,13 @@
 use std::{collections::BTreeMap, sync::LazyLock};
 
 use super::words;
-use crate::reference::{Article, Body, articles};
+use crate::reference::{Article, Body, articles, lessons::teachings};
 
 /// How much a word counts, by where an entry has it.
 const HEADING: f32 = 1.0;
 pub(super) const MESSAGE: f32 = 0.7;
 const SUMMARY: f32 = 0.5;
+const FACT: f32 = 0.4;
 const DETAIL: f32 = 0.3;
 
 /// A word's number in the vocabulary.
@@ -17,6 +18,8 @@ pub(super) type Word = usize;
 #[derive(Default)]
 pub(super) struct Index {
     pub vocabulary: BTreeMap<String, Word>,
+    /// The prominent words as they're written, in lowercase, for correcting typos.
+    pub spellings: BTreeMap<String, Word>,
     pub documents: Vec<Document>,
     /// How many entries have each word.
     counts: Vec<usize>,
@@ -28,6 +31,8 @@ pub(super) struct Document {
     pub words: BTreeMap<Word, f32>,
     /// The title, followed by the keywords.
     pub headings: Vec<Vec<Word>>,
+    /// The sentences that state a fact in an answer or a lesson's recap.
+    pub facts: Vec<Vec<Word>>,
     /// The sentences and clauses of each message.
     pub messages: Vec<Vec<Clause>>,
     /// The error codes in the messages, with their weights.
@@ -51,6 +56,16 @@ impl Index {
         1.0 - (self.counts[word].max(1) as f32).ln() / (self.documents.len() as f32).ln()
     }
 
+    /// Returns the word that stands for "not", "can't", and the like.
+    pub fn negation(&self) -> Option<Word> {
+        self.vocabulary.get("not").copied()
+    }
+
+    /// Returns how many entries have `word`.
+    pub fn count(&self, word: Word) -> usize {
+        self.counts[word]
+    }
+
     pub fn weight<'a>(&self, words: impl IntoIterator<Item = &'a Word>) -> f32 {
         words.into_iter().map(|word| self.rarity(*word)).sum()
     }
@@ -60,6 +75,7 @@ impl Index {
             article,
             words: BTreeMap::new(),
             headings: Vec::new(),
+            facts: Vec::new(),
             messages: Vec::new(),
             codes: Vec::new(),
         };
@@ -96,8 +112,17 @@ impl Index {
                 if let Some(symptom) = entry.symptom {
                     self.add_message(&mut document, symptom);
                 }
+                for point in article.recap() {
+                    self.add_facts(&mut document, point);
+                }
+                let topics = teachings(entry.id).into_iter().flat_map(|it| &it.topics);
+                details.extend(topics.map(String::as_str));
             }
-            Body::Answer(answer) => details.extend(answer.details.iter().map(String::as_str)),
+            Body::Answer(answer) => {
+                for paragraph in [&answer.summary].into_iter().chain(&answer.details) {
+                    self.add_facts(&mut document, paragraph);
+                }
+            }
             Body::Guide(section) => details.extend(section.words()),
             Body::Term | Body::Runbook | Body::Manual => {}
         }
@@ -109,6 +134,13 @@ impl Index {
             self.counts[*word] += 1;
         }
         self.documents.push(document);
+    }
+
+    fn add_facts(&mut self, document: &mut Document, text: &str) {
+        for sentence in text.split(". ") {
+            let fact = self.read(document, sentence, FACT);
+            document.facts.push(fact);
+        }
     }
 
     fn add_message(&mut self, document: &mut Document, text: &str) {
@@ -141,6 +173,9 @@ impl Index {
         for term in words::terms(text) {
             let whole = self.intern(term);
             sequence.extend(whole);
+            if let Some(word) = whole.filter(|_| weight >= SUMMARY) {
+                self.spellings.insert(term.to_lowercase(), word);
+            }
             let parts = words::parts(term).into_iter();
             for word in parts.filter_map(|part| self.intern(part)).chain(whole) {
                 let best = document.words.entry(word).or_default();

@@ -3,23 +3,33 @@
 //! A query can match in two ways. For everyday words, an entry has to contain most of the query.
 //! For pasted output, the query has to contain most of a clause from one of the entry's messages,
 //! or its error code. Either way, rare words count more than common ones.
+//!
+//! A match is certain if the query and one of the entry's headings or messages say the same thing.
+//! Any other is only similar. A person's own words can have typos and extra words, but a program's
+//! output is held to a stricter standard, so that another product's error matches nothing.
 
 mod index;
+mod keywords;
 mod origin;
+mod phrasing;
 mod query;
 mod score;
+mod spelling;
 mod words;
 
 use std::ptr;
 
-use self::{index::INDEX, query::Query};
+use self::{index::INDEX, phrasing::Phrasing, query::Query};
 use super::{Article, Body, ErrorEntry, articles};
 
 /// The size of the longest query. Front ends should say so when they get a longer one.
 pub const QUERY_BYTES_MAX: usize = 1024 * 1024;
 
 /// Results that score less than this share of the best one are dropped.
-const CUTOFF: f32 = 0.3;
+const CUTOFF: f32 = 0.2;
+
+/// Results that score less than this share of the best one are only similar.
+const RUNNER_UP: f32 = 0.85;
 
 /// An entry that a search found.
 #[derive(Clone, Copy, Debug)]
@@ -41,15 +51,6 @@ impl Match {
     }
 }
 
-/// Like [`search`], but also says which entries are only similar to `text`.
-pub fn find_matches(text: &str) -> Vec<Match> {
-    let to_match = |article| Match {
-        article,
-        is_similar: false,
-    };
-    search(text).into_iter().map(to_match).collect()
-}
-
 /// Returns the entries that match `text`, best first. An entry's ID or link puts it at the top.
 /// Text that's longer than [`QUERY_BYTES_MAX`] matches nothing.
 pub fn search(text: &str) -> Vec<&'static Article> {
@@ -58,37 +59,70 @@ pub fn search(text: &str) -> Vec<&'static Article> {
 
 /// Like [`search`], but considers only the entries that `is_wanted` accepts.
 pub fn search_among(text: &str, is_wanted: &dyn Fn(&Article) -> bool) -> Vec<&'static Article> {
+    let matches = matches_among(text, is_wanted);
+    matches.iter().map(Match::article).collect()
+}
+
+/// Like [`search`], but also says which entries are only similar to `text`.
+pub fn find_matches(text: &str) -> Vec<Match> {
+    matches_among(text, &|_| true)
+}
+
+fn matches_among(text: &str, is_wanted: &dyn Fn(&Article) -> bool) -> Vec<Match> {
     if text.len() > QUERY_BYTES_MAX {
         return Vec::new();
     }
     let text = text.trim();
-    let mut found = Vec::from_iter(named(text));
-    found.extend(articles().iter().filter(|it| has_syntax(it, text)));
+    let commands = articles().iter().filter(|it| has_syntax(it, text));
+    let exact = named(text).into_iter().chain(commands);
+    let mut found = Vec::from_iter(exact.map(|article| Match {
+        article,
+        is_similar: false,
+    }));
     found.extend(ranked(&Query::parse(text), is_wanted));
-    if let Some(Body::Error(error)) = found.first().map(|it| it.body) {
-        found.extend(mentioned_command(text));
-        found.extend(articles().iter().filter(|it| starts_with_error(it, error)));
-        let lesson = error.practice.as_ref();
-        found.extend(lesson.and_then(|id| Article::find(&format!("lesson/{id}"))));
+    if let Some(Body::Error(error)) = found.first().map(|it| it.article.body) {
+        let related = related(error, text);
+        found.extend(related.map(|article| Match {
+            article,
+            is_similar: true,
+        }));
     }
 
-    let mut results: Vec<&Article> = Vec::new();
-    for article in found {
-        if is_wanted(article) && !results.iter().any(|other| ptr::eq(*other, article)) {
-            results.push(article);
+    let mut results: Vec<Match> = Vec::new();
+    for next in found {
+        if is_wanted(next.article) && !results.iter().any(|it| ptr::eq(it.article, next.article)) {
+            results.push(next);
         }
     }
     results
 }
 
+/// Iterates over the command that reported `error` in `text`, and the lessons about it.
+fn related(error: &ErrorEntry, text: &str) -> impl Iterator<Item = &'static Article> {
+    let scenarios = articles().iter().filter(|it| starts_with_error(it, error));
+    let lesson = error.practice.as_ref();
+    let lesson = lesson.and_then(|id| Article::find(&format!("lesson/{id}")));
+    mentioned_command(text)
+        .into_iter()
+        .chain(scenarios)
+        .chain(lesson)
+}
+
 fn named(text: &str) -> Option<&'static Article> {
     let path = text.split_once("#/reference/").map_or(text, |it| it.1);
-    // A lesson's ID can be an everyday word or a command, such as `create-cluster`.
     Article::find(path).or_else(|| {
         articles()
             .iter()
-            .find(|it| it.id == text && !matches!(it.body, Body::Lesson(_) | Body::Runbook))
+            .find(|it| it.id == text && !has_everyday_id(it))
     })
+}
+
+/// Returns `true` if the ID can be an everyday word or a command, such as `create-cluster`.
+fn has_everyday_id(article: &Article) -> bool {
+    matches!(
+        article.body,
+        Body::Lesson(_) | Body::Runbook | Body::Answer(_) | Body::Guide(_)
+    )
 }
 
 /// Returns `true` if `text` is one of a command's options or hyphenated words.
@@ -104,7 +138,7 @@ fn has_syntax(article: &Article, text: &str) -> bool {
             .any(|word| word == text)
 }
 
-fn ranked(query: &Query, is_wanted: &dyn Fn(&Article) -> bool) -> Vec<&'static Article> {
+fn ranked(query: &Query, is_wanted: &dyn Fn(&Article) -> bool) -> Vec<Match> {
     if query.weight <= 0.0 {
         return Vec::new();
     }
@@ -114,10 +148,22 @@ fn ranked(query: &Query, is_wanted: &dyn Fn(&Article) -> bool) -> Vec<&'static A
         .filter(|document| is_wanted(document.article))
         .map(|document| (score::score(document, query), document.article))
         .collect();
-    scored.sort_by(|a, b| b.0.total_cmp(&a.0));
-    let minimum = scored.first().map_or(0.0, |(best, _)| best * CUTOFF);
-    scored.retain(|(score, _)| *score > minimum);
-    scored.into_iter().map(|(_, article)| article).collect()
+    scored.sort_by(|a, b| b.0.points.total_cmp(&a.0.points));
+    let best = scored.first().map_or(0.0, |(score, _)| score.points);
+    scored.retain(|(score, _)| score.points > best * CUTOFF);
+    // Words that describe several errors equally well don't say which one someone has.
+    let is_error = |article: &Article| matches!(article.body, Body::Error(_));
+    let leaders = scored
+        .iter()
+        .filter(|(score, it)| score.points >= best * RUNNER_UP && is_error(it));
+    let is_ambiguous = query.phrasing != Phrasing::Output && leaders.count() > 1;
+    let matches = scored.into_iter().map(|(score, article)| Match {
+        article,
+        is_similar: !score.is_certain
+            || score.points < best * RUNNER_UP
+            || (is_ambiguous && is_error(article)),
+    });
+    matches.collect()
 }
 
 fn starts_with_error(article: &Article, error: &ErrorEntry) -> bool {

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{
     index::{INDEX, Word},
     origin::Origin,
-    words,
+    phrasing::Phrasing,
+    spelling, words,
 };
 
 /// How far apart two words can be and still follow each other, which leaves room for a name.
@@ -23,6 +24,9 @@ const BOILERPLATE: [&str; 3] = [
 
 pub(super) struct Query {
     pub origin: Origin,
+    pub phrasing: Phrasing,
+    /// Whether a word was taken for a typo.
+    pub is_corrected: bool,
     /// The words that some entry has.
     pub words: BTreeSet<Word>,
     /// The words that follow each other.
@@ -43,6 +47,7 @@ impl Query {
         let lines: Vec<_> = text.lines().filter(|line| seen.insert(*line)).collect();
         let mut text = lines.join("\n");
         let origin = Origin::of(&text);
+        let phrasing = Phrasing::of(&text);
         if origin != Origin::CloudHsm {
             text = BOILERPLATE
                 .iter()
@@ -56,13 +61,30 @@ impl Query {
             .collect();
         let is_typed = terms.len() <= TYPED_WORDS_MAX;
         let has_number = |term: &str| term.contains(|c: char| c.is_ascii_digit());
+        let may_be_unfinished = is_typed || phrasing == Phrasing::Question;
+        let completions = match terms.last() {
+            Some(last)
+                if may_be_unfinished
+                    && is_unknown(last)
+                    && (terms.len() == 1 || !has_number(last)) =>
+            {
+                completions(last)
+            }
+            _ => Vec::new(),
+        };
+        let mut is_corrected = false;
         let mut unknown = BTreeSet::new();
         let mut cache = BTreeMap::new();
         let mut sequence = Vec::new();
         for &term in &terms {
             sequence.extend(*cache.entry(term).or_insert_with(|| {
                 let word = INDEX.vocabulary.get(&words::normalize(term)?).copied();
-                let word = word.or_else(|| return_code(term));
+                let mut word = word.or_else(|| return_code(term));
+                let is_unfinished = !completions.is_empty() && Some(&term) == terms.last();
+                if word.is_none() && phrasing != Phrasing::Output && !is_unfinished {
+                    word = spelling::correct(term);
+                    is_corrected |= word.is_some();
+                }
                 // IDs, addresses, and timestamps don't count against a match, but the status
                 // code in "404 Not Found" does.
                 if word.is_none() && (!has_number(term) || (is_typed && term == terms[0])) {
@@ -77,10 +99,6 @@ impl Query {
             let following = sequence[position + 1..].iter().take(REACH);
             pairs.extend(following.map(|&second| (first, second)));
         }
-        let completions = match terms.last() {
-            Some(last) if is_typed && unknown.contains(last) => completions(last),
-            _ => Vec::new(),
-        };
         let clauses = BTreeSet::from_iter(words::clauses(&text))
             .into_iter()
             .map(words::terms)
@@ -90,6 +108,8 @@ impl Query {
         let words = BTreeSet::from_iter(sequence);
         Self {
             origin,
+            phrasing,
+            is_corrected,
             weight: INDEX.weight(&words) + unknown.len() as f32,
             words,
             pairs,
@@ -97,6 +117,11 @@ impl Query {
             completions,
         }
     }
+}
+
+/// Returns `true` for a meaningful word that no entry has.
+fn is_unknown(term: &str) -> bool {
+    words::normalize(term).is_some_and(|word| !INDEX.vocabulary.contains_key(&word))
 }
 
 fn is_stack_frame(line: &str) -> bool {

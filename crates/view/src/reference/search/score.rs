@@ -1,46 +1,87 @@
 //! Scores an entry against a query. Zero means no match, and the unit is one very rare word.
 
+use std::ops::Add;
+
 use super::{
-    index::{Clause, Document, INDEX, MESSAGE, Word},
+    index::{Clause, Document, INDEX, Word},
+    keywords,
     origin::Origin,
+    phrasing::Phrasing,
     query::Query,
 };
 use crate::reference::Body;
 
 /// A complete match, allowing for rounding.
-const ALL: f32 = 0.99;
+pub(super) const ALL: f32 = 0.99;
+/// The share of a message or a query that makes a match certain.
+pub(super) const NEARLY_ALL: f32 = 0.9;
 /// The share of a query, or of a clause, that has to match.
-const MOST: f32 = 0.75;
+pub(super) const MOST: f32 = 0.75;
 /// The share that's enough when the query is known to be about CloudHSM.
-const MUCH: f32 = 0.55;
-/// The share at which an error is worth suggesting for a CloudHSM message that isn't listed.
-const SOME: f32 = 0.3;
+pub(super) const MUCH: f32 = 0.55;
 /// The weight at which a clause identifies a message about CloudHSM.
 const TELLING: f32 = 1.0;
 /// The weight at which a clause identifies a message, whatever surrounds it.
-const UNMISTAKABLE: f32 = 1.9;
+pub(super) const UNMISTAKABLE: f32 = 1.9;
 /// A message of common words counts if it has this many, and is a whole field of a log record.
 const VERBATIM_WORDS_MIN: usize = 3;
 /// An explanation ranks above the exercise that has the same words.
 const EXERCISE: f32 = 0.75;
 /// A command or term ranks above the errors that mention it.
 const DEFINITION: f32 = 1.2;
+/// An answer ranks above the errors and commands that share words with a person's question.
+const ANSWER: f32 = 1.3;
+/// A certain match ranks above a similar one that has as many words in common.
+const CERTAIN: f32 = 1.5;
 
-pub(super) fn score(document: &Document, query: &Query) -> f32 {
-    let messages = document.messages.iter().map(|it| message(it, query));
-    let score = keywords(document, query) + best(messages) + code(document, query);
-    match document.article.body {
-        Body::Lesson(_) | Body::Runbook => score * EXERCISE,
-        Body::Command(_) | Body::Term => score * DEFINITION,
-        _ => score,
+#[derive(Clone, Copy, Default)]
+pub(super) struct Score {
+    pub points: f32,
+    /// Whether the query and one of the entry's headings or messages say the same thing.
+    pub is_certain: bool,
+}
+
+impl Score {
+    fn max(self, other: Self) -> Self {
+        Self {
+            points: self.points.max(other.points),
+            is_certain: self.is_certain || other.is_certain,
+        }
     }
 }
 
-fn best(scores: impl Iterator<Item = f32>) -> f32 {
+impl Add for Score {
+    type Output = Self;
+
+    fn add(self, other: Self) -> Self {
+        Self {
+            points: self.points + other.points,
+            is_certain: self.is_certain || other.is_certain,
+        }
+    }
+}
+
+pub(super) fn score(document: &Document, query: &Query) -> Score {
+    let messages = document.messages.iter().map(|it| message(it, query));
+    let mut score = keywords::score(document, query) + messages.fold(Score::default(), Score::max);
+    score.points += code(document, query);
+    score.points *= match document.article.body {
+        Body::Lesson(_) | Body::Runbook => EXERCISE,
+        Body::Command(_) | Body::Term => DEFINITION,
+        Body::Answer(_) if query.phrasing == Phrasing::Question => ANSWER,
+        _ => 1.0,
+    };
+    if score.is_certain {
+        score.points *= CERTAIN;
+    }
+    score
+}
+
+pub(super) fn best(scores: impl Iterator<Item = f32>) -> f32 {
     scores.fold(0.0, f32::max)
 }
 
-fn required_share(query: &Query) -> f32 {
+pub(super) fn required_share(query: &Query) -> f32 {
     if query.origin == Origin::CloudHsm {
         MUCH
     } else {
@@ -48,49 +89,8 @@ fn required_share(query: &Query) -> f32 {
     }
 }
 
-/// Scores an entry that has most of the query's words, in any order.
-fn keywords(document: &Document, query: &Query) -> f32 {
-    if query.origin == Origin::Elsewhere {
-        return 0.0;
-    }
-    let completions = query.completions.iter();
-    let mut score = best(completions.filter_map(|word| document.words.get(word).copied()));
-    let mut found = score.ceil();
-    for (word, prominence) in &document.words {
-        if query.words.contains(word) {
-            found += INDEX.rarity(*word);
-            score += INDEX.rarity(*word) * prominence;
-        }
-    }
-    let heading = best(document.headings.iter().map(|it| heading(it, query)));
-    let share = found / query.weight;
-    // A long entry has many common words somewhere, so a partial match has to be prominent.
-    let is_match = if heading > query.weight * MUCH {
-        true
-    } else if score >= found * MESSAGE * MOST {
-        share >= required_share(query)
-    } else {
-        share > ALL
-    };
-    let is_similar_error = query.origin == Origin::CloudHsm
-        && matches!(document.article.body, Body::Error(_))
-        && score + heading >= UNMISTAKABLE
-        && share >= SOME;
-    if is_match || is_similar_error {
-        (score + heading) * share
-    } else {
-        0.0
-    }
-}
-
-/// Returns the weight that a title or keyword shares with the query, less if it has other words.
-fn heading(words: &[Word], query: &Query) -> f32 {
-    let found = INDEX.weight(words.iter().filter(|word| query.words.contains(word)));
-    found.min(query.weight) * found / INDEX.weight(words).max(f32::EPSILON)
-}
-
 /// Scores a message that the query quotes, whatever else the query has.
-fn message(clauses: &[Clause], query: &Query) -> f32 {
+fn message(clauses: &[Clause], query: &Query) -> Score {
     let mut quoted = 0.0;
     let mut longest = 0.0_f32;
     for clause in clauses {
@@ -115,10 +115,18 @@ fn message(clauses: &[Clause], query: &Query) -> f32 {
     let is_verbatim = query.origin != Origin::Elsewhere
         && length >= VERBATIM_WORDS_MIN
         && clauses.iter().all(|it| query.clauses.contains(it));
-    if is_match || is_verbatim {
-        quoted * (0.5 + share)
-    } else {
-        0.0
+    if !(is_match || is_verbatim) {
+        return Score::default();
+    }
+    // A question can use a message's words by chance, and any program can print a few of them.
+    let is_quotation = query.phrasing != Phrasing::Question || longest >= UNMISTAKABLE;
+    let is_specific = query.origin == Origin::CloudHsm || quoted >= UNMISTAKABLE;
+    let has_message =
+        share >= NEARLY_ALL && is_quotation && (is_specific || length >= VERBATIM_WORDS_MIN);
+    let is_excerpt = quoted >= query.weight * NEARLY_ALL && is_specific;
+    Score {
+        points: quoted * (0.5 + share),
+        is_certain: has_message || is_excerpt,
     }
 }
 

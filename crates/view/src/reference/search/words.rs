@@ -63,6 +63,37 @@ const FILLER: &[&str] = &[
     "amazonaws",
 ];
 
+/// Words that pad a question without changing what it asks.
+const SMALL_TALK: &[&str] = &[
+    "about",
+    "actually",
+    "again",
+    "anyone",
+    "between",
+    "exactly",
+    "explain",
+    "getting",
+    "got",
+    "hello",
+    "hey",
+    "hi",
+    "im",
+    "just",
+    "know",
+    "now",
+    "ok",
+    "okay",
+    "really",
+    "tell",
+    "thanks",
+    "trying",
+    "us",
+    "way",
+    "whats",
+    "wondering",
+    "would",
+];
+
 /// Splits `text` at spaces and punctuation, keeping identifiers and contractions whole.
 pub(super) fn split(text: &str) -> impl Iterator<Item = &str> {
     const JOINERS: [char; 3] = ['_', '\'', '’'];
@@ -114,7 +145,7 @@ pub(super) fn normalize(word: &str) -> Option<String> {
         return Some("not".to_owned());
     }
     let word = word.split('\'').next()?;
-    if FILLER.contains(&word) {
+    if FILLER.contains(&word) || SMALL_TALK.contains(&word) {
         return None;
     }
     if let Some(digits) = word.strip_prefix("0x") {
@@ -131,7 +162,14 @@ pub(super) fn normalize(word: &str) -> Option<String> {
         "found" => "find",
         "cert" | "certs" => "certificate",
         "config" => "configure",
-        "pswd" | "passwd" => "password",
+        "lose" | "losing" | "misplaced" => "lost",
+        "vs" | "versus" | "difference" | "differences" | "compare" | "compared" => "different",
+        "app" | "apps" => "application",
+        "max" => "maximum",
+        "student" | "students" => "learner",
+        "teacher" | "teachers" => "instructor",
+        "expiry" => "expire",
+        "pswd" | "passwd" | "pw" => "password",
         "2fa" => "mfa",
         "administrator" => "admin",
         "synchronize" | "resynchronize" | "resync" => "sync",
