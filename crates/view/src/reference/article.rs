@@ -6,8 +6,11 @@ use dojo_base::{clock::Era, text::pluralize};
 use dojo_lab::course::{COURSES, Course, Entry, catalog};
 
 use super::{
-    Answer, Command, ErrorEntry, answers, commands, commands::slug, errors, lessons::teachings,
-    manual::MANUAL,
+    Answer, Command, ErrorEntry, answers, commands,
+    commands::slug,
+    errors,
+    lessons::teachings,
+    manual::{GUIDE_KEYWORDS, MANUAL},
 };
 use crate::{
     guides::{self, GuideSection},
@@ -198,7 +201,9 @@ fn answer(answer: &'static Answer) -> Article {
 
 fn guide(section: &'static GuideSection) -> Article {
     let body = Body::Guide(section);
+    let keywords = GUIDE_KEYWORDS.iter().find(|(id, _)| *id == section.id());
     Article {
+        keywords: keywords.map_or_else(Vec::new, |(_, keywords)| keywords.to_vec()),
         caption: section.guide().title().to_owned(),
         ..Article::new(body, section.id(), section.heading(), section.summary())
     }

@@ -103,14 +103,36 @@ pub(super) static MANUAL: [Pointer; 8] = [
     },
 ];
 
+/// Other names for what a guide's section covers, by the section's ID.
+pub(super) static GUIDE_KEYWORDS: [(&str, &[&str]); 5] = [
+    (
+        "instructors",
+        &["teach a class", "train my team", "workshop"],
+    ),
+    (
+        "instructors/give-an-exam",
+        &["quiz", "test learners", "assessment", "time limit"],
+    ),
+    (
+        "instructors/review-class-results",
+        &["gradebook", "learners' scores"],
+    ),
+    (
+        "learners/use-a-keyboard-or-a-screen-reader",
+        &["accessibility", "keyboard shortcuts"],
+    ),
+    ("learning-platforms", &["SCORM", "LMS", "Moodle"]),
+];
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::guides::GuideSection;
 
     #[test]
-    fn every_pointer_leads_to_a_guide() {
-        for id in MANUAL.iter().flat_map(|pointer| pointer.guides) {
+    fn every_section_that_is_named_here_exists() {
+        let pointers = MANUAL.iter().flat_map(|pointer| pointer.guides);
+        for id in pointers.chain(GUIDE_KEYWORDS.iter().map(|(id, _)| id)) {
             assert!(GuideSection::find(id).is_some(), "{id}");
         }
     }

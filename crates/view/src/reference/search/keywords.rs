@@ -115,7 +115,10 @@ impl<'a> Overlap<'a> {
         }
         let has_fact = self.fact > 0.0;
         match query.phrasing {
-            Phrasing::Question => has_fact || (share >= PART && strength >= query.weight * PART),
+            Phrasing::Question => {
+                let names_topic = self.is_named && !self.is_error() && heading >= RARE;
+                has_fact || names_topic || (share >= PART && strength >= query.weight * PART)
+            }
             Phrasing::Phrase if is_ours => {
                 has_fact || (share >= PART && heading >= query.weight * SOME)
             }
@@ -139,7 +142,11 @@ impl<'a> Overlap<'a> {
         }
         let needed = if self.share > ALL { MUCH } else { NEARLY_ALL };
         document.headings.iter().any(|words| {
-            heading(words, query) >= query.weight * needed
+            // A guide's heading often names several topics, but other headings name only one.
+            let is_same_topic = matches!(document.article.body, Body::Guide(_))
+                || heading(words, query) >= INDEX.weight(words) * MUCH;
+            is_same_topic
+                && heading(words, query) >= query.weight * needed
                 && (!is_negative || negation.is_some_and(|word| words.contains(&word)))
         })
     }
