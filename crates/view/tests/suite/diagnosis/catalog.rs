@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, fs};
 use dojo_base::reason::Reason;
 use dojo_lab::course::Exercise;
 use dojo_test_lab::root;
-use dojo_view::reference::{Cause, errors};
+use dojo_view::reference::{Cause, answers, errors};
 use regex_lite::Regex;
 
 /// Reasons that only the shells, SSH, OpenSSL, and other general-purpose programs report. A feature
@@ -106,15 +106,22 @@ fn lessons_and_sources_exist() {
         if let Some(lesson) = &entry.practice {
             assert!(Exercise::find(lesson).is_some(), "{id}: {lesson}");
         }
-        assert!(!entry.sources.is_empty(), "{id}");
-        for source in entry
-            .sources
-            .iter()
-            .filter(|it| !it.starts_with("https://"))
-        {
-            let (path, section) = source.split_once(" §").unwrap_or((source, ""));
-            let text = fs::read_to_string(root().join(path)).unwrap_or_default();
-            assert!(text.contains(&format!("# {section}")), "{id}: {source}");
-        }
+        assert_sources_exist(id, &entry.sources);
+    }
+}
+
+#[test]
+fn every_answer_has_sources_that_exist() {
+    for answer in answers() {
+        assert_sources_exist(&answer.id, &answer.sources);
+    }
+}
+
+fn assert_sources_exist(id: &str, sources: &[String]) {
+    assert!(!sources.is_empty(), "{id}");
+    for source in sources.iter().filter(|it| !it.starts_with("https://")) {
+        let (path, section) = source.split_once(" §").unwrap_or((source, ""));
+        let text = fs::read_to_string(root().join(path)).unwrap_or_default();
+        assert!(text.contains(&format!("# {section}")), "{id}: {source}");
     }
 }
