@@ -65,3 +65,43 @@ fn colored_and_utf16_logs_are_explained() {
         assert!(output.stdout.contains("error/ckr-pin-incorrect"));
     }
 }
+
+#[test]
+fn only_a_partial_match_is_labeled_as_similar() {
+    let native = NativeEnv::new();
+    for (query, is_similar) in [
+        ("java.security.KeyStoreException: CloudHSM not found", false),
+        (
+            "NoSuchProviderException: CloudHSM could not be loaded",
+            true,
+        ),
+    ] {
+        let text = run_dojo(&native, &["explain", query]);
+        assert_status(&text, 0);
+        assert_eq!(
+            text.stdout.starts_with("No exact match."),
+            is_similar,
+            "{query}"
+        );
+
+        let json = run_dojo(&native, &["explain", "--json", query]).stdout;
+        let best: serde_json::Value = serde_json::from_str(json.lines().next().unwrap()).unwrap();
+        assert_eq!(best["similar"], is_similar, "{query}");
+    }
+}
+
+#[test]
+fn answers_guides_and_recaps_are_printed_in_full() {
+    let native = NativeEnv::new();
+    for (query, expected) in [
+        ("lost CA key", "Caution: Don't delete a working cluster"),
+        ("lost CA key", "docs/reference/best-practices.md §3"),
+        ("give an exam", "**The timer** runs"),
+        ("guide/instructors", "guide/instructors/give-an-exam"),
+        ("lesson/plan-cluster", "The mode is permanent"),
+        ("manual/ci", "guide/ci"),
+    ] {
+        let text = run_dojo(&native, &["explain", query]).stdout;
+        assert!(text.contains(expected), "{query}: {text}");
+    }
+}

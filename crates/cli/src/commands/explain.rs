@@ -1,12 +1,13 @@
-//! The `explain` command, which looks up an error, command, or term in the reference.
+//! The `explain` command, which looks up an error, question, command, or guide in the reference.
 
 use std::{
     ffi::{OsStr, OsString},
     io::{self, IsTerminal, Read},
 };
 
+use dojo_view::guides::GuideSection;
 use dojo_view::reference::{
-    self, Article, Body, Command, ErrorEntry, QUERY_BYTES_MAX, UNTESTED_ADVICE,
+    self, Answer, Article, Body, Command, ErrorEntry, Match, QUERY_BYTES_MAX, UNTESTED_ADVICE,
 };
 use serde_json::{Value, json};
 
@@ -22,12 +23,12 @@ use crate::{
 const RESULTS_MAX: usize = 8;
 
 pub(crate) fn run(args: &CommandArgs) -> Result<i32, Failure> {
-    let mut results = reference::search(&read_query(&args.operands)?);
+    let mut results = reference::find_matches(&read_query(&args.operands)?);
     results.truncate(RESULTS_MAX);
     let Some((best, others)) = results.split_first() else {
         print_notice(
-            "No match. The reference covers only AWS CloudHSM. Try the line that has the error, \
-             or a few words such as 'change password'.",
+            "No match. The reference covers only AWS CloudHSM and HSM Dojo. Try the line that has \
+             the error, or a few words such as 'change password'.",
         );
         return Ok(1);
     };
@@ -109,6 +110,43 @@ impl Page {
         self.verbatim("Sources:", &error.sources);
     }
 
+    fn answer(&mut self, answer: &Answer) {
+        for paragraph in &answer.details {
+            self.paragraph(paragraph);
+        }
+        if let Some(caution) = &answer.caution {
+            self.0.push(String::new());
+            self.item("Caution: ", caution);
+        }
+        self.paragraph(UNTESTED_ADVICE);
+        self.verbatim("Sources:", &answer.sources);
+    }
+
+    /// Adds the section's Markdown as it is, which keeps its tables and commands intact.
+    fn guide(&mut self, section: &GuideSection) {
+        let (_heading, text) = section.markdown().split_once('\n').unwrap_or_default();
+        self.0.extend(text.trim_end().lines().map(str::to_owned));
+        let following = section
+            .guide()
+            .sections()
+            .skip_while(|it| *it != section)
+            .skip(1);
+        let subsections = following.take_while(|it| it.level() > section.level());
+        self.verbatim(
+            "Sections:",
+            subsections.map(|it| format!("guide/{}: {}", it.id(), it.heading())),
+        );
+    }
+
+    fn recap(&mut self, points: &[String]) {
+        if !points.is_empty() {
+            self.paragraph("What it teaches:");
+        }
+        for point in points {
+            self.item("  - ", point);
+        }
+    }
+
     fn command(&mut self, command: &Command) {
         if let Some(note) = command.note {
             self.paragraph(note);
@@ -128,32 +166,55 @@ fn lesson_command(id: &str) -> String {
     format!("hsm-dojo --lesson {id}")
 }
 
-fn to_lines(best: &Article, others: &[&Article]) -> Vec<String> {
-    let mut page = Page(vec![format!("{} ({})", best.title, best.path())]);
-    page.paragraph(&best.summary);
+fn to_lines(found: &Match, others: &[Match]) -> Vec<String> {
+    let best = found.article();
+    let mut page = Page(Vec::new());
+    if found.is_similar() {
+        page.item(
+            "",
+            "No exact match. This entry is similar, so it might not apply:",
+        );
+    }
+    page.0.push(format!("{} ({})", best.title, best.path()));
+    match best.body {
+        // A section's summary is the start of its text.
+        Body::Guide(section) => page.guide(section),
+        _ => page.paragraph(&best.summary),
+    }
+    page.recap(best.recap());
     match best.body {
         Body::Error(error) => page.error(error),
         Body::Command(command) => page.command(command),
+        Body::Answer(answer) => page.answer(answer),
         Body::Lesson(_) => page.verbatim("To start it:", [lesson_command(&best.id)]),
         Body::Runbook => page.verbatim("In the web app:", [format!("#/runbook/{}", best.id)]),
         _ => {}
     }
+    let related = best.related().into_iter();
+    page.verbatim(
+        "See also:",
+        related.map(|it| format!("{}: {}", it.path(), it.title)),
+    );
     page.verbatim(
         "Other matches (to read one, run 'hsm-dojo explain KIND/ID'):",
-        others
-            .iter()
-            .map(|it| format!("{}: {}", it.path(), it.title)),
+        others.iter().map(|other| {
+            let label = if other.is_similar() { " (similar)" } else { "" };
+            let article = other.article();
+            format!("{}: {}{label}", article.path(), article.title)
+        }),
     );
     page.0
 }
 
-fn to_json(article: &Article) -> Value {
+fn to_json(found: &Match) -> Value {
+    let article = found.article();
     let mut object = json!({
         "kind": article.kind().to_ascii_lowercase(),
         "id": article.id,
         "title": article.title,
         "summary": article.summary,
         "link": format!("#/reference/{}", article.path()),
+        "similar": found.is_similar(),
     });
     match article.body {
         Body::Error(error) => {
@@ -186,6 +247,18 @@ fn to_json(article: &Article) -> Value {
             object["note"] = json!(command.note);
             object["equivalents"] = command.equivalents().map(|it| &*it.id).collect();
         }
+        Body::Answer(answer) => {
+            object["details"] = json!(answer.details);
+            object["caution"] = json!(answer.caution);
+            object["sources"] = json!(answer.sources);
+            object["note"] = json!(UNTESTED_ADVICE);
+            object["related"] = answer.related().map(Article::path).collect();
+        }
+        Body::Guide(section) => {
+            object["guide"] = json!(section.guide().title());
+            object["markdown"] = json!(section.markdown());
+        }
+        Body::Lesson(_) => object["recap"] = json!(article.recap()),
         _ => {}
     }
     object

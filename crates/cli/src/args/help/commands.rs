@@ -11,10 +11,11 @@ use crate::{
     commands::{api_fault, check, fault, init, lesson},
 };
 
-const EXPLAIN: &str = "Search the errors, commands, terms, lessons, and runbooks, and print the \
-    best match. TEXT can be an error message, a few everyday words, or an entry's ID. If it starts \
-    with a hyphen, put -- before it. Without TEXT, this reads up to 1 MB from standard input. The \
-    exit status is 0 if anything matches and 1 if nothing does.";
+const EXPLAIN: &str = "Search the errors, answers, commands, terms, lessons, runbooks, and guides, \
+    and print the best match. TEXT can be an error message, a question, or an entry's ID. If it \
+    starts with a hyphen, put -- before it. Without TEXT, this reads up to 1 MB from standard \
+    input. A partial match is labeled as similar. The exit status is 0 if anything matches, even \
+    in part, and 1 if nothing does.";
 
 pub(super) fn subcommand(command: Subcommand) -> Page {
     // Most subcommands accept options such as `--preset`, but these options only matter when
