@@ -10,7 +10,7 @@ const HEADING: f32 = 1.0;
 pub(super) const MESSAGE: f32 = 0.7;
 const SUMMARY: f32 = 0.5;
 const FACT: f32 = 0.4;
-const DETAIL: f32 = 0.3;
+pub(super) const DETAIL: f32 = 0.3;
 
 /// A word's number in the vocabulary.
 pub(super) type Word = usize;

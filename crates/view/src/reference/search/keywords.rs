@@ -1,7 +1,7 @@
 //! Scores an entry by the words that it shares with a query, in any order.
 
 use super::{
-    index::{Document, INDEX, MESSAGE, Word},
+    index::{DETAIL, Document, INDEX, MESSAGE, Word},
     origin::Origin,
     phrasing::Phrasing,
     query::Query,
@@ -55,8 +55,12 @@ struct Overlap<'a> {
 
 impl<'a> Overlap<'a> {
     fn new(document: &'a Document, query: &'a Query) -> Self {
-        let completions = query.completions.iter();
-        let mut prominence = best(completions.filter_map(|word| document.words.get(word).copied()));
+        // Almost any letters start some word in a long text.
+        let completions = query
+            .completions
+            .iter()
+            .filter_map(|word| document.words.get(word).copied());
+        let mut prominence = best(completions.filter(|it| *it > DETAIL || !is_prose(document)));
         let mut found = prominence.ceil();
         for word in &query.words {
             if let Some(place) = document.words.get(word) {
@@ -140,8 +144,12 @@ impl<'a> Overlap<'a> {
         if is_guess || (self.is_error() && (is_how_to || !self.is_named)) {
             return false;
         }
-        let needed = if self.share > ALL { MUCH } else { NEARLY_ALL };
         document.headings.iter().any(|words| {
+            let needed = if self.share > ALL && words.len() > 1 {
+                MUCH
+            } else {
+                NEARLY_ALL
+            };
             // A guide's heading often names several topics, but other headings name only one.
             let is_same_topic = matches!(document.article.body, Body::Guide(_))
                 || heading(words, query) >= INDEX.weight(words) * MUCH;

@@ -72,7 +72,7 @@ fn typos_and_small_talk_do_not_hide_an_answer() {
 
 #[test]
 fn unrelated_questions_match_nothing() {
-    for query in ["how do I cook rice", "what is the weather today?"] {
+    for query in ["how do I cook rice", "what is the weather today?", "foo"] {
         assert_eq!(top_three(query), [""; 0], "{query}");
     }
 }
