@@ -3,7 +3,15 @@
 //! The index is small enough for the web app's search. The full text isn't, so the web app may
 //! call [`Guide::markdown`] and [`GuideSection::markdown`] only from code that loads on demand.
 
+mod help;
+mod links;
+
 use std::ops::Range;
+
+pub use self::{
+    help::HelpTopic,
+    links::{LinkTarget, html_image},
+};
 
 include!(concat!(env!("OUT_DIR"), "/guides.rs"));
 
@@ -39,6 +47,11 @@ pub fn sections() -> &'static [GuideSection] {
 }
 
 impl Guide {
+    /// Looks up a guide by its [ID](Self::id).
+    pub fn find(id: &str) -> Option<&'static Self> {
+        GUIDES.iter().find(|it| it.id == id)
+    }
+
     /// Returns the name of the guide's file without `.md`, such as `instructors`.
     pub const fn id(&self) -> &'static str {
         self.id
@@ -59,6 +72,16 @@ impl Guide {
         SECTIONS.iter().filter(|it| it.guide == self.index)
     }
 
+    /// Looks up one of this guide's sections by its [anchor](GuideSection::anchor).
+    pub fn section(&self, anchor: &str) -> Option<&'static GuideSection> {
+        self.sections().find(|it| it.anchor() == anchor)
+    }
+
+    /// Returns the section that contains this byte of the guide's [text](Self::markdown).
+    pub fn section_at(&self, offset: usize) -> Option<&'static GuideSection> {
+        self.sections().find(|it| it.bytes.contains(&offset))
+    }
+
     /// Returns the whole page.
     pub fn markdown(&self) -> &'static str {
         MARKDOWN[self.index]
@@ -75,6 +98,12 @@ impl GuideSection {
     /// introduction has the ID of its guide. The section's link is `#/reference/guide/<id>`.
     pub const fn id(&self) -> &'static str {
         self.id
+    }
+
+    /// Returns the name that Markdown links use for the heading, such as `give-an-exam`. It's empty
+    /// for an introduction.
+    pub fn anchor(&self) -> &'static str {
+        self.id.split_once('/').map_or("", |(_, anchor)| anchor)
     }
 
     /// Returns the guide that contains this section.

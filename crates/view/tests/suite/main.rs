@@ -9,6 +9,7 @@
 )]
 
 mod diagnosis;
+mod guides;
 mod keys;
 mod lookup;
 mod regions;
