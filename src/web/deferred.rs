@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 use super::{
     addresses::{LabAddress, Route},
-    effects, lesson, pages, panel, platform, rehearse, runbook_practice,
+    effects, guides, lesson, pages, panel, platform, rehearse, runbook_practice,
     settings::{self, SettingsDialog},
     state::{LabHandle, panel::PanelTab},
     storage::{self, BrowserStorage, OpenedLab},
@@ -46,8 +46,8 @@ pub enum Chunk {
     Cli,
     /// All remaining programs and learner pages, and the code that reads saved labs.
     Rest,
-    /// The instructor pages, and runbook rehearsal and practice. This chunk loads only on demand,
-    /// and loading it also loads all the others.
+    /// The instructor pages, the user guides, and runbook rehearsal and practice. This chunk loads
+    /// only on demand, and loading it also loads all the others.
     Teaching,
 }
 
@@ -104,11 +104,12 @@ static SAVED_LABS: SavedLabs = SavedLabs {
     assemble_lab_file: storage::assemble_lab_file,
 };
 
-/// The entry points into `Chunk::Teaching`: the instructor pages, the lesson loader, and runbook
-/// rehearsal and practice. The learner's tasks page also uses the loader.
+/// The entry points into `Chunk::Teaching`: the instructor pages, the lesson loader, the user
+/// guides, and runbook rehearsal and practice. The learner's tasks page also uses the loader.
 pub(super) struct InstructorPages {
     pub page: fn(&str, Option<Rc<Certificates>>) -> Html,
     pub rehearse: fn(Option<Rc<Certificates>>) -> Html,
+    pub guide: fn(&str) -> Html,
     pub task_editor: fn(&LabHandle) -> Html,
     pub load_lesson: fn(&str, &str) -> Result<Rc<CustomLesson>, String>,
     pub practice_lesson: fn(Exercise, Lesson) -> Option<Lesson>,
@@ -119,6 +120,7 @@ pub(super) struct InstructorPages {
 static INSTRUCTOR_PAGES: InstructorPages = InstructorPages {
     page: teaching::page,
     rehearse: rehearse::page,
+    guide: guides::page,
     task_editor: teaching::task_editor,
     load_lesson: teaching::load_lesson,
     practice_lesson: practice::lesson,

@@ -39,6 +39,7 @@ pub fn masthead(route: &Route, settings_dialog: Html) -> Html {
                 >
                     { Icon::Search.render() }<span>{ "Reference" }</span>
                 </a>
+                <a class="help-link" href={route.help_hash()}>{ "Help" }</a>
             </nav>
             { settings_dialog }
         </header>

@@ -11,6 +11,7 @@
 //! ```text
 //! app   masthead
 //! teaching
+//! guides
 //! pages   settings   panic_page   platform
 //! loading
 //! lesson  panel   terminal   network
@@ -29,6 +30,7 @@ pub mod deferred;
 mod deprecated;
 pub mod effects;
 pub mod elements;
+mod guides;
 pub mod lesson;
 pub mod loading;
 mod masthead;

@@ -23,6 +23,7 @@ mod export_import;
 mod faults_tab;
 mod files_tab;
 mod full_storage;
+mod guides;
 mod home;
 mod jobs;
 mod keyboard;

@@ -48,8 +48,8 @@ async fn searching_replaces_the_linked_entry() {
 async fn broken_link_says_so_and_help_finds_the_manual() {
     let page = TestPage::fresh("#/reference/error/nonsense").await;
     assert_contains(&page.text(".empty-state"), "This entry doesn't exist");
-    page.click_element(".page-footer [href$='help']").await;
-    wait_for_text(&page, "docs/learners.md").await;
+    page.click_element(".page-footer [href*='guide/']").await;
+    wait_for_text(&page, "On this page").await;
 }
 
 #[wasm_bindgen_test]

@@ -297,7 +297,7 @@ async fn format_reference_links_to_its_own_sections() {
     assert_eq!(page.text(".reference th"), "Task");
 
     let broken_links = run_js(
-        "return [...a.querySelectorAll('.reference a')].map(link => link.hash.split('?')[1])
+        "return [...a.querySelectorAll('.reference a[href*=\"?\"]')].map(link => link.hash.split('?')[1])
             .filter(anchor => !a.querySelector('#reference-' + anchor)).join()",
         &[&page.get("main")],
     );

@@ -3,9 +3,11 @@
 //! The URL fragment (the hash) selects the page, so the app can be hosted under any path. [`Route`]
 //! is a parsed hash, and [`LabAddress`] identifies a lab both in URLs and in storage.
 
+mod help;
 mod lab;
 mod route;
 
+pub(crate) use help::guide_hash;
 pub use lab::{LabAddress, lesson_hash, result_hash};
 pub use route::{
     GLOSSARY, HOME, INSTRUCTORS, PRACTICE, Route, SANDBOX, TASKS, WORKSHEET, course_hash,

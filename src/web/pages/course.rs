@@ -1,5 +1,6 @@
 //! A course's page, which lists its lessons, and the card that links to it from the home page.
 
+use dojo_view::guides::HelpTopic;
 use yew::prelude::*;
 
 use super::{
@@ -77,7 +78,7 @@ pub fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
             </Card>
         </>
     };
-    page("", vec![contents, footer()])
+    page("", vec![contents, footer(HelpTopic::Course)])
 }
 
 /// Renders a course's card for the home page.

@@ -2,6 +2,7 @@
 
 use std::iter;
 
+use dojo_view::guides::HelpTopic;
 use yew::prelude::*;
 
 use super::{
@@ -147,7 +148,7 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
             section("What to revisit", to_revisit),
             section("Lessons remaining", remaining),
             section(view::RECAP_HEADING, takeaways(&standings)),
-            footer(),
+            footer(HelpTopic::Progress),
         ],
     )
 }

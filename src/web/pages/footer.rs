@@ -1,10 +1,11 @@
 //! The footer of the Learn, Practice, and Reference pages.
 
+use dojo_view::guides::HelpTopic;
 use yew::prelude::*;
 
 use crate::{course::SHELL_BASICS, web::addresses};
 
-pub fn footer() -> Html {
+pub fn footer(help: HelpTopic) -> Html {
     html! {
         <footer class="page-footer">
             <p>
@@ -16,7 +17,7 @@ pub fn footer() -> Html {
                 <a href={addresses::GLOSSARY}>{ "Glossary" }</a>
                 <a href={addresses::WORKSHEET}>{ "Password worksheet" }</a>
                 <a href={addresses::TASKS}>{ "Open a task" }</a>
-                <a href={addresses::reference_hash("manual/help")}>{ "Help" }</a>
+                <a href={addresses::guide_hash(help.section_id())}>{ "Help" }</a>
             </p>
         </footer>
     }

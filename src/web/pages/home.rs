@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use dojo_view::guides::HelpTopic;
 use yew::prelude::*;
 
 use super::{
@@ -59,7 +60,7 @@ pub fn Home() -> Html {
             { featured_scenarios(progress) }
         </>
     };
-    page("page-wide home", vec![contents, footer()])
+    page("page-wide home", vec![contents, footer(HelpTopic::Home)])
 }
 
 fn finished_card(course: &Course) -> Html {

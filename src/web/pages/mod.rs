@@ -3,7 +3,7 @@
 //! [`Home`], [`CoursePage`], [`Practice`], [`Workspace`] (the lab page), and [`not_found()`] are
 //! part of the first download. The other pages load later, and
 //! [`deferred_page`] and [`wrap_lab`] are their entry points. The app calls those two functions
-//! only through [`deferred`](super::deferred), because a direct call would pull their pages into
+//! only through [`deferred`], because a direct call would pull their pages into
 //! the first download.
 
 mod auto_connect;
@@ -40,14 +40,17 @@ pub use exam_banner::exam_banners;
 pub use home::Home;
 pub use not_found::not_found;
 pub use practice::Practice;
-pub(crate) use reference::scenarios::{ScenarioSearch, search_scenarios};
+pub(crate) use reference::{
+    guide_list::guide_list,
+    scenarios::{ScenarioSearch, search_scenarios},
+};
 pub use result_details::{outcome_badge, result_details, verdict_badge};
 pub use workspace::Workspace;
 use yew::prelude::*;
 
 use super::{
     addresses::{LabAddress, Route},
-    storage,
+    deferred, storage,
 };
 use crate::course::{Course, Lesson};
 
@@ -60,7 +63,12 @@ pub fn deferred_page(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
         Route::CourseSummary(course) => course_summary::course_summary(course),
         Route::Runbooks => runbooks::runbooks(),
         Route::Glossary => glossary::glossary(),
-        Route::Reference(path) => html! { <reference::Reference path={path.clone()} /> },
+        Route::Reference(path) => match route.guide_section() {
+            Some(id) => deferred::instructor_pages()
+                .map(|pages| (pages.guide)(id))
+                .unwrap_or_default(),
+            None => html! { <reference::Reference path={path.clone()} /> },
+        },
         Route::Runbook(exercise) => {
             hide_during_exam(&exercise.id(), runbook::runbook(&exercise.id()))
         }

@@ -1,6 +1,7 @@
 //! The Practice page: troubleshooting scenarios listed by their error message, drills, and a link
 //! to the learner's tasks.
 
+use dojo_view::guides::HelpTopic;
 use yew::prelude::*;
 
 use super::{ScenarioSearch, drills::Drills, footer::footer};
@@ -89,7 +90,11 @@ pub fn Practice() -> Html {
     };
     page(
         "page-wide",
-        vec![page_header("Practice", LEAD), contents, footer()],
+        vec![
+            page_header("Practice", LEAD),
+            contents,
+            footer(HelpTopic::Practice),
+        ],
     )
 }
 

@@ -4,8 +4,10 @@ use yew::prelude::*;
 
 use super::saved_work::{rerender, saved_work_section};
 use crate::{
+    results::VERSION,
     view::{SETTINGS, Setting, SettingGroup, Settings},
     web::{
+        addresses::Route,
         browser, deferred,
         elements::{group, primary_button, text_element},
         storage,
@@ -120,6 +122,7 @@ pub fn dialog_contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
         shortcut_reference(),
         saved_work_section(dialog.status, dialog.in_lab, dialog.on_import),
         erase_section(),
+        about_section(),
     ]);
     sections
 }
@@ -178,5 +181,24 @@ fn erase_section() -> Html {
                 {on_confirm}
             />
         </div>
+    }
+}
+
+fn about_section() -> Html {
+    let help = Route::parse(&browser::hash()).help_hash();
+    html! {
+        <section class="settings-group">
+            <h3>{ "About" }</h3>
+            <div class="setting">
+                <div>
+                    <p class="setting-title">{ format!("HSM Dojo {VERSION}") }</p>
+                    <p class="help">
+                        { "Results record this version. The part after the plus sign is a digest \
+                           of the simulator's source code." }
+                    </p>
+                </div>
+                <a href={help} onclick={|_| close()}>{ "Help for this page" }</a>
+            </div>
+        </section>
     }
 }

@@ -12,7 +12,6 @@ mod answers;
 mod author;
 mod class;
 mod overview;
-mod reference;
 mod runner;
 mod task_editor;
 mod task_list;
@@ -30,6 +29,7 @@ pub(super) use self::{
 use super::{
     addresses,
     elements::{self, back_link},
+    guides,
     pages::not_found,
     storage::ExamSession,
 };
@@ -46,7 +46,7 @@ pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
         "answers" => html! { <answers::AnswerKey key={query} drill={query.to_owned()} /> },
         "new-task" => html! { <task_list::NewTask /> },
         "lesson" => html! { <author::AuthorPage /> },
-        "reference" => html! { <reference::Reference section={query.to_owned()} /> },
+        "reference" => guides::lesson_format(query),
         unknown => not_found(&page_hash(unknown)),
     }
 }

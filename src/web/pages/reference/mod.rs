@@ -4,10 +4,12 @@
 //! account IDs or passwords.
 
 mod entry;
+pub(super) mod guide_list;
 pub(super) mod scenarios;
 
 use std::ptr;
 
+use dojo_view::guides::HelpTopic;
 use dojo_view::reference::{self, Article, QUERY_BYTES_MAX};
 use yew::prelude::*;
 
@@ -91,7 +93,7 @@ pub fn Reference(ReferenceProps { path }: &ReferenceProps) -> Html {
             </div>
         </>
     };
-    page("page-wide", vec![body, footer()])
+    page("page-wide", vec![body, footer(HelpTopic::Reference)])
 }
 
 /// Lists every entry, with a collapsed section for each kind.
