@@ -5,6 +5,11 @@ use std::{collections::BTreeMap, path::Path};
 use anyhow::{Context, Result};
 use fs_err as fs;
 
+/// Returns `true` for an image in the user guides, as opposed to an icon or the link preview.
+pub(crate) fn is_screenshot(name: &str) -> bool {
+    name.ends_with(".png") && !name.contains("icon") && name != "social.png"
+}
+
 /// File contents, sorted by name so that the order doesn't depend on the file system or locale.
 #[derive(Debug, Default, PartialEq)]
 pub struct Files(BTreeMap<String, Vec<u8>>);

@@ -4,7 +4,11 @@ use std::{fmt::Write, path::Path};
 
 use anyhow::{Result, bail};
 
-use crate::{compressed, digest, files::Files, output};
+use crate::{
+    compressed, digest,
+    files::{Files, is_screenshot},
+    output,
+};
 
 pub(crate) const FILE_NAME: &str = "sw.js";
 const SOURCE: &str = include_str!("../../static/sw.js");
@@ -34,11 +38,11 @@ pub(crate) fn service_worker(app: &Files) -> Result<String> {
     ))
 }
 
-/// The app never loads `robots.txt` or the PNG images, and the repair page has to work when the
-/// cache is broken.
+/// The app never loads `robots.txt`, the PNG icons, or the link preview, and the repair page has to
+/// work when the cache is broken.
 fn is_cached(name: &str) -> bool {
     !matches!(name, FILE_NAME | "robots.txt" | "repair.html")
-        && !name.ends_with(".png")
+        && (!name.ends_with(".png") || is_screenshot(name))
         && compressed::original_of(name).is_none()
 }
 
@@ -49,6 +53,7 @@ fn content_type(name: &str) -> Result<&'static str> {
         Some((_, "js")) => "text/javascript",
         Some((_, "json")) => "application/json",
         Some((_, "pem")) => "text/plain",
+        Some((_, "png")) => "image/png",
         Some((_, "svg")) => "image/svg+xml",
         Some((_, "wasm")) => "application/wasm",
         Some((_, "webmanifest")) => "application/manifest+json",
@@ -71,6 +76,8 @@ mod tests {
             "robots.txt",
             "repair.html",
             "icon.png",
+            "social.png",
+            "home.png",
             ".DS_Store",
         ];
         Files::from(names.map(|name| (name, "abc")))
@@ -84,6 +91,7 @@ mod tests {
             "const FILES = [
     ['Z.js', 'text/javascript', '{hash}'],
     ['a.wasm', 'application/wasm', '{hash}'],
+    ['home.png', 'image/png', '{hash}'],
     ['./', 'text/html; charset=utf-8', '{hash}'],
 ];\n\n{SOURCE}"
         );
@@ -98,7 +106,7 @@ mod tests {
         };
         assert_ne!(version("a.js", "1"), version("a.js", "2"));
         assert_ne!(version("a.js", "1"), version("b.js", "1"));
-        assert_eq!(version("a.png", "1"), version("a.png", "2"));
+        assert_eq!(version("icon.png", "1"), version("icon.png", "2"));
     }
 
     #[test]

@@ -1,7 +1,8 @@
 //! Packs a release build into one HTML file that works from a disk, on any host, or in a frame.
 //!
 //! The styles, icon, and scripts are inlined. The files that the app fetches are embedded as
-//! Base64-encoded gzip, and `static/single.js` serves them.
+//! Base64-encoded gzip, and `static/single.js` serves them. The guides' screenshots are embedded as
+//! `data:` URLs.
 
 use std::{io::Write, path::Path};
 
@@ -12,7 +13,7 @@ use flate2::{Compression, write::GzEncoder};
 use crate::{
     digest,
     document::Document,
-    files::Files,
+    files::{Files, is_screenshot},
     output,
     tools::{ALLOW_DUPLICATE_KEYS, MAIN_SCRIPT, Tools, installed::Installed},
 };
@@ -57,7 +58,7 @@ fn pack(app: &Files, tools: &impl Tools) -> Result<String> {
         &format!("<meta http-equiv=Content-Security-Policy content=\"{policy}\">\n<meta charset"),
     )?;
     // The start script detects a truncated download by looking for the last element.
-    let embedded = embed_files(app, &worker)?;
+    let embedded = embed_files(app, &worker)? + &embed_screenshots(app);
     page.replace(
         "</body>\n",
         &format!("{embedded}<i id=end hidden></i></body>"),
@@ -111,6 +112,16 @@ fn embed_file(name: &str, content: &[u8]) -> Result<String> {
     ))
 }
 
+/// The app looks for an element with the image's name as its ID before it uses the name as a URL.
+fn embed_screenshots(app: &Files) -> String {
+    let screenshots = app.iter().filter(|(name, _)| is_screenshot(name));
+    let elements = screenshots.map(|(name, content)| {
+        let data = BASE64_STANDARD.encode(content);
+        format!("<script type=text/plain id={name}>data:image/png;base64,{data}</script>\n")
+    });
+    elements.collect::<Vec<_>>().concat()
+}
+
 #[cfg(test)]
 mod tests {
     use std::io;
@@ -133,6 +144,8 @@ mod tests {
             ("app.js", "bindings"),
             ("app.wasm", "app"),
             ("assets.pem", "certificates"),
+            ("home.png", "screenshot"),
+            ("icon-192.png", "icon"),
             ("icon.svg", "<svg/>"),
             ("lesson.json", "{}"),
             ("styles.css", "p{}\n"),
@@ -195,6 +208,13 @@ mod tests {
                 app().text(&name).unwrap()
             );
         }
+    }
+
+    #[test]
+    fn only_screenshots_are_embedded_as_images() {
+        let images = packed().find_all(r"id=([^>]+\.png>[^<]+)").unwrap();
+        let data = BASE64_STANDARD.encode("screenshot");
+        assert_eq!(images, [format!("home.png>data:image/png;base64,{data}")]);
     }
 
     #[test]

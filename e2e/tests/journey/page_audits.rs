@@ -47,7 +47,7 @@ const SCENES: &[Scene] = &[
         name: "a reference search",
         route: "#/reference",
         setup: |page| {
-            page.await_text("Find the manual");
+            page.await_text("Common questions");
             page.execute(
                 "document.querySelector('main textarea').focus()",
                 Vec::new(),
@@ -60,6 +60,26 @@ const SCENES: &[Scene] = &[
         name: "an error in the reference",
         route: "#/reference/error/user-missing",
         setup: |page| page.await_text("Wording in each tool"),
+    },
+    Scene {
+        name: "the reference before a search",
+        route: "#/reference",
+        setup: |page| page.await_text("Common questions"),
+    },
+    Scene {
+        name: "an answer in the reference",
+        route: "#/reference/answer/lost-ca-key",
+        setup: |page| page.await_text("Related"),
+    },
+    Scene {
+        name: "a guide with screenshots",
+        route: "#/reference/guide/learners",
+        setup: |page| page.await_text("On this page"),
+    },
+    Scene {
+        name: "a guide with code and warnings",
+        route: "#/reference/guide/pkcs11/java",
+        setup: |page| page.await_text("On this page"),
     },
     Scene {
         name: "the runbook list",

@@ -478,3 +478,20 @@ fn a_runbooks_practice_lab_loads_on_demand_and_survives_a_reload() {
     page.await_text("Step 2 of 23");
     page.assert_no_errors();
 }
+
+#[test]
+fn only_the_teaching_chunk_has_the_text_of_the_guides() {
+    let guide = include_str!("../../../../docs/instructors.md");
+    let text = guide.lines().max_by_key(|line| line.len()).unwrap();
+    let holders: Vec<_> = fs::read_dir(dist_dir())
+        .unwrap()
+        .map(|entry| entry.unwrap().path())
+        .filter(|path| path.extension().is_some_and(|it| it == "wasm"))
+        .filter(|path| String::from_utf8_lossy(&fs::read(path).unwrap()).contains(text))
+        .map(|path| path.display().to_string())
+        .collect();
+    assert!(
+        matches!(&holders[..], [only] if only.contains("-later-teaching-")),
+        "{holders:?}"
+    );
+}

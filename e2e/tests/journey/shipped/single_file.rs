@@ -96,6 +96,29 @@ fn generates_keys_and_signatures() {
 }
 
 #[test]
+fn guides_explain_exams_and_saving() {
+    let file = AppFile::new(|html| html);
+    let page = file.open("#/instructors");
+    page.click("Help");
+    page.click("Give an exam");
+    page.await_in_view("#reference-give-an-exam");
+    page.await_text("?exam=");
+
+    page.click("Reference");
+    page.click("Saving your work");
+    page.await_text("Export everything");
+
+    page.click("Reference");
+    page.click("Learner guide");
+    page.click("Find your way around");
+    page.wait_until_js(
+        "a screenshot to load",
+        "document.querySelector('main img').naturalWidth > 0",
+    );
+    assert_self_contained(&page);
+}
+
+#[test]
 fn reports_truncated_file() {
     let file = AppFile::new(|html| html[..html.len() / 2].to_owned());
     file.open("")
