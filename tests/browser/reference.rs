@@ -84,3 +84,12 @@ async fn a_visit_keeps_a_half_typed_command_but_not_a_hidden_password() {
     visit_reference_and_return(&page).await;
     assert_eq!(page.input().value(), "");
 }
+
+#[wasm_bindgen_test]
+async fn a_common_question_opens_its_answer() {
+    let page = TestPage::fresh("#/reference").await;
+    page.click_element(".link-columns [href$='lost-ca-key']")
+        .await;
+    wait_for_text(&page, "Related").await;
+    assert_contains(&page.text("article .lookup-caution"), "Don't delete");
+}

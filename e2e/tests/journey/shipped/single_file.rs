@@ -105,10 +105,12 @@ fn guides_explain_exams_and_saving() {
     page.await_text("?exam=");
 
     page.click("Reference");
+    page.await_text("Common questions");
     page.click("Saving your work");
     page.await_text("Export everything");
 
     page.click("Reference");
+    page.await_text("Common questions");
     page.click("Learner guide");
     page.click("Find your way around");
     page.wait_until_js(

@@ -1,19 +1,21 @@
 //! The open entry on the Reference page.
 
-use dojo_view::reference::{Article, Body, Cause, Command, ErrorEntry, UNTESTED_ADVICE};
+use dojo_view::reference::{Answer, Article, Body, Cause, Command, ErrorEntry, UNTESTED_ADVICE};
 use yew::prelude::*;
 
+use super::guide_list::guide_list;
 use crate::web::{
-    addresses::{self, lesson_hash, reference_hash, runbook_hash},
+    addresses::{self, guide_hash, lesson_hash, reference_hash, runbook_hash},
     elements::{description_list, link, link_button, marked_up, table, text_element},
-    ui::{Badge, Tone, Variant},
+    ui::{Badge, Callout, Tone, Variant},
 };
 
 pub const TITLE_ID: &str = "reference-title";
 
 const COLUMNS: [&str; 3] = ["If you see", "Cause", "Fix"];
 
-pub fn render(article: &'static Article) -> Html {
+/// Set `is_similar` if the entry matches the search only in part.
+pub fn render(article: &'static Article, is_similar: bool) -> Html {
     let (label, tone) = match article.body {
         Body::Error(error) if error.wordings.iter().any(|it| it.attested) => {
             ("Wording from public sources", Tone::Success)
@@ -35,10 +37,20 @@ pub fn render(article: &'static Article) -> Html {
         Body::Runbook => html! {
             <p>{ link_button(Variant::Primary, &runbook_hash(&article.id), "Open runbook") }</p>
         },
+        Body::Answer(entry) => answer(entry),
+        Body::Guide(section) => html! {
+            <p>{ link_button(Variant::Primary, &guide_hash(section.id()), "Read this section") }</p>
+        },
+        Body::Manual => guide_list(),
         _ => Html::default(),
     };
     html! {
         <article class="card lookup-entry" aria-labelledby={TITLE_ID}>
+            if is_similar {
+                <Callout tone={Tone::Warning} title="Similar match">
+                    <p>{ "This entry matches only part of your search, so it might not apply." }</p>
+                </Callout>
+            }
             <div class="section-header">
                 <h2 id={TITLE_ID} tabindex="-1">{ &*article.title }</h2>
                 <Badge {label} {tone} />
@@ -68,17 +80,6 @@ fn error(error: &'static ErrorEntry) -> Html {
             </li>
         }
     });
-    let sources = error.sources.iter().map(|source| {
-        html! {
-            <li>
-                if source.starts_with("https://") {
-                    <a href={&**source} rel="noreferrer">{ &**source }</a>
-                } else {
-                    { marked_up(source) }
-                }
-            </li>
-        }
-    });
     html! {
         <>
             { table(&COLUMNS, rows.collect()) }
@@ -90,10 +91,7 @@ fn error(error: &'static ErrorEntry) -> Html {
                 <summary>{ "Wording in each tool" }</summary>
                 <ul role="list">{ for wordings }</ul>
             </details>
-            <details>
-                <summary>{ "Sources" }</summary>
-                <ul role="list">{ for sources }</ul>
-            </details>
+            { sources(&error.sources) }
         </>
     }
 }
@@ -102,10 +100,53 @@ fn fix(cause: &Cause) -> Html {
     html! {
         <>
             { marked_up(&cause.fix) }
-            if let Some(caution) = &cause.caution {
-                <p class="lookup-caution"><strong>{ "Caution: " }</strong>{ marked_up(caution) }</p>
-            }
+            { cause.caution.as_deref().map(caution) }
         </>
+    }
+}
+
+fn answer(answer: &'static Answer) -> Html {
+    let related: Vec<_> = answer
+        .related()
+        .map(|article| {
+            let link = link(&reference_hash(&article.path()), &article.title);
+            html! { <li>{ link }{ " " }<Badge label={article.kind()} /></li> }
+        })
+        .collect();
+    html! {
+        <>
+            { for answer.details.iter().map(|text| html! { <p>{ marked_up(text) }</p> }) }
+            { answer.caution.as_deref().map(caution) }
+            if !related.is_empty() {
+                <h3>{ "Related" }</h3>
+                <ul role="list">{ for related }</ul>
+            }
+            { sources(&answer.sources) }
+        </>
+    }
+}
+
+fn caution(text: &str) -> Html {
+    html! { <p class="lookup-caution"><strong>{ "Caution: " }</strong>{ marked_up(text) }</p> }
+}
+
+fn sources(sources: &'static [String]) -> Html {
+    let sources = sources.iter().map(|source| {
+        html! {
+            <li>
+                if source.starts_with("https://") {
+                    <a href={&**source} rel="noreferrer">{ &**source }</a>
+                } else {
+                    { marked_up(source) }
+                }
+            </li>
+        }
+    });
+    html! {
+        <details>
+            <summary>{ "Sources" }</summary>
+            <ul role="list">{ for sources }</ul>
+        </details>
     }
 }
 

@@ -1,4 +1,4 @@
-//! The Reference page: one search over errors, commands, terms, lessons, and runbooks.
+//! The Reference page: one search over errors, commands, terms, answers, lessons, and guides.
 //!
 //! The URL names the open entry. The query stays in memory, because a pasted error can contain
 //! account IDs or passwords.
@@ -6,26 +6,32 @@
 mod entry;
 pub(super) mod guide_list;
 pub(super) mod scenarios;
+mod suggestions;
 
-use std::ptr;
+use std::{cell::Cell, ptr};
 
 use dojo_view::guides::HelpTopic;
-use dojo_view::reference::{self, Article, QUERY_BYTES_MAX};
+use dojo_view::reference::{self, Article, Match, QUERY_BYTES_MAX};
 use yew::prelude::*;
 
 use super::footer::footer;
 use crate::{
     view::pluralize,
     web::{
-        addresses::{self, reference_hash},
+        addresses::{self, Route, reference_hash},
         browser,
         elements::{list, page},
-        ui::{Badge, EmptyState, Icon},
+        ui::{Badge, EmptyState, Icon, Tone},
     },
 };
 
-const HELP: &str =
-    "Paste an error, or search for a command, task, or term. What you type stays in your browser.";
+const HELP: &str = "Paste an error, ask a question, or search for a command or term. What you type stays in your \
+     browser.";
+
+thread_local! {
+    /// The search that led to a guide. A guide replaces this page, and Back should find the results.
+    static INTERRUPTED_QUERY: Cell<Option<AttrValue>> = const { Cell::new(None) };
+}
 
 #[derive(PartialEq, Properties)]
 pub struct ReferenceProps {
@@ -35,8 +41,16 @@ pub struct ReferenceProps {
 
 #[function_component]
 pub fn Reference(ReferenceProps { path }: &ReferenceProps) -> Html {
-    let query = use_state_eq(AttrValue::default);
-    let results = use_memo((*query).clone(), |query| reference::search(query));
+    let query = use_state_eq(|| INTERRUPTED_QUERY.take().unwrap_or_default());
+    use_effect_with((*query).clone(), |query| {
+        let query = query.clone();
+        move || {
+            if Route::parse(&browser::hash()).guide_section().is_some() {
+                INTERRUPTED_QUERY.set(Some(query));
+            }
+        }
+    });
+    let results = use_memo((*query).clone(), |query| reference::find_matches(query));
     use_effect_with(path.clone(), |path| {
         if !path.is_empty() {
             browser::focus(entry::TITLE_ID);
@@ -56,15 +70,25 @@ pub fn Reference(ReferenceProps { path }: &ReferenceProps) -> Html {
     let is_search = !query.trim().is_empty();
     let open = if has_path {
         Article::find(path)
-    } else if is_search {
-        results.first().copied()
     } else {
-        Article::find("manual/help")
+        results.first().map(Match::article)
+    };
+    let is_similar = |article| {
+        let mut similar = results.iter().filter(|it| it.is_similar());
+        similar.any(|it| ptr::eq(it.article(), article))
+    };
+    let details = match open {
+        Some(article) => entry::render(article, is_similar(article)),
+        None if has_path || is_search => nothing_found(has_path, &query),
+        None => suggestions::suggestions(),
     };
     let choices = if results.is_empty() {
         contents(open)
     } else {
-        links("Results", &results, open)
+        let items = results
+            .iter()
+            .map(|it| item(it.article(), it.is_similar(), open));
+        list("ul", "", "Results", items.collect())
     };
     let body = html! {
         <>
@@ -89,7 +113,7 @@ pub fn Reference(ReferenceProps { path }: &ReferenceProps) -> Html {
             </div>
             <div class="lookup">
                 <div class="lookup-list">{ choices }</div>
-                { open.map_or_else(|| nothing_found(has_path, &query), entry::render) }
+                { details }
             </div>
         </>
     };
@@ -102,32 +126,39 @@ fn contents(open: Option<&Article>) -> Html {
     let sections = kinds.map(|articles| {
         let name = match articles[0].body {
             reference::Body::Manual => "About HSM Dojo".to_owned(),
+            reference::Body::Guide(_) => "Guide sections".to_owned(),
             _ => format!("{}s", articles[0].kind()),
         };
+        let items = articles.iter().map(|article| item(article, false, open));
         html! {
             <details>
                 <summary>{ format!("{name} ({})", articles.len()) }</summary>
-                { links(&name, &Vec::from_iter(articles), open) }
+                { list("ul", "", &name, items.collect()) }
             </details>
         }
     });
     sections.collect()
 }
 
-fn links(name: &str, articles: &[&'static Article], open: Option<&Article>) -> Html {
-    let items = articles.iter().map(|&article| {
-        let is_open = open.is_some_and(|open| ptr::eq(open, article));
-        html! {
-            <li>
-                <a href={reference_hash(&article.path())} aria-current={is_open.then_some("true")}>
-                    <strong>{ &*article.title }</strong>
-                    <Badge label={article.kind()} />
-                    <span class="help">{ &*article.caption }</span>
-                </a>
-            </li>
-        }
-    });
-    list("ul", "", name, items.collect())
+fn item(article: &'static Article, is_similar: bool, open: Option<&Article>) -> Html {
+    let is_open = open.is_some_and(|open| ptr::eq(open, article));
+    let (label, tone) = if is_similar {
+        (
+            format!("Similar {}", article.kind().to_lowercase()),
+            Tone::Warning,
+        )
+    } else {
+        (article.kind().to_owned(), Tone::Neutral)
+    };
+    html! {
+        <li>
+            <a href={reference_hash(&article.path())} aria-current={is_open.then_some("true")}>
+                <strong>{ &*article.title }</strong>
+                <Badge {label} {tone} />
+                <span class="help">{ &*article.caption }</span>
+            </a>
+        </li>
+    }
 }
 
 fn nothing_found(has_path: bool, query: &str) -> Html {

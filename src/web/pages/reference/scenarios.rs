@@ -3,7 +3,11 @@
 use dojo_view::reference::{self, Body};
 use yew::prelude::*;
 
-use crate::web::{addresses::reference_hash, elements::marked_up, ui::Card};
+use crate::web::{
+    addresses::reference_hash,
+    elements::marked_up,
+    ui::{Badge, Card, Tone},
+};
 
 /// How many entries from the reference appear above the scenarios.
 const ANSWERS_MAX: usize = 3;
@@ -20,7 +24,8 @@ pub(crate) struct ScenarioSearch {
 /// download.
 pub(crate) fn search_scenarios(query: &str) -> ScenarioSearch {
     let mut found = ScenarioSearch::default();
-    for article in reference::search(query) {
+    for result in reference::find_matches(query) {
+        let article = result.article();
         match article.body {
             Body::Lesson(entry) if entry.is_repair_drill() => found.ids.push(entry.id),
             _ if found.answers.len() < ANSWERS_MAX => found.answers.push(html! {
@@ -30,6 +35,9 @@ pub(crate) fn search_scenarios(query: &str) -> ScenarioSearch {
                     title={&*article.title}
                     href={reference_hash(&article.path())}
                 >
+                    if result.is_similar() {
+                        <p><Badge label="Similar match" tone={Tone::Warning} /></p>
+                    }
                     <p class="help">{ marked_up(&article.summary) }</p>
                 </Card>
             }),
