@@ -92,6 +92,7 @@ fn close(element: OpenElement, parent: Option<&Tag>, guide: &Guide, placement: P
             };
         }
         Tag::Image { dest_url, .. } => return image(&dest_url, &text),
+        Tag::HtmlBlock => return children.into_iter().collect(),
         Tag::BlockQuote(_) => {
             return html! { <Callout tone={Tone::Warning}>{ for children }</Callout> };
         }

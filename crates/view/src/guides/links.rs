@@ -35,7 +35,7 @@ impl Guide {
 }
 
 /// Returns the `src` and `alt` of an `<img>` tag. The guides use one where an image needs a width,
-/// which Markdown can't express, and they have no other HTML.
+/// which Markdown can't express, and their only other HTML is comments.
 pub fn html_image(html: &str) -> Option<(&str, &str)> {
     let attributes = html.strip_prefix("<img")?;
     let value = |start| Some(attributes.split_once(start)?.1.split_once('"')?.0);

@@ -73,6 +73,7 @@ fn the_web_app_ships_exactly_the_images_in_the_guides() {
             Event::Start(Tag::Image { dest_url, .. }) => Some(dest_url.into_string()),
             Event::Html(html) | Event::InlineHtml(html) => match html_image(&html) {
                 Some((name, _)) => Some(name.to_owned()),
+                None if html.starts_with("<!--") => None,
                 None => panic!("the web app can't show {html}"),
             },
             _ => None,
