@@ -93,3 +93,15 @@ async fn a_common_question_opens_its_answer() {
     wait_for_text(&page, "Related").await;
     assert_contains(&page.text("article .lookup-caution"), "Don't delete");
 }
+
+#[wasm_bindgen_test]
+async fn only_a_partial_match_is_labeled_as_similar() {
+    let page = TestPage::fresh("#/reference").await;
+    set_field(&page, FIELD, "HSM Error: This user");
+    wait_for_text(&page, "Similar match").await;
+    assert_contains(&page.text(".lookup-list [aria-current]"), "Similar error");
+
+    set_field(&page, FIELD, PASTED);
+    wait_for_render().await;
+    assert!(!page.text("article").contains("Similar match"));
+}

@@ -67,6 +67,19 @@ const SCENES: &[Scene] = &[
         setup: |page| page.await_text("Common questions"),
     },
     Scene {
+        name: "a similar match in the reference",
+        route: "#/reference",
+        setup: |page| {
+            page.await_text("Common questions");
+            page.execute(
+                "document.querySelector('main textarea').focus()",
+                Vec::new(),
+            );
+            page.send_keys("HSM Error: This user");
+            page.await_text("Similar match");
+        },
+    },
+    Scene {
         name: "an answer in the reference",
         route: "#/reference/answer/lost-ca-key",
         setup: |page| page.await_text("Related"),

@@ -3,10 +3,10 @@
 use dojo_view::reference::{Answer, Article, Body, Cause, Command, ErrorEntry, UNTESTED_ADVICE};
 use yew::prelude::*;
 
-use super::guide_list::guide_list;
 use crate::web::{
     addresses::{self, guide_hash, lesson_hash, reference_hash, runbook_hash},
     elements::{description_list, link, link_button, marked_up, table, text_element},
+    storage::ExamSession,
     ui::{Badge, Callout, Tone, Variant},
 };
 
@@ -29,19 +29,22 @@ pub fn render(article: &'static Article, is_similar: bool) -> Html {
         Body::Command(entry) => command(entry),
         Body::Term => html! { <p>{ link(addresses::GLOSSARY, "Open the glossary") }</p> },
         Body::Lesson(lesson) => html! {
-            <p class="row">
-                { link_button(Variant::Primary, &lesson_hash(lesson.id), "Start lesson") }
-                { lesson.unaided.map(|it| link(&lesson_hash(it.id), "Try it unaided")) }
-            </p>
+            <>
+                { recap(article) }
+                <p class="row">
+                    { link_button(Variant::Primary, &lesson_hash(lesson.id), "Start lesson") }
+                    { lesson.unaided.map(|it| link(&lesson_hash(it.id), "Try it unaided")) }
+                </p>
+            </>
         },
         Body::Runbook => html! {
             <p>{ link_button(Variant::Primary, &runbook_hash(&article.id), "Open runbook") }</p>
         },
-        Body::Answer(entry) => answer(entry),
+        Body::Answer(entry) => answer(entry, related(article)),
         Body::Guide(section) => html! {
             <p>{ link_button(Variant::Primary, &guide_hash(section.id()), "Read this section") }</p>
         },
-        Body::Manual => guide_list(),
+        Body::Manual => related(article),
         _ => Html::default(),
     };
     html! {
@@ -105,24 +108,42 @@ fn fix(cause: &Cause) -> Html {
     }
 }
 
-fn answer(answer: &'static Answer) -> Html {
-    let related: Vec<_> = answer
-        .related()
-        .map(|article| {
-            let link = link(&reference_hash(&article.path()), &article.title);
-            html! { <li>{ link }{ " " }<Badge label={article.kind()} /></li> }
-        })
-        .collect();
+fn answer(answer: &'static Answer, related: Html) -> Html {
     html! {
         <>
             { for answer.details.iter().map(|text| html! { <p>{ marked_up(text) }</p> }) }
             { answer.caution.as_deref().map(caution) }
-            if !related.is_empty() {
-                <h3>{ "Related" }</h3>
-                <ul role="list">{ for related }</ul>
-            }
+            { related }
             { sources(&answer.sources) }
         </>
+    }
+}
+
+fn related(article: &Article) -> Html {
+    let items = article.related().into_iter().map(|other| {
+        let link = link(&reference_hash(&other.path()), &other.title);
+        html! { <li>{ link }{ " " }<Badge label={other.kind()} /></li> }
+    });
+    titled_list("Related", "", items.collect())
+}
+
+fn recap(article: &Article) -> Html {
+    // The Reference stays open during an exam, and these points would give away answers.
+    if !ExamSession::in_progress().is_empty() {
+        return Html::default();
+    }
+    let points = article.recap().iter();
+    let items = points.map(|point| html! { <li>{ marked_up(point) }</li> });
+    titled_list("Main points", "bullet-list", items.collect())
+}
+
+/// Renders nothing if there are no items. A list without a class has no bullets.
+fn titled_list(title: &'static str, class: &'static str, items: Vec<Html>) -> Html {
+    html! {
+        if !items.is_empty() {
+            <h3>{ title }</h3>
+            <ul {class} role={class.is_empty().then_some("list")}>{ for items }</ul>
+        }
     }
 }
 
