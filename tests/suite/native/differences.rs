@@ -164,7 +164,7 @@ fn an_error_on_the_second_cluster_is_not_blamed_on_the_first() {
 fn documented_commands_are_not_treated_as_typos() {
     let native = NativeEnv::installed("--preset active-cluster");
     for line in [
-        "openssl list -providers",
+        "openssl list -digest-algorithms",
         "/opt/cloudhsm/bin/cloudhsm-cli key generate-file --encoding ksp-key-reference --all",
         "sudo dnf -y install https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Amzn2023/\
          cloudhsm-pkcs11-latest.amzn2023.x86_64.rpm; /opt/cloudhsm/bin/pkcs11_info",

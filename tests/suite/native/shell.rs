@@ -84,7 +84,8 @@ fn every_lesson_can_be_played_through_a_pipe() {
             native.dojo(&["--lesson", &lesson.id]),
             solution_input(&lesson.id, 0, usize::MAX),
         );
-        assert_status(&result, 0);
+        // The shell exits with its last command's status, and this lesson ends with a failure.
+        assert_status(&result, i32::from(lesson.id == "get-a-certificate"));
         assert_contains(
             &result.stderr,
             &format!("Lesson complete: {}", lesson.title),

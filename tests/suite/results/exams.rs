@@ -130,7 +130,13 @@ fn drill_exam_is_graded_on_the_final_state_alone() {
         (&REPAIR[..2], &[][..], (0, 1), &[][..]),
         (&REPAIR, &[], (1, 1), &[]),
         (&REPAIR, open_prompt, (1, 1), &[]),
-        (&REPAIR, &extra_user, (1, 1), &[WarningKind::Safeguard]),
+        // The HSMs have used different user IDs, so the new user also differs between them.
+        (
+            &REPAIR,
+            &extra_user,
+            (1, 1),
+            &[WarningKind::Safeguard, WarningKind::SideEffect],
+        ),
         (
             &REPAIR,
             &deletion,
@@ -142,7 +148,7 @@ fn drill_exam_is_graded_on_the_final_state_alone() {
         learner.play(lines).play(after);
         let grade = &results::grades(&[checked(&learner, "Ann")])[0];
         assert_eq!(grade.score, Some(score), "{after:?}");
-        assert_eq!(grade.warning_kinds(), warnings, "{after:?}");
+        assert_eq!(grade.warning_kinds(), warnings, "{:?}", grade.warnings);
         let points = if warnings.is_empty() { score.0 } else { 0 };
         assert_eq!(grade.points, Some(points), "{after:?}");
         if after == extra_user {
