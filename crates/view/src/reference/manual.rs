@@ -94,6 +94,7 @@ pub(super) static MANUAL: [Pointer; 8] = [
             "need an AWS account",
             "real AWS",
             "offline",
+            "without internet",
             "is it safe",
         ],
         text: "No. HSM Dojo is a simulator that runs on your computer, so it needs no AWS account, \
@@ -104,7 +105,7 @@ pub(super) static MANUAL: [Pointer; 8] = [
 ];
 
 /// Other names for what a guide's section covers, by the section's ID.
-pub(super) static GUIDE_KEYWORDS: [(&str, &[&str]); 5] = [
+pub(super) static GUIDE_KEYWORDS: [(&str, &[&str]); 8] = [
     (
         "instructors",
         &["teach a class", "train my team", "workshop"],
@@ -118,10 +119,29 @@ pub(super) static GUIDE_KEYWORDS: [(&str, &[&str]); 5] = [
         &["gradebook", "learners' scores"],
     ),
     (
+        "learners/get-help-with-a-step",
+        &[
+            "hint",
+            "stuck",
+            "undo",
+            "start over",
+            "reset the simulator",
+            "restart a lesson",
+        ],
+    ),
+    (
+        "learners/complete-an-assignment",
+        &["take an exam", "submit my work", "homework"],
+    ),
+    (
         "learners/use-a-keyboard-or-a-screen-reader",
         &["accessibility", "keyboard shortcuts"],
     ),
     ("learning-platforms", &["SCORM", "LMS", "Moodle"]),
+    (
+        "lesson-format",
+        &["write my own scenario", "create a lab", "custom exercise"],
+    ),
 ];
 
 #[cfg(test)]
