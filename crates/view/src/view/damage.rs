@@ -93,7 +93,7 @@ pub fn review_conclusion(lab: &Lab, review: &Review) -> String {
                 || (is_unfinished(*check) && !finding.needs_new_cluster)
         });
     let reason = if is_expected {
-        " That's expected until you add admins and HSMs."
+        " That's expected at this stage."
     } else {
         ""
     };
