@@ -198,7 +198,8 @@ fn validate_version(
         // The message starts with the invalid field's name.
         Err(message) => {
             if message.starts_with("world") {
-                let suggestion = did_you_mean(&lesson.world, Preset::ALL.map(Preset::id));
+                let presets = CustomLesson::presets().map(Preset::id);
+                let suggestion = did_you_mean(&lesson.world, presets);
                 on_error(lines.world, message + &suggestion);
             } else if is_complete {
                 let line = if message.starts_with("changes") {

@@ -66,6 +66,19 @@ fn name_with_an_extra_word_gets_a_suggestion() {
 }
 
 #[test]
+fn only_presets_that_a_lesson_can_use_are_suggested() {
+    for (world, ending) in [
+        ("big", "not \"big\""),
+        ("bigg", "not \"bigg\""),
+        ("singel", "(did you mean \"single\"?)"),
+    ] {
+        let text = TEMPLATE.replace("\"three-hsms\"", &format!("\"{world}\""));
+        let errors = authoring::check("x", &text).errors;
+        assert!(errors[0].message.ends_with(ending), "{}", errors[0]);
+    }
+}
+
+#[test]
 fn missing_fields_are_reported_at_their_table() {
     let text = TEMPLATE
         .replace("world = ", "# ")

@@ -136,9 +136,7 @@ fn depth(json: &Value) -> usize {
 /// Validates a lesson and returns its preset and operating system. Step IDs must be unique, at
 /// least one step must be required, and there can be at most [`ITEMS_MAX`] steps or changes.
 fn validate(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
-    let presets = Preset::ALL
-        .into_iter()
-        .filter(|preset| *preset != Preset::Big);
+    let presets = CustomLesson::presets();
     let Some(preset) = presets.clone().find(|preset| preset.id() == lesson.world) else {
         return Err(format!(
             "world: the value must be one of {}, not \"{}\"",
@@ -187,6 +185,13 @@ fn validate(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
 }
 
 impl CustomLesson {
+    /// Returns the presets that a custom lesson can start from.
+    pub fn presets() -> impl Iterator<Item = Preset> + Clone {
+        Preset::ALL
+            .into_iter()
+            .filter(|preset| *preset != Preset::Big)
+    }
+
     /// Creates a custom lesson that starts from the preset named in `lesson.world`.
     ///
     /// # Errors
