@@ -1,5 +1,11 @@
 //! Starts the web app on wasm32, and the `hsm-dojo` command on every other target.
 
+/// The allocator for the statically linked Linux release. musl's own returns freed memory to the
+/// kernel so eagerly that a command spends much of its time mapping it again.
+#[cfg(target_env = "musl")]
+#[global_allocator]
+static ALLOCATOR: dlmalloc::GlobalDlmalloc = dlmalloc::GlobalDlmalloc;
+
 #[cfg(not(target_arch = "wasm32"))]
 fn main() -> std::process::ExitCode {
     // Unwinding would let a thread or an HTTP connection fail on its own, and the rest of the
