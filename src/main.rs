@@ -1,7 +1,7 @@
 //! Starts the web app on wasm32, and the `hsm-dojo` command on every other target.
 
-/// The allocator for the statically linked Linux release. musl's own returns freed memory to the
-/// kernel so eagerly that a command spends much of its time mapping it again.
+/// Replaces musl's allocator in the statically linked Linux release. That allocator unmaps freed
+/// memory so eagerly that a short command spends much of its time in `mmap` and `munmap`.
 #[cfg(target_env = "musl")]
 #[global_allocator]
 static ALLOCATOR: dlmalloc::GlobalDlmalloc = dlmalloc::GlobalDlmalloc;
