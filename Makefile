@@ -325,7 +325,7 @@ save-release: setup ## Record the last commit's API, names, and sample results a
 	$(XTASK) api --save
 	HSM_DOJO_SAVE_RELEASE=1 $(RELEASED_NAMES)
 	cargo test --locked --test suite -- --ignored released::
-	for kind in results course-results partway-labs; do \
+	for kind in results course-results partway-labs practice-labs; do \
 		gzip --no-name --best <target/tmp/$$kind.jsonl >tests/samples/$$kind/$$(git rev-parse --short=8 HEAD).jsonl.gz || exit 1; \
 	done
 

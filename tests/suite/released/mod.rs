@@ -6,4 +6,5 @@ mod partway_labs;
 mod record_results;
 mod results;
 mod routes;
-mod samples;
+
+use crate::support::release_samples as samples;

@@ -3,6 +3,7 @@
 mod marks;
 mod mistakes;
 mod practice;
+mod released;
 mod simulation;
 mod text;
 

@@ -18,16 +18,16 @@ use crate::support::assert_contains;
 /// January 2027, which is later than the presets' own start.
 const TODAY: u64 = 1_799_000_000;
 
-struct Learner {
+pub(super) struct Learner {
     runbook: Runbook,
-    lab: Lab,
-    terminal: TerminalId,
+    pub lab: Lab,
+    pub terminal: TerminalId,
     /// What the learner types instead of a sample password or a placeholder.
     own_passwords: Vec<(&'static str, &'static str)>,
 }
 
 impl Learner {
-    fn new(runbook: &str) -> Self {
+    pub fn new(runbook: &str) -> Self {
         let exercise = Exercise::find_practice(&id(runbook)).unwrap();
         let template = course::built_in(exercise.entry.id).unwrap();
         let lesson = practice::lesson(exercise, template).unwrap();
@@ -40,7 +40,7 @@ impl Learner {
         }
     }
 
-    fn step(&self) -> Option<RunbookStep> {
+    pub fn step(&self) -> Option<RunbookStep> {
         let id = &self.lab.current_step()?.id;
         self.runbook.steps().find(|step| step.id == *id).cloned()
     }
@@ -90,7 +90,7 @@ impl Learner {
         assert_eq!(self.lab.machine_of(self.terminal), machine);
     }
 
-    fn do_step(&mut self, step: &RunbookStep) {
+    pub fn do_step(&mut self, step: &RunbookStep) {
         let name = format!("{}/{}", self.runbook.id, step.id);
         let expected = step.expected.as_deref().unwrap_or_default();
         let mut output = String::new();
@@ -131,7 +131,7 @@ impl Learner {
         self.apply(Input::Check);
     }
 
-    fn finish(&mut self) {
+    pub fn finish(&mut self) {
         while let Some(step) = self.step() {
             self.do_step(&step);
             if step.number.is_multiple_of(10) {
@@ -141,8 +141,12 @@ impl Learner {
     }
 
     fn reload(&mut self) {
+        self.open(&self.lab.save());
+    }
+
+    pub fn open(&mut self, saved: &str) {
         let lesson = self.lab.lesson().cloned().map(Rc::new);
-        self.lab = SavedLab::read(&self.lab.save()).unwrap().open(lesson);
+        self.lab = SavedLab::read(saved).unwrap().open(lesson);
     }
 }
 

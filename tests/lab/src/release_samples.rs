@@ -3,12 +3,12 @@
 //! Each kind of sample has a directory in `tests/samples/`, with one compressed JSON Lines file per
 //! release. A file is named after the commit that recorded it.
 
-use std::{collections::BTreeSet, fs, io, path::Path};
+use std::{collections::BTreeSet, fs, io};
 
 use flate2::read::GzDecoder;
 use serde_json::Value;
 
-use crate::support::root;
+use crate::root;
 
 /// Returns the samples of every release that's in `tests/samples/{kind}/`.
 pub fn read(kind: &str) -> Vec<Value> {
@@ -25,7 +25,9 @@ pub fn read(kind: &str) -> Vec<Value> {
 
 /// Leaves new samples where `make save-release` picks them up.
 pub fn write(kind: &str, samples: &[Value]) {
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{kind}.jsonl"));
+    let directory = root().join("target/tmp");
+    fs::create_dir_all(&directory).unwrap();
+    let path = directory.join(format!("{kind}.jsonl"));
     let lines: String = samples.iter().map(|it| format!("{it}\n")).collect();
     fs::write(path, lines).unwrap();
 }
