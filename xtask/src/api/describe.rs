@@ -9,7 +9,7 @@ use rustdoc_types::{
 };
 
 use super::{
-    exports::{Export, Exports, keyword},
+    exports::{Export, Exports, is_hidden, keyword},
     names::{ShortNames, last_segment},
     signature::{Formatter, prefixed, qualifiers},
     snapshot::Snapshot,
@@ -97,7 +97,7 @@ impl Formatter<'_> {
     }
 
     fn struct_entries(&self, item: &Item, definition: &Struct) -> Vec<String> {
-        let (fields, has_private_fields, shape) = match &definition.kind {
+        let (mut fields, has_private_fields, shape) = match &definition.kind {
             StructKind::Unit => (Vec::new(), false, ";"),
             StructKind::Tuple(fields) => {
                 let public: Vec<_> = fields.iter().flatten().copied().collect();
@@ -115,6 +115,8 @@ impl Formatter<'_> {
             // Only callers that can construct a struct depend on its shape.
             entries[0] += shape;
             entries.push(Snapshot::EXHAUSTIVE.to_owned());
+        } else {
+            fields = self.offered(&fields, false);
         }
         entries.extend(self.field_entries("", &fields));
         entries.extend(self.required_properties(item, &fields));
@@ -124,10 +126,14 @@ impl Formatter<'_> {
 
     fn enum_entries(&self, item: &Item, definition: &Enum) -> Vec<String> {
         let mut entries = vec![self.header(item, &definition.generics)];
-        if is_exhaustive(item) {
+        // Even a hidden variant would break an exhaustive match.
+        let variants = if is_exhaustive(item) {
             entries.push(Snapshot::EXHAUSTIVE.to_owned());
-        }
-        for variant in self.items(&definition.variants) {
+            definition.variants.clone()
+        } else {
+            self.offered(&definition.variants, false)
+        };
+        for variant in self.items(&variants) {
             let ItemEnum::Variant(contents) = &variant.inner else {
                 continue;
             };
@@ -158,18 +164,20 @@ impl Formatter<'_> {
             entries.push("dyn-compatible".to_owned());
         }
         for member in self.items(&definition.items) {
-            entries.push(self.declaration(member, name(member)));
             let has_default = match &member.inner {
                 ItemEnum::Function(function) => function.has_body,
                 ItemEnum::AssocConst { value, .. } => value.is_some(),
                 _ => false,
             };
+            if !has_default || self.exports.offers(self.owner, member, is_hidden(member)) {
+                entries.push(self.declaration(member, name(member)));
+            }
             if !has_default {
                 entries.push(format!("requires {}", name(member)));
             }
         }
         // An implementation for one of the crate's own types is listed under that type.
-        for implementation in self.impls(&definition.implementations) {
+        for (_, implementation) in self.impls(&definition.implementations) {
             let is_local = matches!(&implementation.for_, Type::ResolvedPath(path)
                 if self.exports.workspace.get(self.owner.with(path.id)).is_some());
             if !is_local {
@@ -187,7 +195,7 @@ impl Formatter<'_> {
 
     fn impl_entries(&self, ids: &[Id]) -> Vec<String> {
         let mut entries = Vec::new();
-        for implementation in self.impls(ids) {
+        for (block, implementation) in self.impls(ids) {
             if implementation.trait_.is_some() {
                 entries.extend(self.trait_impl(implementation));
                 continue;
@@ -198,8 +206,9 @@ impl Formatter<'_> {
             } else {
                 format!(" in {}", self.impl_header(implementation, ""))
             };
+            let offered = self.offered(&implementation.items, is_hidden(block));
             let methods = self
-                .items(&implementation.items)
+                .items(&offered)
                 .filter(|member| member.visibility == Visibility::Public);
             entries.extend(methods.map(|member| self.declaration(member, name(member)) + &context));
         }
@@ -290,6 +299,16 @@ impl Formatter<'_> {
             .filter_map(|&id| workspace.get(self.owner.with(id)))
     }
 
+    /// Returns the members in `ids` that callers can rely on.
+    fn offered(&self, ids: &[Id], are_all_hidden: bool) -> Vec<Id> {
+        let is_offered = |member: &&Item| {
+            let is_hidden = are_all_hidden || is_hidden(member);
+            self.exports.offers(self.owner, member, is_hidden)
+        };
+        let members = self.items(ids).filter(is_offered);
+        members.map(|member| member.id).collect()
+    }
+
     fn fields(&self, ids: &[Id]) -> impl Iterator<Item = (&str, &Type)> {
         self.items(ids).filter_map(|field| match &field.inner {
             ItemEnum::StructField(ty) => Some((name(field), ty)),
@@ -299,9 +318,9 @@ impl Formatter<'_> {
 
     /// Iterates over `impl` blocks, without the copies of blanket implementations that rustdoc adds
     /// to every type.
-    fn impls(&self, ids: &[Id]) -> impl Iterator<Item = &Impl> {
+    fn impls(&self, ids: &[Id]) -> impl Iterator<Item = (&Item, &Impl)> {
         self.items(ids).filter_map(|item| match &item.inner {
-            ItemEnum::Impl(block) if block.blanket_impl.is_none() => Some(block),
+            ItemEnum::Impl(block) if block.blanket_impl.is_none() => Some((item, block)),
             _ => None,
         })
     }

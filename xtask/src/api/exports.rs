@@ -2,6 +2,9 @@
 //!
 //! An item keeps the main path that it had in the release for as long as that path leads to it.
 //! That's why moving or renaming an item isn't a change if a re-export or type alias remains.
+//!
+//! A path that's `#[doc(hidden)]`, or inside a hidden module, isn't offered unless a release
+//! already has it.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -9,7 +12,7 @@ use rustdoc_types::{Attribute, Item, ItemEnum, Type, Visibility};
 
 use super::{
     rustdoc::{ItemId, Workspace},
-    snapshot::Snapshot,
+    snapshot::{Snapshot, member_name},
 };
 
 /// What a public name refers to.
@@ -20,18 +23,23 @@ pub(super) enum Export {
     Foreign(String),
 }
 
-/// The public paths of a workspace. A module's contents are listed only under its main path.
+/// The paths that a workspace offers. A module's contents are listed only under its main path.
 pub(super) struct Exports<'a> {
     pub workspace: &'a Workspace,
     pub paths: Vec<(String, Export)>,
+    released: &'a Snapshot,
+    /// The items that have a path with no hidden segment.
+    documented: BTreeSet<ItemId>,
     main_paths: BTreeMap<ItemId, String>,
 }
 
 impl<'a> Exports<'a> {
-    pub fn find(workspace: &'a Workspace, released: &Snapshot) -> Self {
+    pub fn find(workspace: &'a Workspace, released: &'a Snapshot) -> Self {
         let mut exports = Self {
             workspace,
             paths: Vec::new(),
+            released,
+            documented: documented_items(workspace),
             main_paths: BTreeMap::new(),
         };
         // The first path that reaches an item becomes its main path. The first pass follows only
@@ -42,7 +50,7 @@ impl<'a> Exports<'a> {
         exports.name_items(|_, _, _| true);
 
         for (&item, path) in &exports.main_paths {
-            for member in members(workspace, item) {
+            for member in exports.offered_members(item, path) {
                 let path = format!("{path}::{}", member.name);
                 exports.paths.push((path, member.export));
             }
@@ -54,6 +62,27 @@ impl<'a> Exports<'a> {
     pub fn main_path(&self, reference: ItemId) -> Option<&str> {
         let item = follow_aliases(self.workspace, self.workspace.resolve(reference)?);
         self.main_paths.get(&item).map(String::as_str)
+    }
+
+    /// Returns `true` if callers can rely on `member`, which is a method, constant, field, or variant
+    /// of `owner`. `is_hidden` says whether it's left out of the documentation.
+    pub fn offers(&self, owner: ItemId, member: &Item, is_hidden: bool) -> bool {
+        let Some(path) = self.main_paths.get(&owner) else {
+            return true;
+        };
+        let mut released = self.released.get(path).into_iter().flatten();
+        (!is_hidden && self.documented.contains(&owner))
+            || released.any(|entry| member_name(entry) == member.name.as_deref())
+    }
+
+    fn offered_members(&self, module: ItemId, module_path: &str) -> Vec<Member> {
+        let mut members = members(self.workspace, module);
+        members.retain(|member| {
+            let path = format!("{module_path}::{}", member.name);
+            (!member.is_hidden && self.documented.contains(&module))
+                || self.released.get(&path).is_some()
+        });
+        members
     }
 
     /// Iterates over the main paths of the items that can appear in a signature.
@@ -76,7 +105,7 @@ impl<'a> Exports<'a> {
 
             let mut queue = VecDeque::from([(root, name)]);
             while let Some((module, module_path)) = queue.pop_front() {
-                for member in members(workspace, module) {
+                for member in self.offered_members(module, &module_path) {
                     let Export::Item(id) = member.export else {
                         continue;
                     };
@@ -93,6 +122,24 @@ impl<'a> Exports<'a> {
             }
         }
     }
+}
+
+fn documented_items(workspace: &Workspace) -> BTreeSet<ItemId> {
+    let mut documented = BTreeSet::new();
+    let mut unvisited: Vec<_> = workspace.roots().collect();
+    while let Some(item) = unvisited.pop() {
+        if !documented.insert(item) {
+            continue;
+        }
+        for member in members(workspace, item) {
+            if let Export::Item(id) = member.export
+                && !member.is_hidden
+            {
+                unvisited.push(id);
+            }
+        }
+    }
+    documented
 }
 
 /// Returns the word that starts an item's declaration in a snapshot.
@@ -116,6 +163,8 @@ struct Member {
     name: String,
     export: Export,
     is_discouraged: bool,
+    /// Whether the item or its re-export is `#[doc(hidden)]`.
+    is_hidden: bool,
 }
 
 /// Lists the public names in `module` in sorted order. Any other kind of item has none.
@@ -149,7 +198,11 @@ fn add_members(
                 let target = import.id.and_then(|id| workspace.resolve(module.with(id)));
                 match target {
                     Some(source) if import.is_glob => {
+                        let first = members.len();
                         add_members(workspace, source, visited, members);
+                        for member in &mut members[first..] {
+                            member.is_hidden |= is_hidden(item);
+                        }
                         continue;
                     }
                     Some(target) => (&import.name, Export::Item(target)),
@@ -167,6 +220,8 @@ fn add_members(
         if is_generated_for_yew(workspace, &target) {
             continue;
         }
+        let is_target_hidden =
+            matches!(target, Export::Item(id) if workspace.get(id).is_some_and(is_hidden));
         members.push(Member {
             name: name.clone(),
             export: match target {
@@ -174,6 +229,7 @@ fn add_members(
                 foreign @ Export::Foreign(_) => foreign,
             },
             is_discouraged: item.deprecation.is_some() || is_hidden(item),
+            is_hidden: is_hidden(item) || is_target_hidden,
         });
     }
 }
@@ -183,7 +239,7 @@ fn is_public(item: &Item) -> bool {
     item.visibility == Visibility::Public && !is_private_module
 }
 
-fn is_hidden(item: &Item) -> bool {
+pub(super) fn is_hidden(item: &Item) -> bool {
     item.attrs
         .contains(&Attribute::Other("#[doc(hidden)]".to_owned()))
 }

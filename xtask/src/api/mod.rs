@@ -15,8 +15,6 @@ mod snapshot;
 #[cfg(test)]
 mod tests;
 
-use std::path::Path;
-
 use anyhow::{Context, bail};
 
 use self::{
@@ -38,22 +36,20 @@ const TARGETS: [(Target, &str); 2] = [
 /// # Errors
 /// Lists every incompatible change.
 pub fn check() -> anyhow::Result<()> {
-    check_workspaces(&document_targets()?)
+    check_workspaces(&document_targets()?, &read_releases()?)
 }
 
-/// Replaces the snapshot with the current API, for a new release.
+/// Replaces the snapshot with the current API, for a new release. Hidden items are left out, unless
+/// the snapshot already has them.
 ///
 /// # Errors
 /// Fails without writing anything if the current API is incompatible with the existing snapshot.
 pub fn save() -> anyhow::Result<()> {
     let workspaces = document_targets()?;
-    if Path::new(SHARED_FILE).exists() {
-        check_workspaces(&workspaces)?;
-    }
+    let releases = read_releases()?;
+    check_workspaces(&workspaces, &releases)?;
 
-    let exports = workspaces
-        .each_ref()
-        .map(|workspace| Exports::find(workspace, &Snapshot::default()));
+    let exports = [0, 1].map(|target| Exports::find(&workspaces[target], &releases[target]));
     let names = ShortNames::new(exports.iter().flat_map(Exports::type_paths));
     let apis = exports.map(|exports| describe::api(&exports, &names));
     let shared = apis[0].intersection(&apis[1]);
@@ -69,16 +65,18 @@ fn document_targets() -> anyhow::Result<[Workspace; 2]> {
     Ok([Workspace::document(native)?, Workspace::document(web)?])
 }
 
-fn check_workspaces(workspaces: &[Workspace; 2]) -> anyhow::Result<()> {
+/// Returns the released API of each of the [`TARGETS`].
+fn read_releases() -> anyhow::Result<[Snapshot; 2]> {
     let shared = read_snapshot(SHARED_FILE)?;
-    let mut releases = Vec::new();
-    for (_, file) in TARGETS {
-        releases.push(read_snapshot(file)?.union(&shared));
-    }
+    let [native, web] = TARGETS.map(|(_, file)| read_snapshot(file));
+    Ok([native?.union(&shared), web?.union(&shared)])
+}
+
+fn check_workspaces(workspaces: &[Workspace; 2], releases: &[Snapshot; 2]) -> anyhow::Result<()> {
     let names = ShortNames::new(releases.iter().flat_map(Snapshot::type_paths));
 
     let mut problems = Vec::new();
-    for (workspace, released) in workspaces.iter().zip(&releases) {
+    for (workspace, released) in workspaces.iter().zip(releases) {
         let current = describe::api(&Exports::find(workspace, released), &names);
         problems.extend(rules::problems(released, &current));
     }

@@ -11,7 +11,7 @@ use anyhow::{Context, ensure};
 use rustdoc_types::{Crate, FORMAT_VERSION, Id, Item, ItemKind};
 use serde_json::Value;
 
-/// Hidden items are included because the deprecated names are hidden.
+/// Hidden items are included because some were released, such as the deprecated names.
 pub(super) const RUSTDOC_FLAGS: &str =
     "-Zunstable-options --output-format=json --document-hidden-items --cap-lints=allow";
 

@@ -27,6 +27,9 @@ const INNER: &str = "
         pub trait Driver { fn enter(&self); fn pause(&self) {} }
         #[doc(hidden)]
         pub fn old_name(world: &World) {}
+        impl Lab { #[doc(hidden)] pub fn old_method(&self) {} }
+        #[doc(hidden)]
+        pub mod record { pub struct Record(u8); impl Record { pub fn start() {} } }
         macro_rules! message { ($name:ident) => { pub const $name: &str = \"\"; } }
         message!(DENIED);
         mod button { pub struct ButtonProps { pub label: String } }
@@ -80,23 +83,32 @@ fn document(inner: &str) -> Workspace {
     Workspace::read(["hsm_dojo.json", "inner.json"].map(|file| directory.join(file))).unwrap()
 }
 
-/// Returns the snapshot of [`INNER`], after a round trip through its text format.
-fn release() -> Snapshot {
-    let workspace = document(INNER);
-    let exports = Exports::find(&workspace, &Snapshot::default());
+/// Returns the snapshot of the release after `previous`, after a round trip through its text format.
+fn save(source: &str, previous: &Snapshot) -> Snapshot {
+    let workspace = document(source);
+    let exports = Exports::find(&workspace, previous);
     let snapshot = describe::api(&exports, &ShortNames::new(exports.type_paths()));
     assert_eq!(snapshot.to_string().parse::<Snapshot>().unwrap(), snapshot);
     snapshot
 }
 
-/// Applies `(from, to)` replacements to [`INNER`] and returns the problems that result.
-fn problems(released: &Snapshot, edits: &[(&str, &str)]) -> Vec<String> {
+/// Returns a snapshot of [`INNER`] that includes its hidden items.
+fn release() -> Snapshot {
+    save(&INNER.replace("#[doc(hidden)]", ""), &Snapshot::default())
+}
+
+/// Applies `(from, to)` replacements to [`INNER`].
+fn edited(edits: &[(&str, &str)]) -> String {
     let mut source = INNER.to_owned();
     for (from, to) in edits {
         assert!(source.contains(from), "{from}");
         source = source.replace(from, to);
     }
-    let workspace = document(&source);
+    source
+}
+
+fn problems(released: &Snapshot, edits: &[(&str, &str)]) -> Vec<String> {
+    let workspace = document(&edited(edits));
     let names = ShortNames::new(released.type_paths());
     let current = describe::api(&Exports::find(&workspace, released), &names);
     rules::problems(released, &current)
@@ -226,4 +238,66 @@ fn a_different_type_with_the_same_name_is_a_change() {
     let problems = problems(&release(), &edits);
     assert_eq!(problems.len(), 1, "{problems:?}");
     assert!(problems[0].contains("Vec<hsm_dojo::host::machine::World>"));
+}
+
+#[test]
+fn a_new_hidden_item_is_not_released() {
+    let released = release();
+    let items = "
+        #[doc(hidden)] pub fn hidden_function() {}
+        #[doc(hidden)] pub mod hidden_module { pub struct Inside { pub field: u8 } }
+        mod private { #[doc(hidden)] pub struct Hidden; pub struct Globbed; pub struct Named; }
+        pub use private::Hidden;
+        #[doc(hidden)] pub use private::Named;
+        #[doc(hidden)] pub use private::*;
+        impl Lab { #[doc(hidden)] pub fn hidden_method(&self) {} }
+        #[doc(hidden)] impl Lab { pub fn in_hidden_block(&self) {} }";
+    let source = edited(&[
+        ("// END", items),
+        (
+            "pub fn start() {} }",
+            "pub fn start() {} pub fn stop() {} } pub struct Sibling;",
+        ),
+        ("state: u8", "state: u8, #[doc(hidden)] pub cache: u8"),
+        (
+            "{ Missing",
+            "{ #[doc(hidden)] Internal { tries: u8 }, Missing",
+        ),
+        ("fn pause", "#[doc(hidden)] fn resume(&self) {} fn pause"),
+    ]);
+    assert_eq!(save(&source, &released), released);
+}
+
+#[test]
+fn a_documented_item_is_released_even_if_it_also_has_a_hidden_path() {
+    let additions = [
+        (
+            "pub struct Record(u8);",
+            "pub struct Record(u8); pub struct Entry { pub line: u8 }",
+        ),
+        (
+            "// END",
+            "pub mod visible { pub use super::record::Entry; }",
+        ),
+    ];
+    let released = save(&edited(&additions), &release());
+    let changed = [additions[0], additions[1], ("line: u8", "line: u16")];
+    assert_eq!(
+        problems(&released, &changed),
+        ["hsm_dojo::host::visible::Entry changed `field line: u8` to `field line: u16`"]
+    );
+}
+
+#[test]
+fn a_hidden_item_that_was_released_stays_released() {
+    let released = save(INNER, &release());
+    for (from, to, expected) in [
+        ("pub fn old_name", "fn old_name", "old_name was removed"),
+        ("pub fn old_method", "fn old_method", "lost `fn old_method("),
+        ("pub fn start", "fn start", "Record lost `fn start("),
+    ] {
+        let problems = problems(&released, &[(from, to)]);
+        assert_eq!(problems.len(), 1, "{to}: {problems:?}");
+        assert!(problems[0].contains(expected), "{to}: {problems:?}");
+    }
 }
