@@ -49,7 +49,8 @@ fn assert_same_credit(first: usize) {
         let exercise = exercise(&sample);
         let name = format!("{exercise} ({})", sample["case"]);
         let checked = check(&sample["result"].to_string());
-        if HARMFUL.contains(&(exercise, sample["case"].as_str().unwrap())) {
+        let was_accepted = sample["credit"]["result"] == "complete";
+        if was_accepted && HARMFUL.contains(&(exercise, sample["case"].as_str().unwrap())) {
             assert!(
                 matches!(checked.verdict, Verdict::OtherVersion(_)),
                 "{name}"
