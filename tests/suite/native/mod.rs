@@ -22,6 +22,7 @@ mod installation;
 mod kmu_wording;
 mod large_state;
 mod long_logs;
+mod pasting;
 mod pipe;
 mod pipelines;
 // These tests depend on how Linux's terminal driver echoes control keys and buffers input.

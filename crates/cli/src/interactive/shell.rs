@@ -5,6 +5,7 @@
 
 use std::{
     cell::{Ref, RefCell},
+    mem,
     rc::Rc,
 };
 
@@ -20,7 +21,7 @@ use dojo_store::{
     lab_clock::{LabClock, Pace, micros_elapsed, run_until_idle, unix_now},
     settings::{Settings, describe_state},
 };
-use dojo_view::view;
+use dojo_view::view::{self, PendingEntry, paste::WaitingLines};
 use dojo_world::host::Flavour;
 
 use super::{
@@ -237,6 +238,9 @@ struct Shell<'a> {
     screen: Screen,
     /// The line editor, or `None` if stdin or stdout isn't a terminal that supports line editing.
     editor: Option<LineEditor>,
+    waiting_lines: WaitingLines,
+    /// How many pasted lines were waiting when the user was last told about them.
+    announced_lines: usize,
     coach: Coach,
     clock: LabClock,
     /// A signal that arrived during a simulated delay and hasn't been handled yet.
@@ -279,6 +283,8 @@ impl<'a> Shell<'a> {
             keyboard,
             screen,
             editor,
+            waiting_lines: WaitingLines::default(),
+            announced_lines: 0,
             coach: Coach::new(is_interactive),
             clock,
             pending_signal: None,
@@ -320,18 +326,38 @@ impl<'a> Shell<'a> {
                 (None, _) => self.apply(Input::Tick)?,
                 (Some(KeyboardInput::Terminated(status)), _) => return Ok(status),
                 (Some(KeyboardInput::Line(line)), Waiting::Prompt(prompt)) => {
-                    self.handle_line(line, prompt)?
+                    let entry = PendingEntry::before(&line, &self.lab(), self.terminal)
+                        .filter(|_| self.is_at_shell(prompt));
+                    let effects = self.handle_line(line, prompt)?;
+                    self.remember(entry);
+                    effects
                 }
                 (Some(KeyboardInput::Line(_) | KeyboardInput::EndOfInput), _) => {
                     self.apply(Input::EndOfInput)?
                 }
                 (Some(KeyboardInput::Interrupt), Waiting::Time(_)) => {
                     self.keyboard.echo_interrupt(&mut self.screen)?;
-                    self.apply(Input::Interrupt)?
+                    self.interrupt()?
                 }
-                (Some(KeyboardInput::Interrupt), _) => self.apply(Input::Interrupt)?,
+                (Some(KeyboardInput::Interrupt), _) => self.interrupt()?,
             };
             waiting = self.print(&effects)?;
+        }
+    }
+
+    fn interrupt(&mut self) -> Result<Vec<Effect>, Failure> {
+        if let Some(notice) = self.waiting_lines.interrupt() {
+            screen::print_notice(&notice);
+        }
+        let entry = PendingEntry::before_interrupt(&self.lab(), self.terminal);
+        let effects = self.apply(Input::Interrupt)?;
+        self.remember(entry);
+        Ok(effects)
+    }
+
+    fn remember(&mut self, entry: Option<PendingEntry>) {
+        if let Some((editor, entry)) = self.editor.as_mut().zip(entry) {
+            editor.remember(entry);
         }
     }
 
@@ -397,13 +423,22 @@ impl<'a> Shell<'a> {
 
     /// Prints a prompt and gets the answer from a pending paste, the line editor, or the keyboard.
     fn read_input(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
-        if let Some(line) = self.keyboard.next_pasted_line() {
+        let waiting_line = self.waiting_lines.take(&self.lab.borrow(), self.terminal);
+        if let Some(line) = waiting_line.or_else(|| self.keyboard.next_pasted_line()) {
+            self.announced_lines = 0;
             // The terminal driver didn't echo this line, so echo it here unless it's a secret.
             self.screen.print_prompt(&prompt.text)?;
             if prompt.echoes() {
                 self.screen.print(&format!("{}\n", escape_control(&line)))?;
             }
             return Ok(KeyboardInput::Line(line));
+        }
+
+        let count = self.waiting_lines.count();
+        if mem::replace(&mut self.announced_lines, count) != count
+            && let Some(status) = self.waiting_lines.status()
+        {
+            screen::print_notice(&status);
         }
 
         if self.editor.is_some() && self.is_at_shell(prompt) {
@@ -424,7 +459,7 @@ impl<'a> Shell<'a> {
     }
 
     /// Reads a line with the line editor. If the user pastes several lines, returns the first and
-    /// queues the rest for later prompts.
+    /// keeps the rest for later prompts.
     fn read_with_editor(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
         let Some(editor) = &mut self.editor else {
             return Ok(KeyboardInput::EndOfInput);
@@ -438,7 +473,9 @@ impl<'a> Shell<'a> {
             return Ok(answer);
         };
 
-        let mut lines = text.lines().map(str::to_owned);
+        let text = text.strip_suffix('\n').unwrap_or(&text);
+        let lab = self.lab.borrow();
+        let mut lines = (self.waiting_lines.receive(text, &lab, self.terminal)).into_iter();
         let first = lines.next().unwrap_or_default();
         self.keyboard.queue_pasted_lines(lines);
         Ok(KeyboardInput::Line(first))
@@ -547,18 +584,14 @@ impl<'a> Shell<'a> {
 
     fn explain_error(&mut self, width: usize) -> Result<Vec<Effect>, Failure> {
         let Some(diagnosis) = dojo_view::view::why(&self.lab()) else {
-            let message = if self.lab().is_exam() {
-                "Errors aren't explained during an exam."
-            } else {
-                "There's no recent CloudHSM error to explain."
-            };
+            let message = view::no_explanation(&self.lab());
             return Ok(self.print_and_resume(vec![message.to_owned()]));
         };
         let mut lines = coach::explanation(&self.lab(), &diagnosis, width);
         if !self.lab().withholds_explanations() {
             return Ok(self.print_and_resume(lines));
         }
-        lines.push("In this exercise, asking why counts as a hint.".to_owned());
+        lines.push(view::WHY_IS_A_HINT.to_owned());
         print_notices(&lines);
         self.apply(Input::Hint)
     }
@@ -664,7 +697,16 @@ impl<'a> Shell<'a> {
 
     fn apply_at(&mut self, now: LabTime, input: Input) -> Result<Vec<Effect>, Failure> {
         let terminal = self.terminal;
-        let effects = self.update_lab(|lab| lab.apply(now, terminal, input))?;
+        if matches!(input, Input::Undo | Input::Redo | Input::Reset) {
+            self.waiting_lines = WaitingLines::default();
+        }
+        let mut effects = self.update_lab(|lab| lab.apply(now, terminal, input))?;
+        let lab = self.lab.borrow();
+        if let Some(notice) = self.waiting_lines.discard_orphans(&lab, terminal, &effects) {
+            // The last effect says what the terminal is waiting for.
+            effects.insert(effects.len().saturating_sub(1), Effect::Notice(notice));
+        }
+        drop(lab);
         self.leave_closed_terminal(effects)
     }
 
@@ -674,6 +716,7 @@ impl<'a> Shell<'a> {
         let Storage::World(handle) = &self.storage else {
             return self.restore_state(Input::Reset);
         };
+        self.waiting_lines = WaitingLines::default();
         let client = handle.client();
         let now = self.clock.now();
         let Some(origin) = handle.origin.clone() else {
@@ -765,4 +808,15 @@ impl<'a> Shell<'a> {
 
 fn print_notices(lines: &[String]) {
     screen::print_notice(&lines.join("\n"));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_web_app_knows_every_simulator_command() {
+        let names: Vec<_> = COMMANDS.iter().map(|(name, _)| *name).collect();
+        assert_eq!(names, view::simulator_lines::COMMANDS);
+    }
 }

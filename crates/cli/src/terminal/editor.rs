@@ -7,7 +7,7 @@ use std::{cell::RefCell, fmt::Write, mem, rc::Rc};
 
 use dojo_lab::lab::{FIRST_TERMINAL, Lab, Prompt, TerminalId};
 use dojo_view::view::{
-    History,
+    History, PendingEntry,
     editing::{self, Edit, Readline, TextBuffer},
 };
 
@@ -55,8 +55,8 @@ impl LineEditor {
     pub fn new(lab: Rc<RefCell<Lab>>) -> Self {
         let mut history = History::default();
         if let Some(session) = lab.borrow().session(FIRST_TERMINAL) {
-            for (_, line) in session.history() {
-                history.submit(line);
+            for (_, command) in session.remembered_commands() {
+                history.submit(command);
             }
         }
         Self {
@@ -93,10 +93,13 @@ impl LineEditor {
         let input = self.edit(keyboard, &mut view);
         screen.print(DISABLE_BRACKETED_PASTE)?;
         keyboard.restore_control_keys();
-        if let Ok(KeyboardInput::Line(line)) = &input {
-            self.history.submit(line);
-        }
+        self.history.stop_browsing();
         input
+    }
+
+    /// Adds a command to the history, once the lab has handled the input that `entry` is for.
+    pub fn remember(&mut self, entry: PendingEntry) {
+        entry.record(&mut self.history, &self.lab.borrow(), self.terminal);
     }
 
     /// Prints a pager's prompt, reads a single key, and erases the prompt. The key is returned as a

@@ -215,11 +215,35 @@ impl Shell {
     /// Returns the lines in Bash's history, oldest first. Subshells report none, since their
     /// history is only a copy of their parent's.
     pub fn history(&self) -> impl Iterator<Item = &str> {
+        self.remembered_commands().flat_map(str::lines)
+    }
+
+    /// Like [`Shell::history`], but a multiline command is one item.
+    pub(crate) fn remembered_commands(&self) -> impl Iterator<Item = &str> {
         let history = self.bash.is_interactive().then_some(&self.bash.history);
-        history
-            .into_iter()
-            .flatten()
-            .flat_map(|command| command.lines())
+        history.into_iter().flatten().map(String::as_str)
+    }
+
+    /// Returns the lines so far of a command that's still being entered.
+    pub(crate) fn unfinished_command(&self) -> Option<&str> {
+        match self.flavour {
+            Flavour::Linux => self.bash.unfinished_command(),
+            Flavour::Windows => self.cmd.pending_input.as_deref(),
+        }
+    }
+
+    /// Removes the line continuations from `command`, unless it has other line breaks too.
+    pub(crate) fn join_lines(&self, command: &str) -> String {
+        let joined = match self.flavour {
+            Flavour::Linux => bash::join_continued_lines(command),
+            // A caret also escapes the next line's first character, which a space doesn't need.
+            Flavour::Windows => command.replace(" ^\n ", "  "),
+        };
+        if joined.contains('\n') {
+            command.to_owned()
+        } else {
+            joined
+        }
     }
 
     /// Returns `true` if the last command failed. On Windows, the exit status can be an older one's.

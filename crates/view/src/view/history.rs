@@ -3,9 +3,11 @@
 //! This history is never saved, because commands for the HSM tools can contain passwords. Bash's
 //! own history is part of the lab.
 
+use dojo_lab::lab::{Lab, LineError, PromptKind, TerminalId};
+
 const MAX_LINES: usize = 1_000;
 
-/// The lines that were entered at a command prompt, and the user's position while browsing them.
+/// The commands that were entered at a prompt, and the user's position while browsing them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct History {
     /// The entered lines, oldest first.
@@ -26,8 +28,7 @@ impl History {
 
     /// Records an entered line and stops browsing. Blank lines and immediate repeats are ignored.
     pub fn submit(&mut self, line: &str) {
-        self.offset = 0;
-        self.draft.clear();
+        self.stop_browsing();
         if line.trim().is_empty() || self.lines.last().is_some_and(|last| last == line) {
             return;
         }
@@ -35,6 +36,13 @@ impl History {
             self.lines.remove(0);
         }
         self.lines.push(line.to_owned());
+    }
+
+    /// Returns to editing a new line.
+    #[doc(hidden)]
+    pub fn stop_browsing(&mut self) {
+        self.offset = 0;
+        self.draft.clear();
     }
 
     /// Moves to the previous line and returns it, or returns `None` if there isn't one.
@@ -63,6 +71,38 @@ impl History {
         match self.offset {
             0 => Some(std::mem::take(&mut self.draft)),
             offset => Some(self.lines[self.lines.len() - offset].clone()),
+        }
+    }
+}
+
+/// A command that goes into the history once its last line has been entered.
+#[doc(hidden)]
+pub struct PendingEntry(String);
+
+impl PendingEntry {
+    /// Call this just before `terminal` receives `line`. Returns `None` if the line isn't part of a
+    /// command, such as the answer to a prompt.
+    pub fn before(line: &str, lab: &Lab, terminal: TerminalId) -> Option<Self> {
+        let is_command = lab.prompt(terminal)?.kind == PromptKind::Command;
+        let session = lab.session(terminal)?;
+        (is_command && LineError::check(line).is_none())
+            .then(|| Self(session.history_entry(line, lab.world())))
+    }
+
+    /// Call this just before Ctrl-C. Returns the lines so far of the command that it abandons.
+    pub fn before_interrupt(lab: &Lab, terminal: TerminalId) -> Option<Self> {
+        let entry = Self::before("", lab, terminal)?;
+        Some(Self(entry.0.trim_end().to_owned()))
+    }
+
+    /// Call this once the lab has handled the input. It adds the command to `history`, unless the
+    /// shell is waiting for more of it.
+    pub fn record(self, history: &mut History, lab: &Lab, terminal: TerminalId) {
+        let session = lab.session(terminal);
+        if session.is_some_and(|it| it.continues_command(lab.world())) {
+            history.stop_browsing();
+        } else {
+            history.submit(&self.0);
         }
     }
 }

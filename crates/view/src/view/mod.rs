@@ -23,6 +23,8 @@ mod hsm_card;
 mod keys;
 mod lesson;
 mod listing;
+#[doc(hidden)]
+pub mod paste;
 mod pulse;
 pub mod quiz;
 mod regions;
@@ -30,6 +32,8 @@ mod roles;
 mod scenario;
 mod screen;
 mod settings;
+#[doc(hidden)]
+pub mod simulator_lines;
 mod spoken;
 mod summary;
 mod trust_chain;
@@ -46,7 +50,7 @@ pub use dojo_base::text::pluralize;
 pub use dojo_lesson::plain_sentence;
 pub use format::{format_duration, format_minutes, format_stopwatch};
 pub use glossary::{GLOSSARY, Term, mark_terms};
-pub use history::History;
+pub use history::{History, PendingEntry};
 pub use hsm::{hsm_description, important_users};
 pub use hsm_card::{HsmCard, HsmIcon, HsmStatus, Login, UserLine};
 pub use keys::{KeyRow, keys};
@@ -67,7 +71,7 @@ pub use spoken::{spoken_output, spoken_prompt};
 pub use summary::{Summary, mistakes, summary};
 pub use trust_chain::{LinkState, TrustLink, trust_chain};
 pub use users::{UserCell, UserRow, users};
-pub use why::{Explainer, why};
+pub use why::{Explainer, WHY_IS_A_HINT, no_explanation, why};
 
 #[doc(hidden)]
 pub use crate::deprecated::view::*;

@@ -12,6 +12,8 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
+use super::simulator_lines;
+
 /// The approximate scrollback limit, in lines. Older blocks are dropped to stay within it, but the
 /// newest block is always kept whole.
 pub const SCREEN_LINES: usize = 40_000;
@@ -193,6 +195,22 @@ impl Screen {
             }
             _ => {}
         }
+    }
+
+    /// Adds a message from the simulator on a line of its own, marked so that it can't be mistaken
+    /// for a program's output.
+    #[doc(hidden)]
+    pub fn add_notice(&mut self, message: &str) {
+        let block = self.current_block();
+        let command = block.lines.first().into_iter().flat_map(|line| &line.0);
+        let secrets: Vec<_> = command
+            .filter(|span| span.meaning == Meaning::Secret)
+            .map(|span| span.text.clone())
+            .collect();
+        if !block.current_line().is_empty() {
+            block.end_line();
+        }
+        block.push(&simulator_lines::notice(message, &secrets));
     }
 
     /// Returns a copy that's safe to save, with secrets masked and at most `max_lines` lines.
@@ -551,6 +569,25 @@ mod tests {
             [["$ 7 ********"], ["$ 8 ********"], ["$ 9 ********"]]
         );
         assert!(!saved::write(&tail).contains("hunter2"));
+    }
+
+    #[test]
+    fn a_notice_has_its_own_lines_and_masks_the_commands_password() {
+        let mut screen = Screen::default();
+        screen.apply(&Effect::Prompt(Prompt::command("$ ")));
+        let text = Text::of(Meaning::Typed, "login ").with(Meaning::Secret, "hunter2");
+        let newline = true;
+        screen.apply(&Effect::Typed { text, newline });
+        screen.apply(&output("[Simulator] partial"));
+        screen.add_notice("No hunter2 here.\nNothing ran.");
+
+        let saved = screen.masked_tail(SAVED_LINES);
+        let lines = saved.last().unwrap().visible_lines();
+        let notices = lines.iter().filter(|line| simulator_lines::is_notice(line));
+        assert_eq!(
+            notices.map(Text::plain).collect::<Vec<_>>(),
+            ["[Simulator] No ******** here.", "[Simulator] Nothing ran."]
+        );
     }
 
     #[test]

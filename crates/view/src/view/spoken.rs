@@ -5,7 +5,7 @@ use dojo_base::{
     text::{Meaning, Text},
 };
 
-use super::Screen;
+use super::{Screen, simulator_lines};
 
 /// Output beyond either limit is counted instead of read, so that it doesn't bury the coach.
 const LINES_MAX: usize = 200;
@@ -46,8 +46,11 @@ pub fn spoken_output(earlier: &Screen, screen: &Screen) -> Vec<String> {
     lines
 }
 
-/// Returns the part of `line` that comes before any prompt or input.
+/// Returns the part of `line` that comes before any prompt or input, or all of a notice.
 fn printed(line: &Text) -> String {
+    if simulator_lines::is_notice(line) {
+        return line.masked().plain();
+    }
     let spans = line.masked().0.into_iter();
     spans
         .take_while(|span| matches!(span.meaning, Meaning::Output | Meaning::Secret))

@@ -5,7 +5,7 @@
 //! file handles input, [`scheduler`] runs the processes in the order that [`priority`] picks,
 //! [`lifecycle`] starts and removes them, [`pipelines`] handles full and closed pipes, [`signals`]
 //! delivers Ctrl-C, [`pauses`] stops between commands, [`recording`] keeps track of what ran, and
-//! [`status`] has the read-only queries.
+//! [`status`] and [`line_editor`] have the read-only queries.
 //!
 //! After each input, the session runs until every program is idle or its [`budget`] is spent. If
 //! there's work left, it asks to be woken immediately, which gives the front end a chance to render
@@ -14,6 +14,7 @@
 mod budget;
 mod context;
 mod lifecycle;
+mod line_editor;
 mod pauses;
 mod pipelines;
 mod priority;

@@ -68,6 +68,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
+pub(super) use self::history::join_continued_lines;
 pub use self::history::last_word;
 pub(crate) use self::version::Version;
 use self::{
@@ -293,6 +294,10 @@ impl Bash {
     /// Returns `true` if the shell is waiting for the rest of a command.
     pub fn has_pending_input(&self) -> bool {
         self.pending_input.is_some()
+    }
+
+    pub fn unfinished_command(&self) -> Option<&str> {
+        self.pending_input.as_deref()
     }
 
     pub fn become_user_login(&mut self) {

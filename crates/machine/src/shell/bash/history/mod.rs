@@ -96,7 +96,7 @@ impl Shell {
 }
 
 /// Removes the line continuations from `command`, unless it has other line breaks too.
-fn join_continued_lines(command: &str) -> String {
+pub fn join_continued_lines(command: &str) -> String {
     let mut joined = String::new();
     let mut quotes = Quotes::default();
     for character in command.chars() {
