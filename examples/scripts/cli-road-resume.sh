@@ -18,7 +18,9 @@ ask() {
 initialize() {
     ask Certificates.ClusterCsr >cluster.csr
     ask Certificates.HsmCertificate >hsm.crt
-    diff <(openssl req -in cluster.csr -noout -pubkey) <(openssl x509 -in hsm.crt -noout -pubkey)
+    openssl req -in cluster.csr -noout -pubkey >csr.pub
+    openssl x509 -in hsm.crt -noout -pubkey >hsm.pub
+    diff csr.pub hsm.pub
     [ -f ca.crt ] || openssl req -x509 -newkey rsa:3072 -nodes -days 3652 -subj /CN=Example -keyout ca.key -out ca.crt
     openssl x509 -req -days 3652 -in cluster.csr -CA ca.crt -CAkey ca.key -set_serial 1 -out cluster.crt
     aws cloudhsmv2 initialize-cluster --cluster-id "$id" --signed-cert file://cluster.crt --trust-anchor file://ca.crt

@@ -24,6 +24,7 @@ mod labs;
 pub mod learner;
 pub mod lessons;
 pub mod openssl;
+pub mod paste;
 pub mod release_samples;
 pub mod released;
 pub mod runbook;

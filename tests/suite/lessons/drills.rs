@@ -238,6 +238,9 @@ fn commands_in_the_hints_solve_a_drill() {
                 lines.insert(0, login);
                 is_logged_in = true;
             }
+            if debug_text(&expanded).contains("to confirm") {
+                lines.push("y");
+            }
             terminal.attempt(&lines);
         }
         assert_solved_cleanly(&terminal, number);

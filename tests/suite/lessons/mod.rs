@@ -28,6 +28,7 @@ mod library;
 mod loader_errors;
 mod lockout;
 mod milestones;
+mod pasting;
 mod playing;
 mod presentation;
 mod production_course;

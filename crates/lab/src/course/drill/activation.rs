@@ -3,8 +3,8 @@
 
 use dojo_cluster::service::network::{DEFAULT_GROUP, INSTANCE};
 use dojo_lesson::{
-    Block, CertificateProblem, Change, ConditionalText, Fact, Goal, Lesson, Milestone, Quantifier,
-    Step, WorldChange,
+    Block, CertificateProblem, Change, ConditionalText, Fact, Goal, Inline, Lesson, Milestone,
+    Quantifier, Step, WorldChange,
 };
 
 use super::{
@@ -241,10 +241,20 @@ impl Drill for ActivationDrill {
     }
 
     fn hints(&self) -> Vec<ConditionalText> {
-        let fix = vec![
-            paragraph("Starting in the shell, enter:"),
-            Block::Code(self.fix().join("\n")),
-        ];
+        // Several lines move into a tool and answer its prompts, so they can't be pasted together.
+        let fix = match &self.fix()[..] {
+            [command] => vec![
+                paragraph("In the shell, run:"),
+                Block::Code(command.clone()),
+            ],
+            lines => vec![
+                paragraph("Starting in the shell, enter these one at a time:"),
+                Block::NumberedList {
+                    start: 1,
+                    items: (lines.iter().cloned().map(|line| vec![Inline::Code(line)])).collect(),
+                },
+            ],
+        };
         let mut hints: Vec<_> = [
             vec![paragraph(self.problem.where_to_look())],
             vec![paragraph(&self.finding())],

@@ -334,16 +334,17 @@ impl CmuDrill {
                  to see which commands to run.",
             )],
         );
-        let commands = hint(
-            Goal::AllOf(vec![unresolved, Goal::Fact(connected)]),
-            vec![
-                paragraph(&format!(
-                    "At the `aws-cloudhsm>` prompt, log in with `{}`, then run:",
-                    self.login_command()
-                )),
-                Block::Code(self.cmu_commands(problem).join("\n")),
-            ],
-        );
+        let mut lines = self.cmu_commands(problem);
+        let confirmation = lines.pop_if(|last| last == "y");
+        let mut blocks = vec![
+            paragraph(&format!(
+                "At the `aws-cloudhsm>` prompt, log in with `{}`, then run:",
+                self.login_command()
+            )),
+            Block::Code(lines.join("\n")),
+        ];
+        blocks.extend(confirmation.map(|_| paragraph("Enter `y` to confirm.")));
+        let commands = hint(Goal::AllOf(vec![unresolved, Goal::Fact(connected)]), blocks);
         vec![connect_first, commands]
     }
 

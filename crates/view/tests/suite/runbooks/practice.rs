@@ -1,4 +1,5 @@
-//! Follows each runbook in its practice lab, using only what the page shows.
+//! Follows each runbook in its practice lab, using only what the page shows, and checks that each
+//! block is safe to paste.
 
 use std::rc::Rc;
 
@@ -13,7 +14,7 @@ use dojo_view::runbook::{
 use dojo_world::{host::MachineId, review::Review};
 
 use super::{BUILD, all_runbooks};
-use crate::support::assert_contains;
+use crate::support::{assert_contains, paste::Place};
 
 /// January 2027, which is later than the presets' own start.
 const TODAY: u64 = 1_799_000_000;
@@ -73,6 +74,18 @@ impl Learner {
         output.split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
+    /// Like [`Self::type_lines`], and checks that the block is safe to paste.
+    fn paste(&mut self, code: &str) -> String {
+        let start = Place::of(&self.lab, self.terminal);
+        let mut output = Vec::new();
+        for line in code.lines() {
+            let problem = Place::of(&self.lab, self.terminal).problem_with(line, start);
+            assert_eq!(problem, None, "{}", self.runbook.id);
+            output.push(self.type_lines(line));
+        }
+        output.join(" ")
+    }
+
     fn switch(&mut self, terminal: Terminal) {
         if terminal == Terminal::First {
             self.terminal = FIRST_TERMINAL;
@@ -105,14 +118,14 @@ impl Learner {
                     output += &self.type_lines(&answers.join("\n"));
                 }
                 Entry::Poll(_) => {
-                    let mut outputs = (0..8).map(|_| self.type_lines(&code));
+                    let mut outputs = (0..8).map(|_| self.paste(&code));
                     output += &outputs.find(|it| it.contains(expected)).unwrap_or_default();
                 }
                 Entry::Variables(_) => {
                     assert!(!code.contains('<'), "{name} lacks a value: {code}");
-                    self.type_lines(&code);
+                    self.paste(&code);
                 }
-                Entry::Command(_) => output += &self.type_lines(&code),
+                Entry::Command(_) => output += &self.paste(&code),
             }
         }
         assert!(output.contains(expected), "{name}: {output}");
