@@ -96,7 +96,7 @@ ci-tools:
 background-lint:
 	@nice -n 19 $(MAKE) IN_PARALLEL= lint
 
-needs.lint = cargo-deny shellcheck python-linters
+needs.lint = cargo-deny shellcheck python-linters javascript-linters
 lint: setup ## Check formatting, Clippy's lints, scripts, docs, dependency licenses, and compatibility
 	cargo fmt --all --check
 	scripts/lint-scripts

@@ -18,7 +18,10 @@ use crate::{
     tools::{ALLOW_DUPLICATE_KEYS, MAIN_SCRIPT, Tools, installed::Installed},
 };
 
-const START_SCRIPT: &str = include_str!("../../static/single.js");
+const START_SCRIPT: &str = concat!(
+    include_str!("../../static/translation.js"),
+    include_str!("../../static/single.js")
+);
 
 /// Patterns for the elements that only make sense on a web server.
 const HOSTED_ELEMENTS: [&str; 4] = [

@@ -1,0 +1,5 @@
+// ESLint's configuration for scripts/lint-scripts.
+import js from '@eslint/js';
+import globals from 'globals';
+
+export default [js.configs.recommended, { languageOptions: { globals: globals.browser } }];
