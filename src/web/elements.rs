@@ -17,9 +17,16 @@ pub fn safe_text(text: &str) -> AttrValue {
     escape_bidi(text).into_owned().into()
 }
 
-/// Wraps `children` in a `tag` element. Pass an empty `class` for no class.
+/// Wraps `children` in a `tag` element. Pass an empty `class` for no class. Code is marked so that
+/// the browser doesn't translate it.
 pub fn group(tag: &'static str, class: &str, children: Vec<Html>) -> Html {
-    html! { <@{tag} class={classes!(class.to_owned())}>{ for children }</@> }
+    let translate = matches!(tag, "code" | "kbd" | "pre" | "samp").then_some("no");
+    html! { <@{tag} class={classes!(class.to_owned())} {translate}>{ for children }</@> }
+}
+
+/// Like [`text_element`], for text that must not be translated, such as an ID or a username.
+pub(crate) fn literal(tag: &'static str, class: &str, text: &str) -> Html {
+    html! { <@{tag} class={classes!(class.to_owned())} translate="no">{ text_node(text) }</@> }
 }
 
 /// Gives `element` the Yew key that identifies it among its siblings.

@@ -86,7 +86,7 @@ fn close(element: OpenElement, parent: Option<&Tag>, guide: &Guide, placement: P
                     html! { <a href={dest_url.into_string()} rel="noreferrer">{ label }</a> }
                 }
                 Some(LinkTarget::SourceFile(path)) => html! {
-                    <>{ label }{ " (" }<code>{ path }</code>{ " in the source code)" }</>
+                    <>{ label }{ " (" }<code translate="no">{ path }</code>{ " in the source code)" }</>
                 },
                 _ => label,
             };
@@ -104,7 +104,9 @@ fn close(element: OpenElement, parent: Option<&Tag>, guide: &Guide, placement: P
                 </div>
             };
         }
-        Tag::CodeBlock(_) => return html! { <pre tabindex="0">{ for children }</pre> },
+        Tag::CodeBlock(_) => {
+            return html! { <pre translate="no" tabindex="0">{ for children }</pre> };
+        }
         Tag::List(Some(start)) => {
             return html! { <ol start={start.to_string()}>{ for children }</ol> };
         }

@@ -48,13 +48,14 @@ pub(crate) fn code_with_action(handle: &LabHandle, code: &str, action: Html) -> 
     let on_blocked = move |()| handle.dispatch(Action::Notify(CLIPBOARD_BLOCKED));
     html! {
         <div class="code-block">
-            <pre><code>{ for code.split_inclusive('\n').map(code_line) }</code></pre>
+            <pre translate="no"><code>{ for code.split_inclusive('\n').map(code_line) }</code></pre>
             <div class="row">
                 // The line may wrap on screen, and pressing Enter at the wrap would run half of it.
                 if view::is_long_line(code) {
                     <span class="code-note">{ "Enter this as one command" }</span>
                 }
-                <CopyButton text={code.to_owned()} {on_blocked} />
+                // A transcript's output must never be pasted as commands.
+                <CopyButton text={view::input_lines(code).join("\n")} {on_blocked} />
                 { action }
             </div>
         </div>
@@ -64,7 +65,7 @@ pub(crate) fn code_with_action(handle: &LabHandle, code: &str, action: Html) -> 
 /// Renders code with no buttons. Like [`code_block`], it doesn't wrap at an option's hyphens.
 pub(super) fn plain_code(code: &str) -> Html {
     html! {
-        <pre class="command"><code>{ for code.split_inclusive('\n').map(code_line) }</code></pre>
+        <pre translate="no" class="command"><code>{ for code.split_inclusive('\n').map(code_line) }</code></pre>
     }
 }
 
@@ -81,7 +82,7 @@ pub(crate) fn CopyableCode(CopyableCodeProps { code }: &CopyableCodeProps) -> Ht
     let set_blocked = is_blocked.setter();
     html! {
         <div class="code-block">
-            <pre><code>{ for code.split_inclusive('\n').map(code_line) }</code></pre>
+            <pre translate="no"><code>{ for code.split_inclusive('\n').map(code_line) }</code></pre>
             <div class="row no-print">
                 if *is_blocked {
                     <span class="code-note" role="alert">{ CLIPBOARD_BLOCKED }</span>

@@ -34,7 +34,7 @@ pub(super) fn damage_report(handle: &LabHandle) -> Option<Html> {
             <ul>{ for report.items.iter().map(|item| list_item(item)) }</ul>
             <p>{ report.consequence }</p>
             if let Some((_, command)) = &report.cause {
-                <p>{ "It happened when you ran " }<code>{ text_node(command) }</code></p>
+                <p>{ "It happened when you ran " }<code translate="no">{ text_node(command) }</code></p>
             }
             <p class="row">
                 if let Some((commands, _)) = report.cause {

@@ -10,7 +10,7 @@ use crate::{
     web::{
         addresses::lesson_hash,
         browser,
-        elements::{bool_attribute, link, list, text_element, text_node},
+        elements::{bool_attribute, link, list, literal, text_element},
         state::LabHandle,
     },
 };
@@ -50,7 +50,7 @@ pub(super) fn logins(lab: &Lab) -> Option<Html> {
         .map(|login| {
             html! {
                 <li>
-                    { text_node(&format!("{} ({}) ", login.name, login.role)) }
+                    { literal("span", "", &format!("{} ({}) ", login.name, login.role)) }
                     { text_element("code", "", &login.password) }
                 </li>
             }

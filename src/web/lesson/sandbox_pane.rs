@@ -10,7 +10,7 @@ use crate::{
     view,
     web::{
         deferred,
-        elements::{table, text_element},
+        elements::{literal, table},
         state::LabHandle,
         ui::{Badge, Button, Callout, Tone},
     },
@@ -71,7 +71,7 @@ fn credentials(preset: Preset) -> Html {
         .into_iter()
         .map(|user| {
             [user.name, user.user_type, user.password]
-                .map(|text| text_element("td", "", text))
+                .map(|text| literal("td", "", text))
                 .to_vec()
         })
         .collect();

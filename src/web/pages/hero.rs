@@ -103,7 +103,7 @@ pub fn Hero(
                 </div>
                 <p class="tool-help">
                     { "Choose CloudHSM Management Utility (CMU) if your runbook uses " }
-                    <code>{ "cloudhsm_mgmt_util" }</code>
+                    <code translate="no">{ "cloudhsm_mgmt_util" }</code>
                     { ". Otherwise, choose its replacement, CloudHSM CLI." }
                 </p>
                 <div class="activation-choices">
@@ -141,7 +141,7 @@ fn sample_session(lines: &[(&'static str, &'static str)]) -> Html {
     });
     html! {
         <div class="sample-session" aria-hidden="true">
-            <pre>{ for lines }</pre>
+            <pre translate="no">{ for lines }</pre>
             <p class="row">
                 <span class="help">{ "Cluster state" }</span>
                 <Badge label="INITIALIZED" />

@@ -18,7 +18,7 @@ pub fn not_found(address: &str) -> Html {
         <EmptyState icon={Icon::Search} heading="h1" title="Page not found">
             <p>
                 { "HSM Dojo doesn't have a page at " }
-                <code>{ safe_text(address) }</code>
+                <code translate="no">{ safe_text(address) }</code>
                 { ". The link may have a typo, or it may be for a different version of HSM Dojo. \
                    Your saved work isn't affected." }
             </p>

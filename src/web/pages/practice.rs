@@ -146,7 +146,7 @@ pub fn scenario_card(scenario: &Entry, heading: &'static str, progress: &SavedPr
             {heading}
             href={lesson_hash(scenario.id)}
         >
-            <code class="symptom">{ ellipsis }{ symptom }</code>
+            <code translate="no" class="symptom">{ ellipsis }{ symptom }</code>
             if achievement == Some(Achievement::Watched) {
                 { achievement_badge(Achievement::Watched) }
             } else if achievement.is_some() {

@@ -56,7 +56,9 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
         html! {
             <div class={classes!("audit-table", has_multiple_hsms.then_some("with-address"))}>
                 { column_headers(has_multiple_hsms) }
-                <ol role="list" class="audit" aria-label="Audit records">{ for items }</ol>
+                <ol role="list" class="audit" aria-label="Audit records" translate="no">
+                    { for items }
+                </ol>
             </div>
         },
         html! { <div id={END_ID} /> },

@@ -143,11 +143,12 @@ fn command_section(handle: &LabHandle, entry: &Command, tool: Option<&'static st
         .into_iter()
         .map(|part| text_element("span", "word", part));
     let definitions = command.params.iter().map(|(param, help)| {
-        html! { <><dt>{ safe_text(param) }</dt><dd>{ safe_text(help) }</dd></> }
+        html! { <><dt translate="no">{ safe_text(param) }</dt><dd>{ safe_text(help) }</dd></> }
     });
 
     let examples = entry.examples.iter().filter(|it| **it != command.name);
-    let examples = examples.map(|it| html! { <p>{ "Example: " }<code>{ &**it }</code></p> });
+    let examples =
+        examples.map(|it| html! { <p>{ "Example: " }<code translate="no">{ &**it }</code></p> });
     let equivalents = entry.equivalents().map(|other| {
         let text = format!("In {}: `{}`", other.tool_name(), other.row.name);
         html! { <p>{ marked_up(&text) }</p> }
@@ -163,7 +164,7 @@ fn command_section(handle: &LabHandle, entry: &Command, tool: Option<&'static st
     };
     html! {
         <section class="command">
-            <h3>{ safe_text(&command.name) }</h3>
+            <h3 translate="no">{ safe_text(&command.name) }</h3>
             <div class="row">
                 <CopyButton text={command.syntax.clone()} {on_blocked} />
                 if can_insert {
@@ -183,7 +184,7 @@ fn command_section(handle: &LabHandle, entry: &Command, tool: Option<&'static st
                 { command.description }
             </p>
             if command.syntax != command.name {
-                <p class="syntax">{ safe_text(&command.name) }{ for arguments }</p>
+                <p class="syntax" translate="no">{ safe_text(&command.name) }{ for arguments }</p>
             }
             if !command.params.is_empty() {
                 <dl>{ for definitions }</dl>

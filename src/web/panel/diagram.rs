@@ -67,7 +67,7 @@ pub fn ClusterDiagram(
             { machine("laptop", Icon::Laptop, "Local computer", &diagram.laptop) }
             <div class={classes!("link", "remote", is_connected.then_some("connected"))} />
             <div class="vpc">
-                <p class="frame-title">{ &diagram.network }</p>
+                <p class="frame-title" translate="no">{ &diagram.network }</p>
                 { instance(&diagram.instance) }
                 { cluster_link(diagram.link, summary, pulses) }
                 if let Some(cluster) = &diagram.cluster {
@@ -95,9 +95,9 @@ fn machine(class: &'static str, icon: Icon, title: &'static str, card: &MachineC
     html! {
         <div class={classes!("machine", class, is_in_use.then_some("in-use"))}>
             <p class="node-title">{ icon.render() }{ title }</p>
-            <p class="address">{ safe_text(&card.address) }</p>
+            <p class="address" translate="no">{ safe_text(&card.address) }</p>
             if is_in_use {
-                <p class="programs">{ safe_text(&card.programs.join(", ")) }</p>
+                <p class="programs" translate="no">{ safe_text(&card.programs.join(", ")) }</p>
             }
         </div>
     }
@@ -155,7 +155,7 @@ fn cluster_frame(cluster: &ClusterCard, summary: Option<&ClusterSummary>, pulses
     html! {
         <div {class}>
             <p class="cluster-title">
-                <strong>{ safe_text(&cluster.id) }</strong>
+                <strong translate="no">{ safe_text(&cluster.id) }</strong>
                 if let Some(label) = summary.and_then(|summary| summary.mutual_tls) {
                     <Badge {label} icon={Icon::Key} />
                 }
@@ -179,10 +179,10 @@ fn zone_frame(
     html! {
         <div key={&*zone.name} class={classes!("zone", zone.hsms.is_empty().then_some("empty"))}>
             <p class="frame-title">
-                <span>{ safe_text(&zone.name) }</span>
+                <span translate="no">{ safe_text(&zone.name) }</span>
                 if let Some(subnet) = &zone.subnet {
-                    <span>
-                        <span class="visually-hidden">{ ", subnet " }</span>
+                    <span translate="no">
+                        <span class="visually-hidden" translate="yes">{ ", subnet " }</span>
                         { safe_text(subnet) }
                     </span>
                 }

@@ -36,7 +36,7 @@ pub fn text_area(
 
 /// Renders the open file's path as a heading that can receive focus.
 pub fn file_title(path: &str) -> Html {
-    html! { <h3 id={TITLE_ID} tabindex="-1">{ text_node(path) }</h3> }
+    html! { <h3 id={TITLE_ID} tabindex="-1" translate="no">{ text_node(path) }</h3> }
 }
 
 /// Renders a button for the toolbar above an open file.

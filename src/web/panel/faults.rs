@@ -14,7 +14,7 @@ use crate::{
     web::{
         browser,
         effects::then_focus,
-        elements::{group, select, text_element},
+        elements::{group, literal, select, text_element},
         state::LabHandle,
         ui::{Button, Card, Variant},
     },
@@ -62,7 +62,7 @@ fn hsm_section(handle: &LabHandle, node: &Node) -> Html {
     let onclick = then_focus(on_remove, [ADD_HSM_ID, ADD_HSM_ID]);
     let name = format!("Remove HSM {address}");
     let header = vec![
-        text_element("h3", "", address),
+        literal("h3", "", address),
         html! { <Button label="Remove HSM" {name} variant={Variant::Quiet} {onclick} /> },
     ];
 

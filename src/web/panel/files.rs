@@ -14,7 +14,7 @@ use crate::{
     web::{
         browser, deferred,
         effects::{focus_after_render, then_focus},
-        elements::{button, group, text_element, text_node},
+        elements::{button, group, literal, text_element, text_node},
         state::{
             Action, LabHandle,
             panel::{PanelChange, PanelTab},
@@ -97,9 +97,9 @@ fn file_list(handle: &LabHandle, machine: &Machine) -> Vec<Html> {
         let items = rows.iter().map(|row| {
             let open = PanelChange::OpenFile(machine.id, row.path.clone());
             let open_button = button(&row.entry.name, change_and_focus(handle, open, TITLE_ID));
-            group("li", "", vec![open_button, metadata(row.entry)])
+            html! { <li translate="no">{ open_button }{ metadata(row.entry) }</li> }
         });
-        children.push(text_element("h3", "", &directory));
+        children.push(literal("h3", "", &directory));
         children.push(group("ul", "files", items.collect()));
     }
     children.push(text_element("p", "help", INTRO));
@@ -147,7 +147,7 @@ fn file_viewer(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html
         buttons.push(file_button(None, "Delete", on_delete(handle, machine.id)));
 
         html! {
-            <pre class="file" tabindex="0" aria-label="File contents">{ text_node(contents) }</pre>
+            <pre translate="no" class="file" tabindex="0" aria-label="File contents">{ text_node(contents) }</pre>
         }
     };
     vec![

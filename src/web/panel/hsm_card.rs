@@ -83,7 +83,7 @@ fn details(hsm: &HsmCard, unlisted: Option<Html>) -> Html {
     let shows_status = hsm.status != HsmStatus::Ready || hsm.index.is_none();
     html! {
         <>
-            <p class="node-title">
+            <p class="node-title" translate="no">
                 <span class="address">{ safe_text(&hsm.address) }</span>
                 <span class="hsm-id">{ safe_text(&hsm.id) }</span>
             </p>
@@ -120,7 +120,7 @@ fn user_line(user: &UserLine) -> Html {
         Login::LoggedIn => "user logged-in",
         Login::Locked => "user locked",
     };
-    html! { <p {class}>{ safe_text(&user.text) }</p> }
+    html! { <p {class} translate="no">{ safe_text(&user.text) }</p> }
 }
 
 /// Renders the label of a compact card. The HSMs in an Availability Zone share a subnet, so only
@@ -130,7 +130,7 @@ fn tile_label(hsm: &HsmCard) -> Html {
     let (_, icon) = status_style(hsm.status);
     html! {
         <>
-            <p class="address">
+            <p class="address" translate="no">
                 <span class="subnet">{ safe_text(subnet) }</span>{ safe_text(host) }
             </p>
             if hsm.status != HsmStatus::Ready {

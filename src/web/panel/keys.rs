@@ -7,7 +7,7 @@ use super::controls::{row_count, search_field, search_text};
 use crate::{
     view::{self, KeyRow},
     web::{
-        elements::{group, table, text_element, text_node},
+        elements::{group, literal, table, text_element, text_node},
         state::LabHandle,
         ui::{EmptyState, Icon},
     },
@@ -34,9 +34,9 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
 
     let cells = rows.iter().map(|row| {
         vec![
-            html! { <th scope="row">{ text_node(&row.key.label) }</th> },
+            html! { <th scope="row" translate="no">{ text_node(&row.key.label) }</th> },
             text_element("td", "", &row.kind),
-            text_element("td", "key-handle", &row.handle),
+            literal("td", "key-handle", &row.handle),
             users_cell(row),
             usage_cell(row),
             location_cell(row),
@@ -67,7 +67,7 @@ fn location_cell(row: &KeyRow) -> Html {
 
 fn users_cell(row: &KeyRow) -> Html {
     let key = row.key;
-    let mut children = vec![text_node(&key.owner)];
+    let mut children = vec![literal("span", "", &key.owner)];
     if key.class == Class::Public {
         children.push(caption("all crypto users"));
     }

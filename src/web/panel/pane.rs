@@ -92,7 +92,13 @@ fn ClusterPanel(ClusterPanelProps { handle, .. }: &ClusterPanelProps) -> Html {
 
 pub fn state_badge(state: ClusterState) -> Html {
     html! {
-        <span class="cluster-state" role="status" aria-live="off" aria-label="Cluster state">
+        <span
+            class="cluster-state"
+            role="status"
+            aria-live="off"
+            aria-label="Cluster state"
+            translate="no"
+        >
             { state_label(state) }
         </span>
     }

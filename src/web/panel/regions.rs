@@ -11,7 +11,7 @@ use crate::{
     lab::Lab,
     view::{self, ClusterSummary, HsmCard, HsmStatus, Pulses, RegionCard},
     web::{
-        elements::{list, safe_text, text_element},
+        elements::{list, literal, safe_text},
         ui::{Badge, Icon},
     },
 };
@@ -53,7 +53,7 @@ fn backups_only(region: &RegionCard) -> Html {
 fn region_title(region: &RegionCard) -> Html {
     html! {
         <p class="cluster-title">
-            <strong>{ safe_text(&region.name) }</strong>
+            <strong translate="no">{ safe_text(&region.name) }</strong>
             <span>{ region.backups.as_deref().unwrap_or("No backups") }</span>
         </p>
     }
@@ -88,7 +88,7 @@ fn cluster(cluster: &ClusterSummary) -> Html {
         <div class="region-cluster">
             <div class="cluster-frame">
                 <p class="cluster-title">
-                    <strong>{ safe_text(&cluster.card.id) }</strong>
+                    <strong translate="no">{ safe_text(&cluster.card.id) }</strong>
                     { state_label(cluster.state) }
                 </p>
                 <p class="cluster-title">
@@ -112,8 +112,8 @@ fn hsm_row(hsm: &HsmCard, zone: &str, cluster: &ClusterSummary) -> Html {
     let title = safe_text(&format!("{} in {zone}", hsm.id));
     html! {
         <li class={classes!(hsm.is_connected.then_some("connected"))} {title}>
-            { text_element("span", "frame-title", short_zone) }
-            { text_element("strong", "", &hsm.address) }
+            { literal("span", "frame-title", short_zone) }
+            { literal("strong", "", &hsm.address) }
             if hsm.status == HsmStatus::Ready {
                 { unlisted_badge(hsm, Some(cluster)) }
             } else {

@@ -7,7 +7,7 @@ use super::controls::{row_count, search_field, search_text};
 use crate::{
     view::{self, RoleNames, UserCell, UserRow},
     web::{
-        elements::{group, table, text_element, text_node, toggle},
+        elements::{group, literal, table, text_element, text_node, toggle},
         state::LabHandle,
         ui::{Badge, EmptyState, Icon, Tone},
     },
@@ -83,7 +83,7 @@ fn single_hsm_table(users: &[UserRow], names: RoleNames) -> Html {
         let Some(cell) = user.cells.iter().flatten().next() else {
             return Vec::new();
         };
-        let mut name = vec![text_node(user.name)];
+        let mut name = vec![literal("span", "", user.name)];
         name.extend(badges(cell));
         vec![
             text_element("td", "", &cell.id.to_string()),
@@ -167,7 +167,7 @@ fn header_cell(column: usize, addresses: &[&str], names: RoleNames) -> Html {
         1 => text_element("th", "", names.heading()),
         _ => {
             let address = addresses[column - LEADING_COLUMNS];
-            group("th", "address", vec![text_element("span", "", address)])
+            group("th", "address", vec![literal("span", "", address)])
         }
     }
 }
@@ -176,7 +176,11 @@ fn user_cell(user: &UserRow, column: usize, addresses: &[&str], names: RoleNames
     match column {
         0 => {
             let differences = text_element("span", "mismatch-note", &user.differences(addresses));
-            group("th", "user-name", vec![text_node(user.name), differences])
+            group(
+                "th",
+                "user-name",
+                vec![literal("span", "", user.name), differences],
+            )
         }
         1 => type_cell(user, names),
         _ => hsm_cell(user, &user.cells[column - LEADING_COLUMNS]),
@@ -226,9 +230,13 @@ fn failed_logins(cell: &UserCell) -> String {
 
 /// Renders a user's type, with the equivalent CloudHSM CLI role next to it if both tools exist.
 fn type_cell(user: &UserRow, names: RoleNames) -> Html {
-    let mut children = vec![text_node(&user.types(|user_type| names.name(user_type)))];
+    let mut children = vec![literal(
+        "span",
+        "",
+        &user.types(|user_type| names.name(user_type)),
+    )];
     if names == RoleNames::Both {
-        children.push(text_element(
+        children.push(literal(
             "span",
             "cell-caption",
             &user.types(|user_type| RoleNames::Cli.name(user_type)),

@@ -77,7 +77,7 @@ pub(super) fn LabView(LabViewProps { session }: &LabViewProps) -> Html {
     let set_selected = selected.setter();
     html! {
         <div id="rehearse-lab" class="rehearse-lab">
-            <pre class="terminal" ref={transcript} tabindex="0" role="region" aria-label="Transcript">
+            <pre translate="no" class="terminal" ref={transcript} tabindex="0" role="region" aria-label="Transcript">
                 if rehearsal.position() == 0 {
                     { "Commands and their output appear here as you run each step." }
                 } else {

@@ -79,7 +79,7 @@ fn error(error: &'static ErrorEntry) -> Html {
         html! {
             <li>
                 { &*wording.tool }{ (!wording.attested).then_some(" (inferred)") }
-                <pre>{ &*wording.text }</pre>
+                <pre translate="no">{ &*wording.text }</pre>
             </li>
         }
     });
@@ -184,7 +184,7 @@ fn command(command: &'static Command) -> Html {
                 <p>{ marked_up(note) }</p>
             }
             <h3>{ "Syntax" }</h3>
-            <pre>{ &*command.row.syntax }</pre>
+            <pre translate="no">{ &*command.row.syntax }</pre>
             if !params.is_empty() {
                 { description_list(&params) }
             }

@@ -60,7 +60,7 @@ fn value(text: &str) -> Html {
         if text.is_empty() {
             { "blank" }
         } else {
-            <code>{ safe_text(text) }</code>
+            <code translate="no">{ safe_text(text) }</code>
         }
     }
 }

@@ -164,7 +164,7 @@ fn entry(entry: &TranscriptEntry) -> Html {
     html! {
         <li>
             <span class="elapsed">{ view::format_stopwatch(entry.seconds) }</span>
-            <pre>
+            <pre translate="no">
                 <b>{ safe_text(&(terminal + &entry.input)) }</b>
                 { "\n" }
                 { safe_text(entry.output.trim_end()) }
