@@ -275,7 +275,7 @@ async fn first_hint_explains_current_situation() {
 }
 
 #[wasm_bindgen_test]
-async fn show_me_completes_every_step_without_adding_to_history() {
+async fn show_me_completes_every_step_and_its_commands_can_be_recalled() {
     let page = open_without_delays("#/lesson/activate-linux").await;
     let mut steps_shown = 0;
     while page.button("Show me").is_some() {
@@ -298,7 +298,8 @@ async fn show_me_completes_every_step_without_adding_to_history() {
 
     page.press_key("ArrowUp");
     wait_for_render().await;
-    assert_eq!(page.input().value(), "");
+    assert_ne!(page.input().value(), "");
+    page.set_input("");
 
     page.click("Skip the questions").await;
     let result = page.text("[aria-label='Lesson result']");

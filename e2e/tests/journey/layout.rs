@@ -192,7 +192,7 @@ fn progress_and_undo_stay_visible() {
 }
 
 #[test]
-fn hint_button_and_new_hint_are_in_view_on_a_long_step() {
+fn a_typed_request_brings_a_hint_into_view_on_a_long_step() {
     let page = Page::open(LINUX.route);
     page.resize(1280, 600);
     page.click("Connect to the client instance");
@@ -207,10 +207,8 @@ fn hint_button_and_new_hint_are_in_view_on_a_long_step() {
             )({element})"
         )
     };
-    let shortcut = "document.querySelector('.hint-shortcut')";
     page.await_text("More below");
-    page.wait_until_js("the Hint shortcut", &is_in_view(shortcut));
-    page.with_element(shortcut, async |element| element.click().await);
+    page.run(":hint", CMU_PROMPT);
     page.wait_until_js(
         "the hint",
         &is_in_view("document.querySelector('#hints li')"),

@@ -58,7 +58,7 @@ pub(crate) fn use_reveal_after(handle: &LabHandle, pane: &'static str, automatic
         step_id: lab.current_step().map(|step| step.id.clone()),
         is_complete: lab.is_complete(),
         shows_overview,
-        is_squeezed: !keeps_place && !handle.model().notes().is_empty() && !browser::is_wide(),
+        is_squeezed: !keeps_place && handle.model().has_callouts() && !browser::is_wide(),
         layout: [
             handle.settings().value("view"),
             if keeps_place { "" } else { pane },

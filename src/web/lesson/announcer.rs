@@ -21,7 +21,8 @@ const IDLE_DELAY_MS: u32 = 200;
 const BUSY_DELAY_MS: u32 = 1_000;
 
 const INTRODUCTION: &str = ".lesson-title h1, .overview[data-unread=true], .logins";
-const NOTES: &str = ".note:not(.delayed), .why-offer .button, .demo-status, .pending-message";
+const NOTES: &str =
+    ".note:not(.delayed), .why-offer .button, .demo-status, .skipped-time, .pending-message";
 const STEP: &str = ".step-result, .completed-early .callout-title, #current-step-title, \
     .current-step > .prose > *, .current-step > :is(p, .callout), #hints > li";
 /// These wait until no step is showing, because an optional step can outlast the required ones.

@@ -1,5 +1,6 @@
 //! The current step's hints, along with the "Hint," "I'm done," and "Show me" buttons.
 
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::{prose::lesson_prose, steps::STEP_FOCUS_TARGETS};
@@ -9,14 +10,36 @@ use crate::{
     view,
     web::{
         browser,
-        effects::{then_focus, then_reveal},
-        elements::{button, group, primary_button},
-        state::{Action, LabHandle},
+        effects::{after_render, then_focus, then_reveal},
+        elements::{group, primary_button},
+        state::{Action, Help, LabHandle},
         ui::{Button, Callout, Icon, Tone, Variant},
     },
 };
 
 const LIST_ID: &str = "hints";
+const BUTTON_ID: &str = "hint-button";
+
+const NO_HINT: &str = "There's no hint to show right now.";
+
+/// Responds to `:hint` by pressing the Hint button, so it works only when that button does.
+#[hook]
+pub(crate) fn use_typed_hint(handle: &LabHandle) {
+    let handle = handle.clone();
+    use_effect_with(handle.model().request_for(Help::Hint), move |request| {
+        if request.is_none() {
+            return;
+        }
+        let Some(button) = browser::element_as::<HtmlElement>(BUTTON_ID) else {
+            return handle.dispatch(Action::Notify(NO_HINT));
+        };
+        if button.offset_parent().is_none() {
+            handle.change_setting("view", "all");
+        }
+        button.click();
+        after_render(move || browser::focus_terminal(handle.terminal_id()));
+    });
+}
 
 /// Renders the hints that the learner has revealed so far, followed by the buttons that apply to
 /// `step` ("Hint," "I'm done," "Show me," or "Skip") and then `extra_button`.
@@ -93,7 +116,7 @@ fn on_done(handle: &LabHandle) -> Callback<MouseEvent> {
 }
 
 /// Returns the click handler that reveals the next hint, or `None` if there are no more.
-pub(super) fn on_hint(handle: &LabHandle) -> Option<Callback<MouseEvent>> {
+fn on_hint(handle: &LabHandle) -> Option<Callback<MouseEvent>> {
     let model = handle.model();
     model.hints().peek(&model.applicable_hints())?;
     Some(then_reveal(
@@ -122,5 +145,5 @@ fn next_hint_button(handle: &LabHandle, available: &Hints) -> Option<Html> {
         // the learner doesn't start a demonstration by accident.
         onclick = then_focus(onclick, [LIST_ID, LIST_ID]);
     }
-    Some(button(label, onclick))
+    Some(html! { <Button id={BUTTON_ID} label={label.to_owned()} {onclick} /> })
 }

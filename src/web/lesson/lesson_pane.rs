@@ -5,7 +5,6 @@ use yew::prelude::*;
 
 use super::{
     current_work::current_work,
-    hints::on_hint,
     more_below::MoreBelow,
     overview::{logins, overview},
     steps::{STEP_LIST_ID, step_list},
@@ -55,8 +54,6 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
     let has_feedback = !lab
         .step_feedback(handle.terminal_id(), handle.model().is_check_requested())
         .is_empty();
-    let on_hint =
-        on_hint(handle).filter(|_| !lab.is_unaided() && view::offered_step(lab).is_none());
 
     let course_link = course(handle).map(|it| (it.title, addresses::course_hash(it)));
 
@@ -90,7 +87,7 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
                     </div>
                 </div>
             </div>
-            <MoreBelow {has_feedback} {on_hint} />
+            <MoreBelow {has_feedback} />
             if !lab.is_exam() {
                 { undo_controls(handle) }
             }

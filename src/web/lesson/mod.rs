@@ -38,6 +38,7 @@ pub(super) use code_block::{CopyableCode, code_block, code_with_action};
 pub use current_step::step_banner;
 pub use demonstration::demonstration_status;
 pub(super) use ending::{ending, set_answer_observer};
+pub(super) use hints::use_typed_hint;
 pub(super) use lesson_pane::header;
 pub use lesson_pane::lesson_pane;
 pub(super) use more_below::MoreBelow;

@@ -14,8 +14,6 @@ const SCROLL_SHARE: f64 = 0.8;
 pub(crate) struct MoreBelowProps {
     /// Whether the step ends with a list of unmet conditions.
     pub has_feedback: bool,
-    /// Reveals the next hint, if there is one. The step's own button is at its end.
-    pub on_hint: Option<Callback<MouseEvent>>,
 }
 
 /// The bar takes up its own row, so it never covers text. It's only for pointers, because keyboards
@@ -45,11 +43,8 @@ pub(crate) fn MoreBelow(props: &MoreBelowProps) -> Html {
     };
     html! {
         if *has_more {
-            <div id="more-below" class="no-print" aria-hidden="true" {onmousedown}>
-                <span {onclick}>{ label }{ Icon::ChevronDown.render() }</span>
-                if let Some(onclick) = &props.on_hint {
-                    <span class="hint-shortcut" {onclick}>{ "Hint" }</span>
-                }
+            <div id="more-below" class="no-print" aria-hidden="true" {onmousedown} {onclick}>
+                { label }{ Icon::ChevronDown.render() }
             </div>
         }
     }

@@ -39,6 +39,7 @@ pub fn notes(handle: &LabHandle, placeholder: &Html) -> Html {
     let (coach_notes, others): (Vec<_>, Vec<_>) = model
         .notes()
         .iter()
+        .filter(|note| note.kind.skipped_time().is_none())
         .partition(|note| matches!(note.kind, NoteKind::Coach { .. }));
     let mut notes: Vec<_> = others
         .into_iter()

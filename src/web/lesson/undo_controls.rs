@@ -5,9 +5,9 @@ use yew::prelude::*;
 use crate::{
     lab::Input,
     web::{
-        elements::{group, list, quiet_button},
+        elements::{list, literal},
         state::{Action, LabHandle},
-        ui::{Button, Icon, Variant},
+        ui::{Button, Icon, Menu, Variant},
     },
 };
 
@@ -54,15 +54,12 @@ fn undo_history(handle: &LabHandle) -> Html {
     }
 
     html! {
-        <details>
-            <summary class="button quiet">{ "Go back to…" }</summary>
-            <div class="undo-menu">
-                <p class="help">
-                    { "You can undo commands in the simulator, but not on a real HSM." }
-                </p>
-                { list("ol", "undo-history", "Undo history", items) }
-            </div>
-        </details>
+        <Menu label="Go back to…">
+            <p class="help">
+                { "You can undo commands in the simulator, but not on a real HSM." }
+            </p>
+            <div class="undo-scroller">{ list("ol", "undo-history", "Undo history", items) }</div>
+        </Menu>
     }
 }
 
@@ -70,8 +67,13 @@ fn undo_history(handle: &LabHandle) -> Html {
 fn history_item(handle: &LabHandle, steps: i32, command: &str) -> Html {
     let side = if steps < 0 { "Before" } else { "After" };
     let onclick = handle.on_click(Action::UndoRedo(steps));
-    let button = quiet_button(&format!("{side} {command}"), None, onclick);
-    group("li", "", vec![button])
+    html! {
+        <li>
+            <button type="button" class="button quiet" {onclick}>
+                <span>{ side }{ " " }{ literal("span", "", command) }</span>
+            </button>
+        </li>
+    }
 }
 
 /// Renders a button that sends `input` to the lab. The button is disabled if `tooltip` is `None`.

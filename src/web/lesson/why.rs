@@ -9,7 +9,7 @@ use crate::{
     web::{
         addresses, browser,
         elements::marked_up,
-        state::{Action, LabHandle},
+        state::{Action, Help, LabHandle},
         ui::{Button, Callout, Icon, Tone, Variant},
     },
 };
@@ -33,8 +33,16 @@ fn Why(WhyProps { handle }: &WhyProps) -> Html {
     let asked = use_state(|| None);
     let dismissed = use_state(|| None);
 
+    let request = handle.model().request_for(Help::Why);
+    use_typed_request(handle, request, &asked, &dismissed);
+
     let lab = handle.model().lab();
-    let number = lab.unexplained_failure().map(FailedCommand::number);
+    // `:why` also explains an earlier error, or one that the coach has commented on.
+    let failure = match request {
+        Some(_) => lab.last_failure(),
+        None => lab.unexplained_failure(),
+    };
+    let number = failure.map(FailedCommand::number);
     if number.is_none() || number == *dismissed {
         return Html::default();
     }
@@ -91,6 +99,33 @@ fn Why(WhyProps { handle }: &WhyProps) -> Html {
         }
     };
     html! { <Callout tone={Tone::Info} class="note why" {actions}>{ body }</Callout> }
+}
+
+/// Responds to `:why` as if the learner had chosen "Explain this error."
+#[hook]
+fn use_typed_request(
+    handle: &LabHandle,
+    request: Option<u64>,
+    asked: &UseStateHandle<Option<u64>>,
+    dismissed: &UseStateHandle<Option<u64>>,
+) {
+    let (handle, asked, dismissed) = (handle.clone(), asked.clone(), dismissed.clone());
+    use_effect_with(request, move |request| {
+        let lab = handle.model().lab();
+        if request.is_none() {
+            return;
+        }
+        if view::why(lab).is_none() {
+            return handle.dispatch(Action::Notify(view::no_explanation(lab)));
+        }
+        let number = lab.last_failure().map(FailedCommand::number);
+        if lab.withholds_explanations() && *asked != number {
+            handle.dispatch(Action::Input(Input::Hint));
+            handle.dispatch(Action::Notify(view::WHY_IS_A_HINT));
+        }
+        asked.set(number);
+        dismissed.set(None);
+    });
 }
 
 fn advice(cause: &Cause) -> Html {

@@ -23,6 +23,7 @@ use crate::{
         elements::text_element,
         lesson::{
             demonstration_status, lesson_pane, notes, sandbox_pane, step_banner, step_status,
+            use_typed_hint,
         },
         panel::cluster_panel,
         state::{Action, LabHandle, Model},
@@ -71,6 +72,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     let automatic_steps = usize::from(use_auto_connect(&handle));
     use_wake_timer(&handle);
     use_demonstration(&handle);
+    use_typed_hint(&handle);
 
     let pane = use_selected_pane(address, props.in_task_editor, &handle);
     use_reveal_after(&handle, pane.class(), automatic_steps);
@@ -100,7 +102,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     } else {
         "in-sandbox"
     };
-    let notes_class = (!handle.model().notes().is_empty()).then_some("has-notes");
+    let notes_class = handle.model().has_callouts().then_some("has-notes");
     // A lesson can feature one tab of the cluster panel, such as the audit log. That tab
     // stays on screen in projector view.
     let featured_section = lesson
@@ -160,12 +162,19 @@ fn terminal_pane_contents(
         terminals(handle),
         notes(handle, placeholder),
         demonstration_status(handle),
-        text_element(
-            "p",
-            "terminal-footer",
-            "Use made-up passwords here, never real ones.",
-        ),
+        terminal_footer(handle),
     ]
+}
+
+/// A notice about skipped time goes here, because it's frequent and needs no response.
+fn terminal_footer(handle: &LabHandle) -> Html {
+    let skipped_time = (handle.model().notes().iter()).find_map(|note| note.kind.skipped_time());
+    html! {
+        <p class="terminal-footer">
+            <span>{ "Use made-up passwords here, never real ones." }</span>
+            { skipped_time.map(|text| text_element("span", "skipped-time", text)) }
+        </p>
+    }
 }
 
 #[hook]

@@ -63,7 +63,7 @@ pub(super) fn pane(handle: &LabHandle) -> Html {
                     <div class="lesson-outline">{ step_list_with(handle, body) }</div>
                 </div>
             </div>
-            <MoreBelow has_feedback=false on_hint={None::<Callback<MouseEvent>>} />
+            <MoreBelow has_feedback=false />
             { undo_controls(handle) }
         </section>
     }

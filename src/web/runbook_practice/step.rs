@@ -84,7 +84,7 @@ fn turn_html(handle: &LabHandle, turn: &Turn) -> Html {
     html! {
         <>
             if let Some(owner) = &turn.owner {
-                <h3>{ "As " }<code>{ text_node(owner) }</code></h3>
+                <h3>{ "As " }<code translate="no">{ text_node(owner) }</code></h3>
             }
             { for turn.secrets.iter().map(|secret| paragraph(&secret.instruction())) }
             { for turn.prompts.iter().map(|prompt| prompt_html(handle, prompt)) }
@@ -114,8 +114,8 @@ fn prompt_html(handle: &LabHandle, prompt: &Prompt) -> Html {
 /// Pastes `code` into the active terminal, unless the step names another `terminal`, or the code would
 /// be taken for a password or an answer.
 fn run_button(handle: &LabHandle, code: &str, terminal: Option<Terminal>) -> Html {
-    let lines: Vec<_> = code.lines().map(str::to_owned).collect();
     let name = format!("Run: {}", code.lines().next().unwrap_or_default());
+    let code = code.to_owned();
     let handle = handle.clone();
     let onclick = move |_| {
         if terminal.is_some_and(|terminal| !is_showing(&handle, terminal)) {
@@ -125,7 +125,7 @@ fn run_button(handle: &LabHandle, code: &str, terminal: Option<Terminal>) -> Htm
         handle.dispatch(Action::Insert(Vec::new()));
         let prompt = handle.terminal().screen.prompt();
         if prompt.is_some_and(|prompt| prompt.kind == PromptKind::Command) {
-            handle.dispatch(Action::Submit(lines.clone()));
+            handle.dispatch(Action::Submit(vec![code.clone()]));
         } else if prompt.is_none_or(|prompt| prompt.kind != PromptKind::Hidden) {
             // At a password prompt, inserting has already shown a notice.
             handle.dispatch(Action::Notify(NOT_READY));

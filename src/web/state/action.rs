@@ -21,7 +21,8 @@ pub struct TimedAction {
 /// A request to change the lab page's [`Model`](super::Model).
 #[derive(Clone, Debug)]
 pub enum Action {
-    /// Queues lines for the terminal. Each one is submitted as soon as there's a prompt.
+    /// Queues lines for the terminal. Each one is submitted as soon as there's a prompt. An item
+    /// that has line breaks is entered as one paste.
     Submit(Vec<String>),
     /// Sends Ctrl-C. Holds the unfinished line, which stays on the screen before `^C`.
     Interrupt(String),

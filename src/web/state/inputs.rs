@@ -9,8 +9,8 @@ use super::{
 };
 use crate::{
     course::{Block, Document, HintLadder, Inline},
-    lab::{EditRequest, Effect, FIRST_TERMINAL, Input, TerminalId},
-    view,
+    lab::{EditRequest, Effect, FIRST_TERMINAL, Input, LineError, TerminalId},
+    view::{self, PendingEntry},
 };
 
 /// The maximum number of queued lines to submit per action, so that a long paste doesn't block
@@ -24,11 +24,52 @@ impl Model {
         for _ in 0..LINES_PER_ACTION {
             self.sync_history(id);
             let terminal = self.terminals.iter_mut().find(|terminal| terminal.id == id);
-            let Some(line) = terminal.and_then(Terminal::next_line) else {
+            let Some(line) = terminal.and_then(|terminal| terminal.take_line(&self.lab)) else {
                 break;
             };
+            if self.run_simulator_command(id, &line) {
+                continue;
+            }
             self.notes.remove_transient();
-            self.apply(micros, id, Input::Line(line));
+            if let Some(error) = LineError::check(&line) {
+                self.add_notice(id, &error.to_string());
+            }
+            self.apply_and_remember(micros, id, Input::Line(line));
+        }
+    }
+
+    /// Like [`Model::apply`], and adds any command that the input ends to the terminal's history.
+    pub(super) fn apply_and_remember(&mut self, micros: u64, id: TerminalId, input: Input) {
+        let entry = match &input {
+            Input::Line(line) | Input::Show(line) => PendingEntry::before(line, &self.lab, id),
+            Input::Interrupt => PendingEntry::before_interrupt(&self.lab, id),
+            _ => None,
+        };
+        self.request = None;
+        self.apply(micros, id, input);
+        let terminal = self.terminals.iter_mut().find(|terminal| terminal.id == id);
+        if let Some((terminal, entry)) = terminal.zip(entry) {
+            entry.record(terminal.history_mut(), &self.lab, id);
+        }
+    }
+
+    /// Leaves a marked line in a terminal's scrollback.
+    pub(super) fn add_notice(&mut self, id: TerminalId, message: &str) {
+        self.with_terminal(id, |terminal| terminal.screen.add_notice(message));
+    }
+
+    fn interrupt(&mut self, micros: u64, id: TerminalId) {
+        let mut notice = None;
+        // Ctrl-C discards type-ahead, as it does in a real terminal.
+        self.with_terminal(id, |terminal| {
+            notice = terminal.waiting_lines.interrupt();
+            terminal.discard_queued();
+        });
+        // A note about the interrupted program or its prompt would now be wrong.
+        self.notes.remove_transient();
+        self.apply_and_remember(micros, id, Input::Interrupt);
+        if let Some(notice) = notice {
+            self.add_notice(id, &notice);
         }
     }
 
@@ -47,16 +88,16 @@ impl Model {
             Input::File(_) | Input::PutFile { .. } => self.notes.remove_transient(),
             // Drop a stale result: the command was interrupted or undone while its job was running.
             Input::Job(ref job, _) if !self.waits_for(id, job) => return,
-            Input::Interrupt => {
-                // Ctrl-C discards type-ahead, as it does in a real terminal.
-                self.with_terminal(id, Terminal::discard_queued);
-                // A note about the interrupted program or its prompt would now be wrong.
-                self.notes.remove_transient();
-            }
+            Input::Interrupt => return self.interrupt(micros, id),
             Input::EndOfInput => self.notes.remove_transient(),
             _ => {}
         }
         self.apply(micros, id, input);
+    }
+
+    pub(super) fn has_line_to_submit(&self) -> bool {
+        let mut terminals = self.terminals.iter();
+        terminals.any(|terminal| terminal.has_line_for(&self.lab))
     }
 
     fn waits_for(&self, id: TerminalId, job: &Job) -> bool {
@@ -81,7 +122,7 @@ impl Model {
     ///
     /// The clock jumps by the full delay, even if the learner's settings shortened the real wait.
     pub(super) fn wake(&mut self, micros: u64) {
-        if self.terminals.iter().any(Terminal::is_ready) {
+        if self.has_line_to_submit() {
             return;
         }
         let Some(due) = self.due() else { return };
@@ -159,6 +200,11 @@ impl Model {
                 self.lab_mut().close_shell(id);
             }
         }
+        if let Some(terminal) = self.terminals.iter_mut().find(|terminal| terminal.id == id)
+            && let Some(notice) = (terminal.waiting_lines).discard_orphans(&self.lab, id, &effects)
+        {
+            terminal.screen.add_notice(&notice);
+        }
         let has_explanation = effects
             .iter()
             .any(|effect| matches!(effect, Effect::Coach(_)))
@@ -214,7 +260,7 @@ impl Model {
 
     pub(super) fn show_effect(&mut self, id: TerminalId, effect: &Effect) {
         match effect {
-            Effect::Notice(text) | Effect::NotSimulated(text) => self.notes.notify(text),
+            Effect::Notice(text) => self.notes.notify(text),
             Effect::Coach(note) => {
                 if let Some(note) = self.lab.lesson().and_then(|lesson| lesson.note(note)) {
                     let text = self.lab.fill_placeholders(&note.text, id);

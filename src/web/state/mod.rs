@@ -16,6 +16,7 @@ mod notes;
 pub mod panel;
 mod pending;
 mod show_me;
+mod simulator_commands;
 mod snapshots;
 mod terminal;
 mod terminals;
@@ -25,6 +26,7 @@ pub use demonstration::{Demonstration, END_OF_INPUT};
 pub use handle::LabHandle;
 pub use model::Model;
 pub use notes::{Note, NoteKind, Notes};
+pub(crate) use simulator_commands::Help;
 pub use snapshots::ScreenHistory;
 pub use terminal::{Fill, Terminal};
 

@@ -5,13 +5,17 @@
 
 use std::rc::Rc;
 
-use dojo_base::clock::LabTime;
+use dojo_base::{
+    clock::LabTime,
+    text::{Meaning, Text},
+};
 use yew::Reducible;
 
 use super::{
     Action, Demonstration, Note, NoteKind, Notes, Terminal, TimedAction,
     panel::{PanelState, PanelTab},
     pending::Pending,
+    simulator_commands::Request,
     snapshots::{ScreenHistory, Screens, SnapshotScreens},
 };
 use crate::{
@@ -36,6 +40,8 @@ pub struct Model {
     pub(super) notes: Notes,
     pub(super) hints: HintLadder,
     pub(super) is_check_requested: bool,
+    /// The `:hint` or `:why` that the learner typed last, unless they've entered a line since.
+    pub(super) request: Option<Request>,
     pub(super) demonstration: Option<Demonstration>,
     /// A demonstration that's waiting for the learner to answer a password prompt.
     pub(super) paused_demonstration: Option<Demonstration>,
@@ -79,6 +85,7 @@ impl Model {
             notes: Notes::default(),
             hints: HintLadder::default(),
             is_check_requested: false,
+            request: None,
             demonstration: None,
             paused_demonstration: None,
             reveal_requests: 0,
@@ -131,6 +138,12 @@ impl Model {
         self.notes.list()
     }
 
+    /// Returns `true` if any of the notes takes up room below the terminal.
+    pub(crate) fn has_callouts(&self) -> bool {
+        let mut notes = self.notes().iter();
+        notes.any(|note| note.kind.skipped_time().is_none())
+    }
+
     /// Returns the hint state, which tracks the hints revealed so far for the current step.
     pub fn hints(&self) -> &HintLadder {
         &self.hints
@@ -179,7 +192,7 @@ impl Model {
         if self.is_waiting_for_chunk() {
             return self.pending.can_retry().then_some(0);
         }
-        if self.terminals.iter().any(Terminal::is_ready) {
+        if self.has_line_to_submit() {
             return Some(0);
         }
         let due = self.due()?;
@@ -294,7 +307,13 @@ impl Model {
                 self.resume_demonstration(id);
             }
             Action::Interrupt(line) => {
-                let echo = self.lab.echo(id, &line);
+                let mut echo = Text::default();
+                for (index, line) in line.split('\n').enumerate() {
+                    if index > 0 {
+                        echo.push(Meaning::Typed, "\n");
+                    }
+                    echo.0.extend(self.lab.echo(id, line).0);
+                }
                 self.with_terminal(id, |terminal| terminal.abandon_line(echo));
                 self.input(micros, id, Input::Interrupt);
             }

@@ -48,8 +48,16 @@ impl NoteKind {
         matches!(self, Self::Warning(_) | Self::OtherTab)
     }
 
+    /// Returns the text of a notice that the lab skipped a wait.
+    pub(crate) fn skipped_time(&self) -> Option<&str> {
+        match self {
+            Self::Notice(text) if text.starts_with(TIME_SKIPPED) => Some(text),
+            _ => None,
+        }
+    }
+
     fn is_about_time(&self) -> bool {
-        matches!(self, Self::Notice(text) if text.starts_with(TIME_SKIPPED))
+        self.skipped_time().is_some()
     }
 }
 

@@ -105,7 +105,9 @@ impl Model {
             .actions
             .iter()
             .map(|timed| match &timed.action {
-                Action::Submit(lines) if timed.terminal == id => lines.len(),
+                Action::Submit(lines) if timed.terminal == id => {
+                    lines.iter().map(|text| text.split('\n').count()).sum()
+                }
                 _ => 0,
             })
             .sum();

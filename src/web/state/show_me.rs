@@ -65,8 +65,6 @@ impl Model {
 
     /// Submits the demonstration's current line. Does nothing if `number` isn't that line's
     /// sequence number.
-    ///
-    /// The learner didn't type the line, so it isn't added to the command history.
     pub(super) fn submit_demonstrated_line(&mut self, micros: u64, number: u64) {
         let Some(current) = &mut self.demonstration else {
             return;
@@ -85,7 +83,7 @@ impl Model {
         } else {
             Input::Show(line.to_string())
         };
-        self.apply(micros, id, input);
+        self.apply_and_remember(micros, id, input);
     }
 
     /// Picks the demonstration's next line once its terminal is prompting for input.

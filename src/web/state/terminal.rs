@@ -5,8 +5,8 @@ use std::{collections::VecDeque, rc::Rc};
 use dojo_base::{clock::LabTime, crypto::Job, text::Text};
 
 use crate::{
-    lab::{Effect, LineError, PromptKind, TerminalId},
-    view::{History, Screen},
+    lab::{Effect, Lab, LineError, PromptKind, TerminalId},
+    view::{History, Screen, paste::WaitingLines},
 };
 
 /// The prompts with which Bash and cmd ask for the rest of a command.
@@ -40,6 +40,8 @@ pub struct Terminal {
     history_key: HistoryKey,
     /// Lines that have been submitted and are waiting for the program to prompt for input.
     queued: VecDeque<String>,
+    /// The later lines of a paste, which only the shell that received it can read.
+    pub(super) waiting_lines: WaitingLines,
     /// The rest of a code block that's being inserted one line at a time.
     lines_to_insert: VecDeque<String>,
     /// The value of `submitted_lines` when a line was last inserted.
@@ -89,7 +91,12 @@ impl Terminal {
 
     /// Returns the number of submitted lines that the program hasn't read yet.
     pub fn queued_lines(&self) -> usize {
-        self.queued.len()
+        self.queued.len() + self.waiting_lines.count()
+    }
+
+    /// Describes the pasted lines that are waiting for their shell, if there are any.
+    pub(crate) fn paste_status(&self) -> Option<String> {
+        self.waiting_lines.status()
     }
 
     /// Returns the command history of the program that's currently reading input.
@@ -127,6 +134,27 @@ impl Terminal {
         !self.queued.is_empty() && self.screen.prompt().is_some()
     }
 
+    /// Like [`Self::is_ready`], but includes the rest of a paste.
+    pub(super) fn has_line_for(&self, lab: &Lab) -> bool {
+        self.is_ready() || self.waiting_lines.is_due(lab, self.id)
+    }
+
+    /// Takes the next line for the program that's prompting. A shell finishes a paste before it
+    /// reads anything that was typed ahead.
+    pub(super) fn take_line(&mut self, lab: &Lab) -> Option<String> {
+        self.screen.prompt()?;
+        let line = self.waiting_lines.take(lab, self.id).or_else(|| {
+            let text = self.queued.pop_front()?;
+            let lines = self.waiting_lines.receive(&text, lab, self.id);
+            for line in lines.into_iter().rev() {
+                self.queued.push_front(line);
+            }
+            self.queued.pop_front()
+        })?;
+        self.submitted_lines += 1;
+        Some(line)
+    }
+
     /// Queues `lines` until the program prompts for them.
     pub fn submit(&mut self, lines: Vec<String>) {
         self.queued.extend(lines);
@@ -148,6 +176,7 @@ impl Terminal {
     /// inserted.
     pub fn discard_queued(&mut self) {
         self.queued.clear();
+        self.waiting_lines = WaitingLines::default();
         self.lines_to_insert.clear();
     }
 
@@ -199,6 +228,7 @@ impl Terminal {
         match effect {
             Effect::WakeAt(due) => self.due = Some(*due),
             Effect::RunJob(job) => self.job = Some(Rc::new(job.clone())),
+            Effect::NotSimulated(notice) => self.screen.add_notice(notice),
             Effect::Typed { .. } => {
                 if let Some(text) = self.abandoned_line.take() {
                     let newline = false;

@@ -44,9 +44,9 @@ impl Model {
             let Some(session) = self.lab.session(terminal.id) else {
                 continue;
             };
-            for (machine, line) in session.history() {
+            for (machine, command) in session.remembered_commands() {
                 terminal.select_history(("shell", machine == MachineId::Instance));
-                terminal.history_mut().submit(line);
+                terminal.history_mut().submit(command);
             }
         }
         for id in self.lab.terminals().collect::<Vec<_>>() {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use dojo_base::text::{Meaning, Span, Text};
 use yew::prelude::*;
 
-use crate::view::Block;
+use crate::view::{Block, simulator_lines::is_notice};
 
 /// If a block has more lines than this, its output is rendered as plain text instead of as one
 /// styled element per line.
@@ -72,6 +72,10 @@ fn styled_line(index: usize, line: &Text, ends_block: bool) -> Html {
     } else {
         html! { "\n" }
     };
+    if is_notice(line) {
+        let text = html! { <span class="simulator-notice" translate="yes">{ line.plain() }</span> };
+        return html! { <span key={index} class="line">{ text }{ newline }</span> };
+    }
     let class = classes!(
         "line",
         (ends_block && line.is_empty()).then_some("blank"),

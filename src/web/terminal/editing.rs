@@ -7,21 +7,38 @@ use web_sys::HtmlInputElement;
 
 use crate::{view::editing::TextBuffer, web::browser};
 
+/// Stands for a line break in the input, which can't hold one. Both are one UTF-16 code unit, so
+/// caret positions aren't affected.
+const LINE_BREAK: &str = "\u{2028}";
+
+/// Returns the input's text, which has several lines after a paste or a multiline command is recalled.
+pub fn text(input: &HtmlInputElement) -> String {
+    if input.type_() == "password" {
+        input.value()
+    } else {
+        input.value().replace(LINE_BREAK, "\n")
+    }
+}
+
+fn set_text(input: &HtmlInputElement, text: &str) {
+    browser::set_input_value(input, &text.replace('\n', LINE_BREAK));
+}
+
 /// Lets `edit` change the input's text and caret position.
 pub fn modify(input: &HtmlInputElement, edit: impl FnOnce(&mut TextBuffer)) {
     let [before, selected, after] = split_at_selection(input);
     let mut line = TextBuffer::from_parts(&(before + &selected), &after);
     edit(&mut line);
 
-    if line.text() != input.value() {
-        browser::set_input_value(input, line.text());
+    if line.text() != text(input) {
+        set_text(input, line.text());
     }
     place_caret(input, line.before_cursor().encode_utf16().count());
 }
 
 /// Replaces the input's text and moves the caret to the end.
 pub fn set_line(input: &HtmlInputElement, text: &str) {
-    browser::set_input_value(input, text);
+    set_text(input, text);
     place_caret(input, text.encode_utf16().count());
 }
 
@@ -42,7 +59,7 @@ pub fn select(input: &HtmlInputElement, range: Range<usize>) {
 /// Returns the text before, inside, and after the selection. If nothing is selected, the line is
 /// split at the caret.
 pub fn split_at_selection(input: &HtmlInputElement) -> [String; 3] {
-    let line = input.value();
+    let line = text(input);
     let offset = |position: Result<Option<u32>, _>| match position {
         Ok(Some(units)) => browser::byte_offset(&line, units),
         _ => line.len(),
@@ -58,17 +75,12 @@ pub fn line_with_insertion(input: &HtmlInputElement, text: &str) -> String {
     before + text + &after
 }
 
-/// Inserts an ASCII character as if it had been typed, replacing any selection.
-pub fn type_character(input: &HtmlInputElement, character: &str) {
-    let start = input.selection_start().ok().flatten();
-    let line = line_with_insertion(input, character);
-    browser::set_input_value(input, &line);
-
-    let end = line.encode_utf16().count();
-    let caret = start.map_or(end, |start| {
-        (start as usize).saturating_add(character.len()).min(end)
-    });
-    place_caret(input, caret);
+/// Replaces the selection with `text`, and moves the caret to the end of `text`.
+pub fn replace_selection(input: &HtmlInputElement, text: &str) {
+    let [before, _, after] = split_at_selection(input);
+    let before = before + text;
+    set_text(input, &format!("{before}{after}"));
+    place_caret(input, before.encode_utf16().count());
 }
 
 pub fn has_selection(input: &HtmlInputElement) -> bool {

@@ -203,7 +203,7 @@ fn perform(handle: &LabHandle, input: &HtmlInputElement, action: &KeyAction) {
 }
 
 fn take_line(input: &HtmlInputElement) -> String {
-    let line = input.value();
+    let line = editing::text(input);
     browser::set_input_value(input, "");
     line
 }

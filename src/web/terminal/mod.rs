@@ -10,6 +10,7 @@
 
 mod auto_scroll;
 mod block;
+mod clipboard;
 mod double_click;
 mod editing;
 mod find;

@@ -121,9 +121,9 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
                 ondblclick={|event: MouseEvent| extend_selection(&event)}
                 oncopy={Callback::from(copy_exact_text)}
             >
-                <div class="terminal-content">
+                <div class="terminal-content" translate="no">
                     if screen.is_truncated() {
-                        <p class="truncation-notice">{ truncation_notice() }</p>
+                        <p class="truncation-notice" translate="yes">{ truncation_notice() }</p>
                     }
                     <div
                         role="log"

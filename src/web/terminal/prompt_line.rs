@@ -3,11 +3,11 @@
 use std::borrow::Cow;
 
 use dojo_base::text::escape_bidi;
-use wasm_bindgen::JsCast;
-use web_sys::{ClipboardEvent, HtmlInputElement};
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::{
+    clipboard::{copy_lines, on_paste},
     editing,
     history_search::{HistorySearch, SEARCH_PROMPT, search_status},
     line_keys::{on_key_down, submit_if_single_key},
@@ -17,11 +17,7 @@ use super::{
 use crate::{
     lab::PromptKind,
     view::editing::Readline,
-    web::{
-        browser,
-        elements::text_node,
-        state::{Action, LabHandle},
-    },
+    web::{browser, elements::text_node, state::LabHandle},
 };
 
 #[derive(Clone, PartialEq, Properties)]
@@ -62,6 +58,8 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
         None
     };
 
+    let search_help = (search.as_ref()).and_then(|it| it.query.is_empty().then_some("yes"));
+
     let onkeydown = on_key_down(handle, completions.setter(), &search, readline);
     let onpaste = on_paste(handle);
     let oninput = on_input(handle, completions.setter(), &search);
@@ -84,6 +82,8 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
                     spellcheck="false"
                     {onkeydown}
                     {onpaste}
+                    oncopy={copy_lines}
+                    oncut={copy_lines}
                     {oninput}
                     {onselectionchange}
                 />
@@ -94,10 +94,10 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
             <p class="prompt-status" role="status" aria-label="Completions">
                 { text_node(&completions.join("   ")) }
             </p>
-            <p class="prompt-status" role="status" aria-label="History search">
+            <p class="prompt-status" role="status" aria-label="History search" translate={search_help}>
                 { text_node(&search_status(handle, search.as_ref())) }
             </p>
-            <p class="prompt-status" role="status" aria-label="Queued lines">
+            <p class="prompt-status" role="status" aria-label="Queued lines" translate="yes">
                 { queue_status(handle) }
             </p>
         </>
@@ -175,8 +175,8 @@ fn on_input(
 /// Shows a wrapped copy of the typed line when it's too long for the `<input>`, which can't wrap.
 /// The copy mirrors the caret position or selection.
 ///
-/// The copy also appears if the line contains bidirectional formatting characters, which are shown
-/// as escape codes. Passwords are never shown.
+/// The copy also appears if the text has line breaks, or bidirectional formatting characters, which
+/// are shown as escape codes. Passwords are never shown.
 fn update_wrapped_line(event: &Event) {
     let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
         return;
@@ -188,11 +188,11 @@ fn update_wrapped_line(event: &Event) {
     // Hide the copy first so that the input is measured at its normal width. The result can be
     // ignored, because this fails only for an invalid attribute name.
     _ = wrapped.toggle_attribute_with_force("hidden", true);
-    let text = input.value();
-    let has_bidi_controls = matches!(escape_bidi(&text), Cow::Owned(_));
+    let text = editing::text(&input);
+    let has_controls = text.contains('\n') || matches!(escape_bidi(&text), Cow::Owned(_));
     // Measuring forces a layout, which isn't needed when Enter has just cleared the line.
     let overflows = !text.is_empty() && input.scroll_width() > input.client_width();
-    let needs_copy = (has_bidi_controls || overflows) && input.type_() != "password";
+    let needs_copy = (has_controls || overflows) && input.type_() != "password";
 
     let segments = if needs_copy {
         editing::split_at_selection(&input)
@@ -211,6 +211,9 @@ fn update_wrapped_line(event: &Event) {
 }
 
 fn queue_status(handle: &LabHandle) -> String {
+    if let Some(status) = handle.terminal().paste_status() {
+        return status;
+    }
     let queued = handle.model().queued_lines(handle.terminal_id());
     match (queued, handle.terminal().lines_to_insert()) {
         (0, 0) => String::new(),
@@ -221,30 +224,4 @@ fn queue_status(handle: &LabHandle) -> String {
         (1, _) => "1 line queued. Press Ctrl-C to discard it.".to_owned(),
         (count, _) => format!("{count} lines queued. Press Ctrl-C to discard them."),
     }
-}
-
-/// Returns a paste handler that submits each complete line and leaves the remainder in the input.
-fn on_paste(handle: &LabHandle) -> Callback<Event> {
-    let handle = handle.clone();
-    Callback::from(move |event: Event| {
-        let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
-            return;
-        };
-        let pasted = event
-            .dyn_ref::<ClipboardEvent>()
-            .and_then(ClipboardEvent::clipboard_data)
-            .and_then(|data| data.get_data("text").ok())
-            .unwrap_or_default();
-        let text = pasted.replace("\r\n", "\n").replace('\r', "\n");
-        if !text.contains('\n') {
-            return;
-        }
-
-        event.prevent_default();
-        let combined = editing::line_with_insertion(&input, &text);
-        let mut lines: Vec<String> = combined.split('\n').map(str::to_owned).collect();
-        let remainder = lines.pop().unwrap_or_default();
-        editing::set_line(&input, &remainder);
-        handle.dispatch(Action::Submit(lines));
-    })
 }

@@ -71,7 +71,7 @@ fn press(terminal: TerminalId, stroke: &Stroke) {
         Stroke::Key(key) => (key, false),
         Stroke::Ctrl(key) => (key, true),
         Stroke::Char(character) => {
-            editing::type_character(&input, character);
+            editing::replace_selection(&input, character);
             return;
         }
     };

@@ -24,7 +24,7 @@ pub(crate) fn Menu(MenuProps { label, children }: &MenuProps) -> Html {
 
     let setter = is_open.setter();
     use_effect_with((*is_open, menu.clone()), move |(is_open, menu)| {
-        let listeners = ["pointerdown", "focusin", "input"].map(|name| {
+        let listeners = ["pointerdown", "focusin", "keydown", "input"].map(|name| {
             let menu = menu.cast::<Element>().filter(|_| *is_open)?;
             let document = menu.owner_document()?;
             let setter = setter.clone();
