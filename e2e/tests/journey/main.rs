@@ -49,10 +49,13 @@ mod page_audits;
 mod printing;
 mod quorum;
 mod rehearsal;
+mod released;
 mod reloads;
 mod review;
 mod runbook_tabs;
 mod steps_in_view;
+mod terminal_room;
+mod translation;
 mod zoom;
 
 /// Tests that need the release build.

@@ -60,6 +60,8 @@ fn activate(lesson: &Lesson) {
     let file = AppFile::new(|html| html);
     let page = file.open(lesson.route);
     page.await_prompt(lesson.laptop_prompt);
+    // The single file has its own copy of the script that makes this work.
+    crate::translation::translate(&page);
     for (line, prompt) in lesson.connect_lines {
         page.run(line, prompt);
     }
