@@ -63,6 +63,13 @@ async fn waiting_lines_are_discarded_with_a_notice() {
     settle(&page).await;
     assert_contains(&page.output(), "[Simulator] Discarded 1 pasted line.");
 
+    paste_and_enter(&page, "bash\necho never").await;
+    page.click("Undo").await;
+    assert_contains(
+        &page.output(),
+        "Discarded 1 pasted line that hadn't run yet.",
+    );
+
     // The second `exit` ends the terminal's first shell, which is replaced.
     page.submit("bash").await;
     for _ in 0..2 {

@@ -10,7 +10,7 @@ use crate::{
     web::{
         addresses::lesson_hash,
         browser,
-        elements::{button, link, list, marked_up, quiet_button, text_element},
+        elements::{button, link, list, literal, marked_up, quiet_button, text_element},
         state::LabHandle,
         ui::{Badge, Callout, Dialog, Icon, Tone, open_dialog},
     },
@@ -93,7 +93,7 @@ pub fn report(review: &Review) -> Html {
                 <h3>{ review.headline() }</h3>
                 { totals(review) }
             </div>
-            { review.subject().map(|subject| text_element("p", "help", subject)) }
+            { review.subject().map(|subject| literal("p", "help", subject)) }
             if !is_clean {
                 { list("ul", "findings", "Problems", problems) }
             }

@@ -73,7 +73,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     }
     for node in nodes {
         let description = view::hsm_description(lab, node);
-        children.push(text_element("p", "hsm-description", &description));
+        children.push(literal("p", "hsm-description", &description));
     }
     children
 }

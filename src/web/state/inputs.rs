@@ -141,7 +141,9 @@ impl Model {
     /// match.
     pub(super) fn undo_redo(&mut self, micros: u64, id: TerminalId, steps: i32) {
         // Discard queued lines, because they were typed for the state before this undo or redo.
+        let mut notices = Vec::new();
         for terminal in &mut self.terminals {
+            notices.extend(terminal.waiting_lines.abandon().map(|it| (terminal.id, it)));
             terminal.discard_queued();
         }
         self.notes.remove_transient();
@@ -167,6 +169,9 @@ impl Model {
                 };
                 self.sync_terminals(screens);
             }
+        }
+        for (id, notice) in notices {
+            self.add_notice(id, &notice);
         }
     }
 

@@ -94,6 +94,13 @@ impl WaitingLines {
         ))
     }
 
+    /// Discards every line because the lab has gone back or forward. Returns a notice if there were
+    /// any.
+    pub fn abandon(&mut self) -> Option<String> {
+        let lines = self.discard(|_| true)?;
+        Some(format!("Discarded {lines} that hadn't run yet."))
+    }
+
     /// Discards the lines whose shell has exited, and returns a notice if there were any. Call this
     /// with the `effects` of every input to `terminal`, because process IDs are reused.
     pub fn discard_orphans(
