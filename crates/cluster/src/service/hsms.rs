@@ -32,6 +32,14 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
         return Err(invalid_request(Reason::NotActivated, message));
     }
 
+    if state == ClusterState::Active
+        && record.cluster.nodes().is_empty()
+        && !has_backup(call, record)
+    {
+        let message = fill(inferred::API_NO_BACKUP, &[("id", id)]);
+        return Err(invalid_request(Reason::WrongState, message));
+    }
+
     let Some(subnet) = call.account.network.subnet_in(record, zone) else {
         let message = fill(inferred::API_NO_SUBNET, &[("id", id), ("zone", zone)]);
         return Err(invalid_request(Reason::NoSubnet, message));
@@ -65,6 +73,17 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     });
     call.account.note_activity(index);
     Ok(json!({ "Hsm": description }))
+}
+
+/// Returns `true` if an empty cluster has a backup to restore an HSM from: one of its own, or the
+/// one that it was created from (`docs/reference/availability.md` §4).
+fn has_backup(call: &Call, record: &ClusterRecord) -> bool {
+    let backups = call.account.backups.iter();
+    backups
+        .filter(|it| it.deletion_time.is_none() && it.region == record.placement.region)
+        .any(|it| {
+            it.cluster_id() == record.cluster.id() || record.source_backup.as_ref() == Some(&it.id)
+        })
 }
 
 /// Chooses a new HSM's IP address: the requested `IpAddress`, or else the next free address in the
