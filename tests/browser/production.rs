@@ -58,7 +58,7 @@ async fn completed_activation_offers_the_review_and_the_runbook() {
         assert_contains(&text, "changePswd PRECO admin <AdminPassword>");
         assert_contains(
             &text,
-            "Version 3. This runbook was tested on HSM Dojo's simulator, not on AWS.",
+            "Version 4. This runbook was tested on HSM Dojo's simulator, not on AWS.",
         );
         assert!(!text.contains("Own-Passw0rd"), "{text}");
     }
@@ -116,7 +116,8 @@ async fn course_and_its_lessons_link_to_the_course_runbook() {
         assert_contains(&text, "Verify the HSM's identity");
         assert_contains(&text, "This IAM policy wasn't tested on AWS.");
         assert_contains(&text, "\"ec2:DescribeSubnets\"");
-        assert_contains(&text, "--availability-zone \"$ZONE_3\"");
+        assert_contains(&text, "--availability-zone \"$zone\"");
+        assert_contains(&text, "run this block in each new terminal");
     }
 }
 
@@ -201,7 +202,7 @@ async fn runbook_reports_an_unsafe_value_and_a_failed_save() {
 #[wasm_bindgen_test]
 async fn runbook_contents_move_the_focus_without_leaving_the_page() {
     let page = TestPage::fresh("#/runbook/activate-linux").await;
-    page.click("7. Change the password").await;
+    page.click("8. Change the password").await;
     assert_eq!(focused_id(), "runbook-change-password");
     assert_eq!(browser::hash(), "#/runbook/activate-linux");
 }

@@ -38,9 +38,8 @@ async fn practice_runs_to_the_end_without_touching_the_runbook_or_the_progress()
     wait_for_lab(&page).await;
 
     finish_step(&page, &["yes"]).await;
-    finish_step(&page, &[]).await;
-    assert_contains(&page.text(".current-step"), "HSM_IP='10.0.1.12'");
-    for _ in 0..4 {
+    assert_contains(&page.text(".current-step"), "CLUSTER_ID='cluster-");
+    for _ in 0..7 {
         finish_step(&page, &[]).await;
     }
     let page = page.reload().await;
@@ -54,6 +53,7 @@ async fn practice_runs_to_the_end_without_touching_the_runbook_or_the_progress()
     finish_step(&page, &["Own-Passw0rd"]).await;
     finish_step(&page, &["Nanzenji4", "Nanzenji4"]).await;
     finish_step(&page, &["Nanzenji4"]).await;
+    finish_step(&page, &[]).await;
     finish_step(&page, &[]).await;
 
     wait_for_text(&page, "Practice complete").await;
@@ -86,6 +86,19 @@ async fn a_terminal_opens_on_either_machine() {
     page.click("+ Instance").await;
     wait_for_text(&page, "3: Client instance").await;
     assert_contains(&page.text(".terminal-tabs"), "2: Local computer");
+}
+
+#[wasm_bindgen_test]
+async fn the_resume_block_restores_the_values_in_a_new_terminal() {
+    let page = TestPage::fresh(PRACTICE).await;
+    finish_step(&page, &["yes"]).await;
+    page.click("+ Instance").await;
+    wait_for_text(&page, "2: Client instance").await;
+    page.click_element(".lesson-now > details button[aria-label^='Run: ']")
+        .await;
+    let output = || page.text(".terminal:not([hidden])");
+    wait_until("the block", || output().contains("$ CLUSTER_ID='cluster-")).await;
+    assert_contains(&output(), "~]$ export AWS_REGION='us-west-2'");
 }
 
 #[wasm_bindgen_test]

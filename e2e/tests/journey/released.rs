@@ -47,7 +47,13 @@ fn the_build_runbook_keeps_its_values_and_marks() {
         ))
     };
     assert!(is_checked("connect") && is_checked("initialize"));
-    assert!(!is_checked("activate"));
+    assert!(!is_checked("activate") && !is_checked("check-instance"));
+    let needs_another_look = |step: &str| {
+        page.eval::<bool>(&format!(
+            "!!document.querySelector('#runbook-{step} .runbook-changed')"
+        ))
+    };
+    assert!(needs_another_look("create-ca-key") && !needs_another_look("initialize"));
     page.assert_no_errors();
 }
 

@@ -60,6 +60,9 @@ pub(super) fn pane(handle: &LabHandle) -> Html {
                         <Ending handle={handle.clone()} />
                     }
                     <span id="step-end" />
+                    if lab.current_step().is_some() {
+                        { step::resume_details(handle, &runbook) }
+                    }
                     <div class="lesson-outline">{ step_list_with(handle, body) }</div>
                 </div>
             </div>

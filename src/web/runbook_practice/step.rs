@@ -6,7 +6,7 @@ use super::terminals::{is_showing, switch_button};
 use crate::{
     lab::{Input, PromptKind},
     runbook::{
-        Entry, Runbook, RunbookPart, RunbookStep, Terminal,
+        Entry, RESUME_TITLE, Runbook, RunbookPart, RunbookStep, Terminal,
         practice::{self, Prompt, Turn},
     },
     web::{
@@ -14,7 +14,10 @@ use crate::{
         effects::then_focus,
         elements::text_node,
         lesson::{STEP_FOCUS_TARGETS, code_block, code_with_action},
-        pages::runbook::step::{caution, outcomes, paragraph},
+        pages::runbook::{
+            resume,
+            step::{caution, outcomes, paragraph},
+        },
         state::{Action, LabHandle},
         ui::{Button, Callout, Icon, Tone, Variant},
     },
@@ -52,6 +55,17 @@ pub(super) fn current(handle: &LabHandle, runbook: &Runbook, id: &str) -> Option
             </div>
         </section>
     })
+}
+
+pub(super) fn resume_details(handle: &LabHandle, runbook: &Runbook) -> Html {
+    let code = practice::resume_code(runbook, handle.model().lab());
+    let block = code.map(|code| code_with_action(handle, &code, run_button(handle, &code, None)));
+    html! {
+        <details>
+            <summary>{ RESUME_TITLE }</summary>
+            <div class="prose">{ resume::instructions(runbook, block) }</div>
+        </details>
+    }
 }
 
 fn skip_button(handle: &LabHandle, part: &RunbookPart) -> Html {

@@ -144,7 +144,8 @@ impl Progress {
 
     /// Returns `true` if the lab was started before the revision `since`. Its world may lack
     /// what a newer step needs, and work that was complete has to stay complete.
-    pub(crate) fn predates(&self, since: Option<u32>) -> bool {
+    #[doc(hidden)]
+    pub fn predates(&self, since: Option<u32>) -> bool {
         self.revision < since
     }
 

@@ -60,7 +60,7 @@ pub(super) fn is_on_request(text: &str) -> bool {
     regex!(
         r"(?i)^\W*((appendix( \w)?|optional|emergency|how to|to)\W+)?",
         r"(roll(ing)?[ -]?back|clean(ing)?[ -]?up|tear[ -]?down|back[ -]?out|troubleshooting|",
-        r"uninstall|if [^.]*\b(fails?|goes wrong)\b[^.]*$)",
+        r"uninstall|resum(e|ing) in a new shell|if [^.]*\b(fails?|goes wrong)\b[^.]*$)",
     )
     .is_match(text)
 }

@@ -48,7 +48,6 @@ fn every_downloaded_runbook_succeeds() {
                 .filter(|it| it.placement.region == copy.region && !it.is_public());
             for (subnet, number) in subnets.zip(1..) {
                 set(&mut rehearsal, &format!("SUBNET_{number}"), &subnet.id);
-                set(&mut rehearsal, &format!("ZONE_{number}"), &subnet.zone);
             }
         }
         let missing = rehearsal.missing_values(rehearsal.indexes());
@@ -69,7 +68,8 @@ fn every_downloaded_runbook_succeeds() {
         }
         for rehearsal in without_cleanup.iter().chain([&rehearsal]) {
             if Report::of(rehearsal).verdict().0 != Verdict::Succeeded {
-                problems.push(format!("{} didn't succeed", runbook.id));
+                let sections = Report::of(rehearsal).sections();
+                problems.push(format!("{} didn't succeed: {sections:?}", runbook.id));
             }
         }
     }

@@ -40,8 +40,14 @@ pub enum Terminal {
 impl Entry {
     /// Returns the sentence that introduces the entry, if it needs one. Code is in backticks.
     pub fn instruction(&self) -> Option<String> {
+        self.instruction_with(&Values::new())
+    }
+
+    /// Like [`Entry::instruction`], but doesn't mention a default that the reader has replaced.
+    #[doc(hidden)]
+    pub fn instruction_with(&self, values: &Values) -> Option<String> {
         match self {
-            Self::Variables(variables) => Some(introduce(variables)),
+            Self::Variables(variables) => Some(introduce(variables, values)),
             Self::Command(_) => None,
             Self::Switch(Terminal::First) => {
                 Some("In the first terminal, on the client instance:".into())
@@ -102,18 +108,19 @@ impl Entry {
     }
 }
 
-fn introduce(variables: &[&Variable]) -> String {
-    let describe = |variable: &&Variable| {
-        let default = variable.default_value()?;
-        Some(format!("the {} is `{default}`", variable.description))
-    };
-    match variables.iter().map(describe).collect::<Option<Vec<_>>>() {
-        Some(defaults) if !defaults.is_empty() => {
-            format!(
-                "Unless you substitute your own, {}.",
-                defaults.join(" and ")
-            )
-        }
-        _ => "Set your own values:".into(),
+fn introduce(variables: &[&Variable], values: &Values) -> String {
+    if variables.is_empty() || variables.iter().any(|it| it.default_value().is_none()) {
+        return "Set your own values:".into();
     }
+    let describe = |variable: &&Variable| {
+        let description = &variable.description;
+        match variable.default_value() {
+            Some(default) if variable.value_in(values).is_none() => {
+                format!("Unless you substitute your own, the {description} is `{default}`.")
+            }
+            _ => format!("The commands use the {description} that you filled in."),
+        }
+    };
+    let sentences: Vec<_> = variables.iter().map(describe).collect();
+    sentences.join(" ")
 }

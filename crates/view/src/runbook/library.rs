@@ -63,6 +63,10 @@ struct PartOutline {
 struct StepSource {
     title: String,
     guide: Option<String>,
+    /// The practice labs' revision that added the step. A lab that began earlier skips it.
+    since: Option<u32>,
+    /// The last step that needs the tool or login that this one starts.
+    lasts_through: Option<String>,
     irreversible: Option<String>,
     #[serde(default)]
     requires: Vec<String>,
@@ -104,6 +108,14 @@ pub(super) fn is_for_each_owner(step: &str) -> bool {
     LIBRARY.steps.get(step).is_some_and(|it| it.each_owner)
 }
 
+pub(super) fn since(step: &str) -> Option<u32> {
+    LIBRARY.steps.get(step)?.since
+}
+
+pub(super) fn lasts_through(step: &str) -> Option<&'static str> {
+    LIBRARY.steps.get(step)?.lasts_through.as_deref()
+}
+
 pub(super) fn unversioned_fingerprints(step: &str) -> &'static [String] {
     LIBRARY
         .unversioned_marks
@@ -118,12 +130,7 @@ pub(super) fn practice_labs() -> &'static Labs {
 /// Returns `None` if there's no such runbook, or if it refers to a step that's missing.
 pub(super) fn assemble(id: &str, title: String, flavour: Flavour) -> Option<Runbook> {
     let outline = LIBRARY.runbooks.get(name(id))?;
-    let mut writer = StepWriter {
-        flavour,
-        numbers: BTreeMap::new(),
-        terminal: Terminal::First,
-        assigned: Vec::new(),
-    };
+    let mut writer = StepWriter::new(flavour);
     let mut parts = Vec::new();
     for part in &outline.parts {
         if part.is_entry_point {
@@ -156,6 +163,13 @@ pub(super) fn assemble(id: &str, title: String, flavour: Flavour) -> Option<Runb
     })
 }
 
+/// Returns a step's entries as if no earlier step had set a variable.
+pub(super) fn standalone_entries(step: &RunbookStep, flavour: Flavour) -> Vec<Entry> {
+    let mut run = step.entries.clone();
+    run.retain(|entry| !matches!(entry, Entry::Variables(_)));
+    StepWriter::new(flavour).with_variables(&run)
+}
+
 /// Numbers steps in order, and sets each variable where a terminal first needs it.
 struct StepWriter {
     flavour: Flavour,
@@ -165,6 +179,15 @@ struct StepWriter {
 }
 
 impl StepWriter {
+    fn new(flavour: Flavour) -> Self {
+        Self {
+            flavour,
+            numbers: BTreeMap::new(),
+            terminal: Terminal::First,
+            assigned: Vec::new(),
+        }
+    }
+
     fn step(&mut self, id: &'static str) -> Option<RunbookStep> {
         let source = LIBRARY.steps.get(id)?;
         let run = match (&source.run_on_windows, self.flavour) {

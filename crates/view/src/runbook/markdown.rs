@@ -2,7 +2,10 @@
 
 use dojo_world::host::Flavour;
 
-use super::{CHANGED_STEP, IAM_POLICY_NOTICE, Runbook, RunbookStep, SIGN_OFF, Values};
+use super::{
+    CHANGED_STEP, IAM_POLICY_NOTICE, RESUME_INTRODUCTION, RESUME_TITLE, Runbook, RunbookStep,
+    SIGN_OFF, Values,
+};
 
 const BLANK_LINE: &str = "______________________________";
 
@@ -63,6 +66,10 @@ impl Runbook {
                 }
             }
         }
+        blocks.extend([format!("## {RESUME_TITLE}"), RESUME_INTRODUCTION.to_owned()]);
+        let assignments = self.resume_block().code_with(values, self.flavour);
+        blocks.extend(assignments.as_deref().map(code));
+        blocks.extend(self.resume_instructions());
         blocks.push("## Sign-off".to_owned());
         blocks.push(lines(
             SIGN_OFF.map(|label| format!("- {label}: {BLANK_LINE}")),
@@ -79,7 +86,7 @@ fn step_blocks(step: &RunbookStep, values: &Values, flavour: Flavour) -> Vec<Str
     blocks.extend(step.text.clone());
     blocks.extend(step.secrets.iter().map(|secret| secret.instruction()));
     for entry in &step.entries {
-        blocks.extend(entry.instruction());
+        blocks.extend(entry.instruction_with(values));
         blocks.extend(entry.code_with(values, flavour).as_deref().map(code));
     }
     blocks.extend(

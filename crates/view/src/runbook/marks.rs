@@ -48,13 +48,9 @@ impl Runbook {
                 [old, new].map(|values| values.get(name).map_or("", |value| value.trim()));
             !old.is_empty() && old != new
         };
-        // The activation runbooks identify a cluster by its only HSM.
-        let has_cluster_id = self.steps().any(|step| step.sets("CLUSTER_ID"));
-        if has_changed(if has_cluster_id {
-            "CLUSTER_ID"
-        } else {
-            "HSM_IP"
-        }) {
+        // Values saved before version 4 identify an activation's cluster by its only HSM.
+        let is_activation = self.steps().any(|step| step.id == "confirm-cluster");
+        if has_changed("CLUSTER_ID") || (is_activation && has_changed("HSM_IP")) {
             return BTreeSet::new();
         }
 

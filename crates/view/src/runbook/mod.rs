@@ -10,12 +10,14 @@ mod markdown;
 mod marks;
 #[doc(hidden)]
 pub mod practice;
+mod resume;
 mod secrets;
 mod variables;
 
 pub use self::{
     entry::{Entry, Terminal},
     marks::{CHANGED_STEP, upgrade_mark},
+    resume::{RESUME_INTRODUCTION, RESUME_TITLE},
     secrets::Secret,
     variables::{Values, Variable},
 };
@@ -31,8 +33,8 @@ pub const NOTICE: &str = "This runbook was tested on HSM Dojo's simulator, not o
 #[doc(hidden)]
 pub const IAM_POLICY_NOTICE: &str = "This IAM policy wasn't tested on AWS. It has the actions in the \
     AWS CloudHSM User Guide's power user policy, plus two that attach a security group to the \
-    instance. It allows them on every resource, so detach it when you finish. If a failed step \
-    tells you to run another command, add that action.";
+    instance. It allows them on every resource, so keep only cloudhsm:DescribeClusters when you \
+    finish. If a failed step needs another action, its advice names it.";
 
 /// The labels of the lines to fill in at the end of a runbook.
 pub const SIGN_OFF: [&str; 4] = ["Cluster ID", "Performed by", "Witnessed by", "Date"];
@@ -185,8 +187,8 @@ impl Runbook {
             }
         };
         format!(
-            "{shell} If you open a new shell, set your values again. Stop at any error, and \
-             whenever a check doesn't print its expected text."
+            "{shell} Stop at any error, and whenever a check doesn't print its expected text. If \
+             you lose your connection, see \"{RESUME_TITLE}\" after the last step."
         )
     }
 }
@@ -200,14 +202,10 @@ impl RunbookStep {
     /// Returns why the step can't be undone, and which steps must have succeeded first.
     pub fn caution(&self) -> Option<String> {
         let reason = self.irreversible.as_ref()?;
-        let numbers: Vec<_> = self.requires.iter().map(usize::to_string).collect();
-        let steps = match &numbers[..] {
-            [] => return Some(reason.clone()),
-            [only] => format!("step {only}"),
-            [first, last] => format!("steps {first} and {last}"),
-            [others @ .., last] => format!("steps {}, and {last}", others.join(", ")),
-        };
-        Some(format!("{reason} Continue only if {steps} succeeded."))
+        Some(match name_steps(&self.requires) {
+            Some(steps) => format!("{reason} Continue only if {steps} succeeded."),
+            None => reason.clone(),
+        })
     }
 
     /// Returns what the reader must see for the step to pass, and what that proves.
@@ -215,4 +213,15 @@ impl RunbookStep {
         let (expected, meaning) = self.expected.as_ref().zip(self.meaning.as_ref())?;
         Some(format!("The output shows `{expected}`. {meaning}"))
     }
+}
+
+/// Lists steps by number, as in "steps 2, 4, and 5".
+fn name_steps(numbers: &[usize]) -> Option<String> {
+    let numbers: Vec<_> = numbers.iter().map(usize::to_string).collect();
+    Some(match &numbers[..] {
+        [] => return None,
+        [only] => format!("step {only}"),
+        [first, last] => format!("steps {first} and {last}"),
+        [others @ .., last] => format!("steps {}, and {last}", others.join(", ")),
+    })
 }

@@ -3,10 +3,15 @@
 use std::collections::BTreeMap;
 
 use dojo_base::text::escape_bidi;
+use dojo_cluster::hsm::LABEL_MAX;
 use dojo_world::host::Flavour;
 use serde::Deserialize;
 
 const VALUE_LENGTH_MAX: usize = 500;
+const USERNAME_LENGTH_MAX: usize = 31;
+
+/// The users that a new cluster has, and the ones that AWS KMS and the build runbook need.
+const TAKEN_USERNAMES: [&str; 4] = ["admin", "app_user", "kmsuser", "restore_test"];
 
 /// What a reader has filled in, by variable name.
 pub type Values = BTreeMap<String, String>;
@@ -15,7 +20,7 @@ pub type Values = BTreeMap<String, String>;
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Variable {
-    /// The shell variable's name, such as `HSM_IP`.
+    /// The shell variable's name, such as `CLUSTER_ID`.
     pub name: String,
     /// What to set the variable to.
     pub description: String,
@@ -24,6 +29,12 @@ pub struct Variable {
     is_exported: bool,
     /// Set for a value that goes straight into the commands, where it's written `${NAME:-default}`.
     default: Option<String>,
+    /// Whether it's a key's label, which may be any text. Other values with a default are usernames.
+    #[serde(default)]
+    is_label: bool,
+    /// Whether it names a user that the runbook creates.
+    #[serde(default)]
+    is_new_user: bool,
 }
 
 impl Variable {
@@ -55,7 +66,13 @@ impl Variable {
             );
         }
 
-        if self.default.is_some() && !is_plain_word(value) {
+        if self.is_new_user {
+            check_new_username(value)?;
+        }
+        if self.is_label && value.len() > LABEL_MAX {
+            return Err(format!("A key's label has at most {LABEL_MAX} bytes."));
+        }
+        if self.default.is_some() && !self.is_label && !is_plain_word(value) {
             return Err(
                 "Use only letters, digits, and underscores, with periods or hyphens between them."
                     .into(),
@@ -69,7 +86,7 @@ impl Variable {
                     .strip_prefix("~/")
                     .or_else(|| value.strip_prefix("$HOME/"))
                     .map_or(("", value), |rest| ("~/", rest));
-                Ok(self.for_bash(&format!("{home}'{}'", rest.replace('\'', r"'\''"))))
+                Ok(self.for_bash(&format!("{home}{}", quote(rest))))
             }
             // Command Prompt parses a line again after it expands a variable, so quoting can't help.
             Flavour::Windows
@@ -91,17 +108,26 @@ impl Variable {
         self.default.as_deref()
     }
 
-    /// Replaces this variable in `command` with the reader's value, or else with its default.
+    /// Returns what the reader has filled in for this variable, unless it's blank.
+    pub(super) fn value_in<'a>(&self, values: &'a Values) -> Option<&'a str> {
+        let value = values.get(&self.name)?.trim();
+        (!value.is_empty()).then_some(value)
+    }
+
+    /// Replaces this variable in `command` with the reader's value, or with its default if they
+    /// have none. A value that can't be used becomes a placeholder, because the default could name
+    /// someone else's user or key.
     pub(super) fn insert_into(&self, command: &str, values: &Values, flavour: Flavour) -> String {
         let Some(default) = self.default_value() else {
             return command.to_owned();
         };
-        let value = values
-            .get(&self.name)
-            .map(|value| value.trim())
-            .filter(|value| !value.is_empty() && self.assign(value, flavour).is_ok());
-        let pattern = format!("${{{}:-{default}}}", self.name);
-        command.replace(&pattern, value.unwrap_or(default))
+        let text = match self.value_in(values) {
+            None => default.to_owned(),
+            Some(value) if self.assign(value, flavour).is_err() => format!("<{}>", self.name),
+            Some(value) if is_plain_word(value) => value.to_owned(),
+            Some(label) => quote(label),
+        };
+        command.replace(&format!("${{{}:-{default}}}", self.name), &text)
     }
 
     fn for_bash(&self, word: &str) -> String {
@@ -124,6 +150,27 @@ impl Variable {
             words.next() == Some(&self.name)
         })
     }
+}
+
+fn check_new_username(name: &str) -> Result<(), String> {
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    if name.len() > USERNAME_LENGTH_MAX || !name.chars().all(is_allowed) {
+        return Err(format!(
+            "Use up to {USERNAME_LENGTH_MAX} letters, digits, and underscores."
+        ));
+    }
+    if TAKEN_USERNAMES
+        .iter()
+        .any(|it| it.eq_ignore_ascii_case(name))
+    {
+        return Err("Another user has that name. Choose a different one.".into());
+    }
+    Ok(())
+}
+
+/// Quotes `text` for Bash or CloudHSM CLI, which have the same rules.
+fn quote(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 /// Returns `true` if neither a shell nor an HSM tool could take `text` for anything but a name.

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use dojo_e2e::real_programs;
 use hsm_dojo::{
     host::Flavour,
-    runbook::{Entry, Runbook, Terminal},
+    runbook::{Entry, Runbook, RunbookStep, Terminal},
 };
 
 use crate::support::{
@@ -15,33 +15,49 @@ use crate::support::{
     runbook::{Reader, Terminals},
 };
 
-/// The steps that need SSH, `scp`, root's files, a download, or an HSM port.
-const SIMULATED_ONLY: [&str; 6] = [
+/// The steps that need SSH, root's files, a download, or an HSM port.
+const SIMULATED_ONLY: [&str; 4] = [
     "connect",
-    "copy-ca",
-    "test-ca-copy",
     "install-cli",
     "test-network",
     "check-private-keys",
 ];
 
-/// The only Region with a client instance whose security groups can be changed.
+/// The reader loses their shell before these steps. The second is inside CloudHSM CLI.
+const RECONNECTIONS: [&str; 4] = [
+    "sign-csr",
+    "create-deputy",
+    "configure-for-production",
+    "protect-backup",
+];
+
+/// The only Region with a client instance.
 const INSTANCE_REGION: &str = "us-west-2";
 
 /// Matches the prompts of Bash, CloudHSM CLI, and OpenSSL.
 const PROMPT: &str = r"READY>|aws-cloudhsm > |password:|(?i:pass phrase[^:\n]*:)";
 
 /// Starts Bash with the installed tools first on its `PATH`. Like the real `sudo`, the function
-/// drops the Region.
+/// drops the Region. One directory stands in for both machines, so `scp` is `cp`.
 const START: &str = r#"stty -echo
 export HOME=$PWD PATH=$PWD/bin:$PATH TERM=dumb AWS_EC2_METADATA_DISABLED=true
 test "$(command -v aws)" = "$PWD/bin/aws" || exit
 unset HSM_DOJO_SEED
 sudo() { env -u AWS_REGION "$@"; }
-export -f sudo
+scp() { shift 2; cp "${@#ec2-user@*:}"; }
+export -f sudo scp
 PS1='READY>' PS2='READY>' exec bash --norc --noediting -iu"#;
 
 struct Bash(PtyTerminal);
+
+impl Bash {
+    fn start(native: &Rc<NativeEnv>) -> Self {
+        let mut terminal =
+            PtyTerminal::in_directory(Rc::clone(native), "/usr/bin/env", &["bash", "-c", START]);
+        terminal.session.exp_regex(PROMPT).unwrap();
+        Self(terminal)
+    }
+}
 
 impl Terminals for Bash {
     fn enter(&mut self, line: &str) -> String {
@@ -54,21 +70,38 @@ impl Terminals for Bash {
     }
 
     fn switch(&mut self, terminal: Terminal) {
-        assert_eq!(terminal, Terminal::First);
+        assert!([Terminal::First, Terminal::Local].contains(&terminal));
+    }
+}
+
+/// Replaces the reader's shell, and does only what the runbook says to do before `step`.
+fn reconnect(
+    reader: &mut Reader<Bash>,
+    runbook: &Runbook,
+    step: &RunbookStep,
+    native: &Rc<NativeEnv>,
+) {
+    reader.terminals = Bash::start(native);
+    let markdown = runbook.to_markdown_with(&reader.values, &|_| false);
+    let (_, section) = markdown.split_once("## Resume in a new shell").unwrap();
+    reader.type_lines(section.split("\n```\n").nth(1).unwrap());
+    for earlier in runbook.steps_to_repeat(step) {
+        reader.perform(earlier).unwrap();
     }
 }
 
 fn follow(id: &str, region: &str, mode: &str, native: &Rc<NativeEnv>) {
-    let mut terminal =
-        PtyTerminal::in_directory(Rc::clone(native), "/usr/bin/env", &["bash", "-c", START]);
-    terminal.session.exp_regex(PROMPT).unwrap();
-    let mut reader = Reader::new(Bash(terminal), Flavour::Linux);
+    let mut reader = Reader::new(Bash::start(native), Flavour::Linux);
     reader.values.insert("AWS_REGION".into(), region.into());
     reader.values.insert("MODE".into(), mode.into());
 
     let runbook = Runbook::find(id).unwrap();
     for step in runbook.steps() {
-        let needs_instance = step.id.ends_with("-group") && region != INSTANCE_REGION;
+        if RECONNECTIONS.contains(&step.id.as_str()) {
+            reconnect(&mut reader, &runbook, step, native);
+        }
+        let needs_instance = (step.id.ends_with("-group") || step.id == "check-subnets")
+            && region != INSTANCE_REGION;
         let mut step = step.clone();
         if SIMULATED_ONLY.contains(&step.id.as_str()) || needs_instance {
             step.entries
@@ -90,9 +123,11 @@ fn follow(id: &str, region: &str, mode: &str, native: &Rc<NativeEnv>) {
     if let Some(policy) = runbook.iam_policy() {
         markdown = markdown.replace(&format!("{policy}\n```"), "");
     }
+    let resume_block = runbook.resume_block();
     let typed = runbook
         .steps()
         .flat_map(|step| &step.entries)
+        .chain([&resume_block])
         .filter_map(|entry| entry.code_with(&reader.values, Flavour::Linux));
     assert!(typed.eq(markdown.split("\n```\n").skip(1).step_by(2)));
 }

@@ -2,9 +2,9 @@
 
 use yew::prelude::*;
 
-use super::{Sheet, step::element_id};
+use super::{Sheet, resume, step::element_id};
 use crate::{
-    runbook::{RunbookPart, RunbookStep},
+    runbook::{RESUME_TITLE, RunbookPart, RunbookStep},
     web::browser,
 };
 
@@ -15,6 +15,7 @@ pub(super) fn render(sheet: &Sheet) -> Html {
             <h2>{ "Contents" }</h2>
             <p class="help">{ progress(runbook.steps(), sheet) }{ " steps checked" }</p>
             { for runbook.parts.iter().map(|part| part_list(part, sheet)) }
+            <button type="button" onclick={go_to(resume::ELEMENT_ID.to_owned())}>{ RESUME_TITLE }</button>
         </nav>
     }
 }
@@ -41,16 +42,18 @@ fn part_list(part: &RunbookPart, sheet: &Sheet) -> Html {
     }
 }
 
-/// Renders a button instead of a link, because the URL's fragment selects the page.
-fn item(step: &RunbookStep, sheet: &Sheet) -> Html {
-    let id = element_id(step);
-    let onclick = move |_| {
+/// Handles a button that stands in for a link, because the URL's fragment selects the page.
+fn go_to(id: String) -> Callback<MouseEvent> {
+    Callback::from(move |_| {
         browser::focus(&id);
         browser::scroll_into_view(&id);
-    };
+    })
+}
+
+fn item(step: &RunbookStep, sheet: &Sheet) -> Html {
     html! {
         <li>
-            <button type="button" {onclick}>
+            <button type="button" onclick={go_to(element_id(step))}>
                 { format!("{}. {}", step.number, step.title) }
                 if sheet.needs_another_look(step) {
                     { " (needs another look)" }

@@ -3,6 +3,7 @@
 mod conflict;
 mod contents;
 mod draft;
+pub(crate) mod resume;
 mod sheet;
 pub(crate) mod step;
 
@@ -15,7 +16,7 @@ use self::{draft::Draft, sheet::Sheet};
 use super::not_found;
 use crate::{
     course::Exercise,
-    runbook::{Entry, IAM_POLICY_NOTICE, Runbook, SIGN_OFF},
+    runbook::{IAM_POLICY_NOTICE, RESUME_TITLE, Runbook, SIGN_OFF},
     web::{
         addresses, browser,
         elements::{button, group, link_button, marked_up, page, page_header},
@@ -74,9 +75,9 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
                         <p>{ IAM_POLICY_NOTICE }</p>
                         <CopyableCode {code} />
                     }
-                    { all_values(&sheet) }
                 </section>
                 <>{ for runbook.parts.iter().map(|part| step::part_section(part, &sheet)) }</>
+                { resume_section(&sheet) }
                 <section>
                     <h2>{ "Sign-off" }</h2>
                     <div class="sign-off">{ for sign_off }</div>
@@ -164,17 +165,15 @@ fn clear_dialog(sheet: &Sheet) -> Html {
     }
 }
 
-/// Renders one block that sets every value that's filled in, for resuming in a new shell.
-fn all_values(sheet: &Sheet) -> Option<Html> {
-    let mut variables = sheet.runbook.variables();
-    variables.retain(|variable| !sheet.value(variable).trim().is_empty());
-    let code = sheet.code(&Entry::Variables(variables))?;
-    Some(html! {
-        <details class="no-print">
-            <summary>{ "Set your values in a new shell" }</summary>
-            <CopyableCode {code} />
-        </details>
-    })
+fn resume_section(sheet: &Sheet) -> Html {
+    let code = sheet.code(&sheet.runbook.resume_block());
+    let block = code.map(|code| html! { <CopyableCode {code} /> });
+    html! {
+        <section id={resume::ELEMENT_ID} class="runbook-resume" tabindex="-1">
+            <h2>{ RESUME_TITLE }</h2>
+            { resume::instructions(&sheet.runbook, block) }
+        </section>
+    }
 }
 
 fn related_runbooks(id: &str) -> Option<Html> {

@@ -255,9 +255,9 @@ impl<T: Terminals> Reader<T> {
         if self.values.contains_key(name) {
             return;
         }
-        // Use the zones in the opposite order from the lessons.
-        let subnet = |number: &str, field: &str| {
-            let query = format!("Subnets[?!MapPublicIpOnLaunch] | [-{number}].{field}");
+        // Use the subnets in the opposite order from the lessons.
+        let subnet = |number: &str| {
+            let query = format!("Subnets[?!MapPublicIpOnLaunch] | [-{number}].SubnetId");
             if self.values.contains_key("COPY_ID") {
                 ("ec2 describe-subnets --region $OTHER_REGION", query)
             } else {
@@ -265,11 +265,9 @@ impl<T: Terminals> Reader<T> {
             }
         };
         let (command, query) = match name.rsplit_once('_').unwrap() {
-            ("SUBNET", number) => subnet(number, "SubnetId"),
-            ("ZONE", number) => subnet(number, "AvailabilityZone"),
+            ("SUBNET", number) => subnet(number),
             ("ACCOUNT", "ID") => ("sts get-caller-identity", "Account".into()),
             ("CLUSTER", "ID") => (CLUSTERS, "Clusters[0].ClusterId".into()),
-            ("CLUSTER", "GROUP") => (CLUSTERS, "Clusters[0].SecurityGroup".into()),
             ("COPY", "ID") => (
                 "cloudhsmv2 describe-backups --sort-ascending --region $OTHER_REGION",
                 "Backups[-1].BackupId".into(),
@@ -280,18 +278,23 @@ impl<T: Terminals> Reader<T> {
             ),
             ("HSM", "IP") => (CLUSTERS, "Clusters[0].Hsms[0].EniIp".into()),
             ("TEST_CLUSTER", "ID") => (CLUSTERS, "Clusters[-1].ClusterId".into()),
-            ("TEST_CLUSTER", "GROUP") => (CLUSTERS, "Clusters[-1].SecurityGroup".into()),
             ("BACKUP", "ID") => (
                 "cloudhsmv2 describe-backups --sort-ascending --filters clusterIds=$CLUSTER_ID",
                 "Backups[-1].BackupId".into(),
             ),
-            ("FINAL_BACKUP" | "TEST_BACKUP", "ID") => (
+            ("TEST_BACKUP", "ID") => (
                 "cloudhsmv2 describe-backups --sort-ascending",
                 "Backups[-1].BackupId".into(),
             ),
             _ => panic!("no value for {name}"),
         };
-        let line = format!("aws {command} --output text --query '{query}' 2>/dev/null");
+        let line = match self.flavour {
+            Flavour::Linux => format!("aws {command} --output text --query '{query}' 2>/dev/null"),
+            Flavour::Windows => format!(
+                "aws {command} --region {} --output text --query \"{query}\"",
+                self.values["AWS_REGION"]
+            ),
+        };
         let output = self.terminals.enter(&line);
         let value = output.split_whitespace().next().unwrap();
         self.values.insert(name.into(), value.into());

@@ -81,7 +81,7 @@ fn unjudged(step: &RunbookStep, optional: bool) -> Step {
         title: step.title.clone(),
         optional,
         stays_open: false,
-        since: None,
+        since: library::since(&step.id),
         irreversible: step.irreversible.clone(),
         text: Document::default(),
         explanation: None,
@@ -105,6 +105,12 @@ pub fn note(step: &RunbookStep) -> Option<&'static str> {
     let note = library::practice_labs().notes.get(&step.id);
     note.map(String::as_str)
         .or_else(|| step.entries.is_empty().then_some(NOT_SIMULATED))
+}
+
+/// Returns the runbook's resume block, with the values that the lab has so far.
+pub fn resume_code(runbook: &Runbook, lab: &Lab) -> Option<String> {
+    let values = values::current(runbook, lab.world());
+    runbook.resume_block().code_with(&values, runbook.flavour)
 }
 
 /// One person's part in a step.
@@ -165,7 +171,13 @@ fn turn(runbook: &Runbook, step: &RunbookStep, lab: &Lab, values: &Values) -> Tu
     let mut entries = Vec::new();
     let mut prompts = Vec::new();
     let mut terminal = None;
-    for original in &step.entries {
+    // The step that now sets a variable may be one that an older lab skipped or had already passed.
+    let originals = if began_with_older_steps(lab) {
+        &library::standalone_entries(step, runbook.flavour)
+    } else {
+        &step.entries
+    };
+    for original in originals {
         if let Entry::Switch(named) = original {
             terminal = Some(*named);
         }
@@ -178,7 +190,7 @@ fn turn(runbook: &Runbook, step: &RunbookStep, lab: &Lab, values: &Values) -> Tu
         let instruction = match entry {
             Entry::Variables(_) if code.is_none() => continue,
             Entry::Variables(_) => Some("Set the values, which are filled in for this lab:".into()),
-            _ => entry.instruction(),
+            _ => entry.instruction_with(values),
         };
         entries.push(entry.clone());
         prompts.push(Prompt {
@@ -194,6 +206,15 @@ fn turn(runbook: &Runbook, step: &RunbookStep, lab: &Lab, values: &Values) -> Tu
         secrets: secrets::used_in(&entries),
         prompts,
     }
+}
+
+fn began_with_older_steps(lab: &Lab) -> bool {
+    (lab.lesson().zip(lab.progress())).is_some_and(|(lesson, progress)| {
+        lesson
+            .steps
+            .iter()
+            .any(|step| progress.predates(step.since))
+    })
 }
 
 /// Iterates over the names and passwords of the crypto users that the lab starts with.

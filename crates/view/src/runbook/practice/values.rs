@@ -26,16 +26,26 @@ pub(super) fn current(runbook: &Runbook, world: &World) -> Values {
     let test = newest(|it| it.is_restored() && it.placement.region == REGION);
     let standby = newest(|it| it.placement.region != REGION);
     let cluster_id = |record: Option<&ClusterRecord>| record.map(|it| it.cluster.id().to_owned());
-    let group = |record: Option<&ClusterRecord>| record.map(|it| it.security_group.clone());
 
-    let production_id = cluster_id(production);
+    // The steps after a deletion still name the deleted cluster, whose ID remains in its backups.
+    let mut backed_up = (account.backups.iter())
+        .filter(|it| it.region == REGION)
+        .map(|it| it.cluster_id().to_owned());
+    let production_id = cluster_id(production).or_else(|| backed_up.next());
+    let test_id =
+        cluster_id(test).or_else(|| backed_up.rfind(|id| Some(id) != production_id.as_ref()));
     let is_production = |backup: &Backup| Some(backup.cluster_id()) == production_id.as_deref();
-    let backup = newest_backup(&account, |it| {
-        it.region == REGION && is_production(it) && it.is_ready()
-    });
+    let hsms = production.map_or(&[][..], |it| it.cluster.nodes());
+    let is_usable = |it: &Backup| it.region == REGION && is_production(it) && it.is_ready();
+    // Deleting the HSMs takes backups, which the runbook has to tell from an earlier one.
+    let backup = if hsms.is_empty() {
+        let oldest = account.backups.iter().find(|it| is_usable(it));
+        oldest.map(|it| it.id.clone())
+    } else {
+        newest_backup(&account, is_usable)
+    };
     let test_backup = newest_backup(&account, |it| it.region == REGION && !is_production(it));
     let copy = newest_backup(&account, |it| it.region != REGION);
-    let hsms = production.map_or(&[][..], |it| it.cluster.nodes());
 
     let found = [
         ("ACCOUNT_ID", Some(ACCOUNT.to_owned())),
@@ -43,14 +53,11 @@ pub(super) fn current(runbook: &Runbook, world: &World) -> Values {
         ("INSTANCE_ID", Some(INSTANCE.to_owned())),
         ("CLIENT_IP", Some(account.instance_address.clone())),
         ("PRIVATE_IP", Some(account.instance_address.clone())),
-        ("CLUSTER_ID", cluster_id(production)),
-        ("CLUSTER_GROUP", group(production)),
+        ("CLUSTER_ID", production_id),
         ("HSM_IP", hsms.first().map(|hsm| hsm.eni_ip.clone())),
-        ("TEST_CLUSTER_ID", cluster_id(test)),
-        ("TEST_CLUSTER_GROUP", group(test)),
+        ("TEST_CLUSTER_ID", test_id),
         ("STANDBY_ID", cluster_id(standby)),
-        ("BACKUP_ID", backup.clone()),
-        ("FINAL_BACKUP_ID", backup),
+        ("BACKUP_ID", backup),
         ("TEST_BACKUP_ID", test_backup),
         ("COPY_ID", copy),
     ];
@@ -63,7 +70,6 @@ pub(super) fn current(runbook: &Runbook, world: &World) -> Values {
         .filter(|it| !it.is_public() && (it.placement.region != REGION) == is_standby);
     for (subnet, number) in subnets.zip(1..) {
         values.insert(format!("SUBNET_{number}"), subnet.id.clone());
-        values.insert(format!("ZONE_{number}"), subnet.zone.clone());
     }
     values
 }

@@ -1,7 +1,7 @@
 //! The mistakes that the runbooks' checks exist to catch. Every step that has a pass condition needs
 //! at least one, in each runbook that includes it.
 
-use self::Mistake::{Before, HsmDown, Hurry, Skip, Typo};
+use self::Mistake::{Before, HsmDown, Hurry, Lists, Skip, Typo};
 
 #[derive(Clone, Copy, Debug)]
 pub enum Mistake {
@@ -15,7 +15,11 @@ pub enum Mistake {
     Before(&'static str),
     /// An HSM stops responding before the step.
     HsmDown,
+    /// The tools are configured with this address before the step.
+    Lists(&'static str),
 }
+
+const SAME_ZONE: Mistake = Typo("- $used ", "");
 
 /// Each entry is `(the check that must fail, the step that goes wrong, what goes wrong)`.
 pub const MISTAKES: &[(&str, &str, Mistake)] = &[
@@ -103,42 +107,11 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         Before(
             "aws cloudhsmv2 delete-hsm --cluster-id $CLUSTER_ID --hsm-id $(aws cloudhsmv2 \
              describe-clusters --output text --query Clusters[0].Hsms[0].HsmId); sleep 900; aws \
-             cloudhsmv2 create-hsm --cluster-id $CLUSTER_ID --availability-zone $ZONE_1; sleep \
+             cloudhsmv2 create-hsm --cluster-id $CLUSTER_ID --availability-zone $zone; sleep \
              900",
         ),
     ),
     ("wait-for-initialization", "initialize", Skip),
-    ("test-ca-copy", "copy-ca", Typo("{key,crt}", "crt")),
-    (
-        "test-ca-copy",
-        "copy-ca",
-        Before(
-            "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -aes256 -pass \
-             pass:Own-Passphrase -out customerCA.key",
-        ),
-    ),
-    (
-        "test-ca-copy",
-        "copy-ca",
-        Before(
-            "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj \
-             /CN=Other -days 3652 -keyout customerCA.key -out customerCA.crt",
-        ),
-    ),
-    (
-        "test-ca-copy",
-        "test-ca-copy",
-        Typo("Own-Passphrase", "Own-Passphrose"),
-    ),
-    (
-        "check-ca-key",
-        "check-ca-key",
-        Before(
-            "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10\nopenssl genpkey -algorithm EC \
-             -pkeyopt ec_paramgen_curve:P-256 -aes256 -pass pass:Own-Passphrase -out \
-             customerCA.key",
-        ),
-    ),
     ("install-cli", "install-cli", Typo("wget ", "echo ")),
     ("test-network", "attach-group", Skip),
     ("start-cli", "install-trust-anchor", Skip),
@@ -159,11 +132,6 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         "test-deputy",
         "create-deputy",
         Typo("--role admin", "--role crypto-user"),
-    ),
-    (
-        "check-cmu-configuration",
-        "check-cmu-configuration",
-        Typo("10.0.1.12", "10.0.1.1"),
     ),
     ("start-cmu", "start-cmu", HsmDown),
     (
@@ -190,18 +158,10 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         "create-officer",
         Typo("Nanzenji4", "Nanzenji5"),
     ),
-    (
-        "wait-for-second-hsm",
-        "create-second-hsm",
-        Typo("\"$ZONE_2\"", "\"$ZONE_1\""),
-    ),
+    ("wait-for-second-hsm", "create-second-hsm", SAME_ZONE),
     ("create-test-key", "create-test-key", HsmDown),
     ("wait-for-third-hsm", "create-third-hsm", Skip),
-    (
-        "wait-for-third-hsm",
-        "create-third-hsm",
-        Typo("\"$ZONE_3\"", "\"$ZONE_1\""),
-    ),
+    ("wait-for-third-hsm", "create-third-hsm", SAME_ZONE),
     (
         "check-client",
         "configure-every-hsm",
@@ -255,7 +215,7 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         "check-rules",
         "check-rules",
         Before(
-            "aws ec2 authorize-security-group-ingress --group-id $CLUSTER_GROUP --protocol tcp \
+            "aws ec2 authorize-security-group-ingress --group-id $group --protocol tcp \
              --port 2223-2225 --output text --cidr 0.0.0.0/0",
         ),
     ),
@@ -263,7 +223,7 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         "check-rules",
         "check-rules",
         Before(
-            "aws ec2 authorize-security-group-ingress --group-id $CLUSTER_GROUP --protocol tcp \
+            "aws ec2 authorize-security-group-ingress --group-id $group --protocol tcp \
              --port 2223-2225 --output text --source-group sg-1a7d3e58",
         ),
     ),
@@ -276,11 +236,6 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         "check-installed-certificates",
         "sign-csr",
         Typo("3652", "400"),
-    ),
-    (
-        "check-private-keys",
-        "delete-ca-key",
-        Typo("rm customerCA.key", "sudo mv customerCA.key /root/notes"),
     ),
     (
         "check-private-keys",
@@ -452,11 +407,6 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         Before("unset BACKUP_ID"),
     ),
     ("wait-for-final-backup", "wait-for-empty-cluster", Hurry),
-    (
-        "check-final-backup",
-        "protect-backup",
-        Typo("$FINAL_BACKUP_ID", "$BACKUP_ID"),
-    ),
     ("wait-for-deletion", "delete-cluster", Skip),
     (
         "test-baseline",
@@ -552,12 +502,12 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
     (
         "add-first-standby-hsm",
         "add-first-standby-hsm",
-        Typo("$ZONE_1", "us-west-2a"),
+        Typo("$zone", "us-west-2a"),
     ),
     (
         "add-second-standby-hsm",
         "add-second-standby-hsm",
-        Typo("$ZONE_2", "$ZONE_1"),
+        SAME_ZONE,
     ),
     ("add-standby", "allow-standby-client", Skip),
     (
@@ -606,11 +556,7 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         "test-failover",
         Typo("Daitokuji2", "Daitokuji3"),
     ),
-    (
-        "add-third-standby-hsm",
-        "add-third-standby-hsm",
-        Typo("$ZONE_3", "$ZONE_1"),
-    ),
+    ("add-third-standby-hsm", "add-third-standby-hsm", SAME_ZONE),
     (
         "record-hsms",
         "record-hsms",
@@ -628,4 +574,55 @@ pub const MISTAKES: &[(&str, &str, Mistake)] = &[
         "resume-hsms",
         Typo("--ip-address \"$address\"", ""),
     ),
+    (
+        "check-instance",
+        "check-instance",
+        Before("sudo mkdir -p /opt/cloudhsm/etc; sudo touch /opt/cloudhsm/etc/customerCA.crt"),
+    ),
+    (
+        "check-subnets",
+        "check-subnets",
+        Typo(".VpcId\")", ".SubnetId\")"),
+    ),
+    (
+        "confirm-cluster",
+        "confirm-cluster",
+        Typo("CLUSTER_ID=", "OTHER_ID="),
+    ),
+    (
+        "check-unshared-client",
+        "check-unshared-client",
+        Lists("10.0.1.120"),
+    ),
+    (
+        "check-cmu-configuration",
+        "check-cmu-configuration",
+        Lists("10.0.1.120"),
+    ),
+    (
+        "check-unshared-client",
+        "check-unshared-client",
+        Before("CLUSTER_ID=cluster-abcdefghijk\nset CLUSTER_ID=cluster-abcdefghijk"),
+    ),
+    ("wait-for-activation", "activate", Skip),
+    ("wait-for-activation", "change-password", Skip),
+    (
+        "check-private-keys",
+        "check-private-keys",
+        Before(
+            "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out notes; sudo mv \
+             notes /root",
+        ),
+    ),
+    (
+        "check-final-backup",
+        "protect-backup",
+        Typo("$backup", "$BACKUP_ID"),
+    ),
+    (
+        "wait-for-final-backup",
+        "wait-for-final-backup",
+        Before("BACKUP_ID='<backup ID that you recorded>'"),
+    ),
+    ("take-inventory", "list-own-keys", HsmDown),
 ];

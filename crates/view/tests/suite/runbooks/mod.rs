@@ -1,14 +1,19 @@
 //! Follows each runbook in the simulated shell, both correctly and with one thing wrong.
 
+mod learner;
 mod marks;
 mod mistakes;
 mod practice;
 mod released;
+mod resuming;
 mod simulation;
 mod text;
 
 use dojo_cluster::cloud::Fault;
-use dojo_lab::lab::{Driver, Effect, FIRST_TERMINAL, Lab, TerminalId};
+use dojo_lab::{
+    course::{Change, WorldChange},
+    lab::{Driver, Effect, FIRST_TERMINAL, Lab, TerminalId, staging},
+};
 use dojo_view::runbook::{self, Runbook, RunbookStep};
 use dojo_world::review::{self, Review, ReviewCheck, ReviewStatus};
 
@@ -25,16 +30,21 @@ struct LabTerminals {
     local: Option<TerminalId>,
 }
 
+/// Sets a fault on the last HSM of the first cluster.
+fn set_fault(lab: &mut Lab, fault: Fault) {
+    let mut world = lab.world().clone();
+    let production = match world.cluster.account_mut() {
+        Some(account) => &mut account.clusters[0].cluster,
+        None => world.cluster.current_mut(),
+    };
+    let address = production.nodes().last().unwrap().eni_ip.clone();
+    assert!(production.set_fault(&address, fault));
+    lab.set_world(world);
+}
+
 impl LabTerminals {
     fn take_down_hsm(&mut self) {
-        let mut world = self.lab.world().clone();
-        let production = match world.cluster.account_mut() {
-            Some(account) => &mut account.clusters[0].cluster,
-            None => world.cluster.current_mut(),
-        };
-        let address = production.nodes().last().unwrap().eni_ip.clone();
-        assert!(production.set_fault(&address, Fault::Unreachable));
-        self.lab.set_world(world);
+        set_fault(&mut self.lab, Fault::Unreachable);
     }
 }
 
@@ -61,6 +71,19 @@ impl Terminals for LabTerminals {
     }
 }
 
+fn stage(lab: &mut Lab, action: WorldChange) {
+    let change = Change {
+        after: None,
+        until: None,
+        server: None,
+        since: None,
+        action,
+    };
+    let mut world = lab.world().clone();
+    staging::apply(&change, &mut world).unwrap();
+    lab.set_world(world);
+}
+
 /// Returns a reader who has the runbook's prerequisites and is on their local computer.
 fn new_reader(runbook: &Runbook) -> Reader<LabTerminals> {
     let is_build = runbook.id == BUILD;
@@ -75,9 +98,6 @@ fn new_reader(runbook: &Runbook) -> Reader<LabTerminals> {
     };
     let mut reader = Reader::new(terminals, runbook.flavour);
     reader.values.extend(values);
-    if runbook.id.starts_with("activate") {
-        reader.values.insert("HSM_IP".into(), "10.0.1.12".into());
-    }
     reader
 }
 
@@ -102,6 +122,10 @@ fn perform_with(
         }
         Mistake::Typo(from, to) => reader.typo = Some((from, to)),
         Mistake::Before(lines) => _ = reader.type_lines(lines),
+        Mistake::Lists(address) => {
+            let action = WorldChange::SetConfiguredHsms(vec![address.into()]);
+            stage(&mut reader.terminals.lab, action);
+        }
         Mistake::HsmDown => reader.terminals.take_down_hsm(),
     }
     let mut result = Ok(String::new());

@@ -1,167 +1,14 @@
-//! Follows each runbook in its practice lab, using only what the page shows, and checks that each
-//! block is safe to paste.
-
-use std::rc::Rc;
+//! Follows each runbook in its practice lab, and checks that each block is safe to paste.
 
 use dojo_lab::{
-    course::{self, Exercise, StepState, practice::id},
-    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, PromptKind, SavedLab, Start, TerminalId},
+    course::{Exercise, StepState, practice::id},
+    lab::Input,
 };
-use dojo_view::runbook::{
-    Entry, Runbook, RunbookStep, Terminal,
-    practice::{self, Prompt},
-};
-use dojo_world::{host::MachineId, review::Review};
+use dojo_view::runbook::{Runbook, practice};
+use dojo_world::review::Review;
 
-use super::{BUILD, all_runbooks};
-use crate::support::{assert_contains, paste::Place};
-
-/// January 2027, which is later than the presets' own start.
-const TODAY: u64 = 1_799_000_000;
-
-pub(super) struct Learner {
-    runbook: Runbook,
-    pub lab: Lab,
-    pub terminal: TerminalId,
-    /// What the learner types instead of a sample password or a placeholder.
-    own_passwords: Vec<(&'static str, &'static str)>,
-}
-
-impl Learner {
-    pub fn new(runbook: &str) -> Self {
-        let exercise = Exercise::find_practice(&id(runbook)).unwrap();
-        let template = course::built_in(exercise.entry.id).unwrap();
-        let lesson = practice::lesson(exercise, template).unwrap();
-        let start = Start::lesson(exercise, 7).unwrap().with_real_date(TODAY);
-        Self {
-            runbook: Runbook::find(runbook).unwrap(),
-            lab: Lab::new(start, Some(Rc::new(lesson))),
-            terminal: FIRST_TERMINAL,
-            own_passwords: Vec::new(),
-        }
-    }
-
-    pub fn step(&self) -> Option<RunbookStep> {
-        let id = &self.lab.current_step()?.id;
-        self.runbook.steps().find(|step| step.id == *id).cloned()
-    }
-
-    /// The page updates after every command, so this is called again each time.
-    fn prompts(&self, step: &RunbookStep) -> Vec<Prompt> {
-        let turns = practice::turns(&self.runbook, step, &self.lab);
-        turns.into_iter().flat_map(|turn| turn.prompts).collect()
-    }
-
-    fn apply(&mut self, input: Input) {
-        self.lab.apply(self.lab.world().clock, self.terminal, input);
-    }
-
-    fn type_lines(&mut self, text: &str) -> String {
-        let text = (self.own_passwords.iter()).fold(text.to_owned(), |text, (shown, own)| {
-            text.replace(shown, own)
-        });
-        let mut output = String::new();
-        for line in text.lines() {
-            for effect in Driver::line(&self.lab, self.terminal, line).finish(&mut self.lab) {
-                match effect {
-                    Effect::Print(text) => output += &text.plain(),
-                    Effect::Prompt(prompt) => output += &prompt.text,
-                    Effect::NotSimulated(notice) => panic!("{line}: {notice}"),
-                    _ => {}
-                }
-            }
-        }
-        output.split_whitespace().collect::<Vec<_>>().join(" ")
-    }
-
-    /// Like [`Self::type_lines`], and checks that the block is safe to paste.
-    fn paste(&mut self, code: &str) -> String {
-        let start = Place::of(&self.lab, self.terminal);
-        let mut output = Vec::new();
-        for line in code.lines() {
-            let problem = Place::of(&self.lab, self.terminal).problem_with(line, start);
-            assert_eq!(problem, None, "{}", self.runbook.id);
-            output.push(self.type_lines(line));
-        }
-        output.join(" ")
-    }
-
-    fn switch(&mut self, terminal: Terminal) {
-        if terminal == Terminal::First {
-            self.terminal = FIRST_TERMINAL;
-            return;
-        }
-        let machine = match terminal {
-            Terminal::Local => MachineId::Laptop,
-            _ => MachineId::Instance,
-        };
-        let open = (self.lab.terminals().skip(1)).find(|id| self.lab.machine_of(*id) == machine);
-        self.terminal = open.unwrap_or_else(|| self.lab.open_shell());
-        if open.is_none() && machine == MachineId::Instance {
-            self.apply(Input::Connect);
-        }
-        assert_eq!(self.lab.machine_of(self.terminal), machine);
-    }
-
-    pub fn do_step(&mut self, step: &RunbookStep) {
-        let name = format!("{}/{}", self.runbook.id, step.id);
-        let expected = step.expected.as_deref().unwrap_or_default();
-        let mut output = String::new();
-        for index in 0..self.prompts(step).len() {
-            let prompt = self.prompts(step).swap_remove(index);
-            let code = prompt.code.unwrap_or_default();
-            match prompt.entry {
-                Entry::Switch(terminal) => self.switch(terminal),
-                Entry::Answers(answers) => {
-                    let kind = self.lab.prompt(self.terminal).unwrap().kind;
-                    assert_ne!(kind, PromptKind::Command, "{name}: {output}");
-                    output += &self.type_lines(&answers.join("\n"));
-                }
-                Entry::Poll(_) => {
-                    let mut outputs = (0..8).map(|_| self.paste(&code));
-                    output += &outputs.find(|it| it.contains(expected)).unwrap_or_default();
-                }
-                Entry::Variables(_) => {
-                    assert!(!code.contains('<'), "{name} lacks a value: {code}");
-                    self.paste(&code);
-                }
-                Entry::Command(_) => output += &self.paste(&code),
-            }
-        }
-        assert!(output.contains(expected), "{name}: {output}");
-        let has_failed = self.lab.session(self.terminal).unwrap().has_failed();
-        assert!(
-            step.expected.is_some() || step.entries.is_empty() || !has_failed,
-            "{name}: {output}"
-        );
-        assert!(!output.contains("error occurred"), "{name}: {output}");
-
-        assert_eq!(
-            self.step().as_ref(),
-            Some(step),
-            "only the learner completes a step"
-        );
-        self.apply(Input::Check);
-    }
-
-    pub fn finish(&mut self) {
-        while let Some(step) = self.step() {
-            self.do_step(&step);
-            if step.number.is_multiple_of(10) {
-                self.reload();
-            }
-        }
-    }
-
-    fn reload(&mut self) {
-        self.open(&self.lab.save());
-    }
-
-    pub fn open(&mut self, saved: &str) {
-        let lesson = self.lab.lesson().cloned().map(Rc::new);
-        self.lab = SavedLab::read(saved).unwrap().open(lesson);
-    }
-}
+use super::{BUILD, all_runbooks, learner::Learner};
+use crate::support::assert_contains;
 
 #[test]
 fn every_runbook_can_be_followed_to_its_end() {
@@ -188,10 +35,9 @@ fn every_runbook_can_be_followed_to_its_end() {
 #[test]
 fn the_learner_can_keep_their_own_password() {
     let mut learner = Learner::new("activate-linux");
-    learner.own_passwords = vec![
-        ("Kiyomizu7", "Own-Passw0rd"),
-        ("<AdminPassword>", "Own-Passw0rd"),
-    ];
+    learner.replacements = ["Kiyomizu7", "<AdminPassword>"]
+        .map(|shown| (shown.into(), "Own-Passw0rd".into()))
+        .into();
     let runbook = learner.runbook.clone();
     let test = runbook
         .steps()

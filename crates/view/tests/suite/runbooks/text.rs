@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use dojo_base::bytes::to_hex;
 use dojo_lab::course::{self, Entry};
-use dojo_view::runbook::{Runbook, Secret, Values};
+use dojo_view::runbook::{Runbook, Secret, Terminal, Values};
 use dojo_world::host::Flavour;
 use sha2::{Digest, Sha256};
 
-use super::{BUILD, all_runbooks, new_reader};
+use super::{BUILD, all_runbooks, learner::Learner, new_reader};
+use crate::support::assert_contains;
 
 #[test]
 fn only_the_documented_procedures_have_runbooks() {
@@ -117,8 +118,12 @@ fn the_admins_name_is_a_value() {
             .to_owned()
     };
     assert_eq!(login(" Ana_2 "), "login --username Ana_2 --role admin");
-    for unusable in ["", "a b", "a;id", "$(id)", "--password", "a\nquit"] {
-        assert_eq!(login(unusable), "login --username admin --role admin");
+    assert_eq!(login(""), "login --username admin --role admin");
+    for unusable in ["a b", "a;id", "$(id)", "--password", "a\nquit"] {
+        assert_eq!(
+            login(unusable),
+            "login --username <ADMIN_NAME> --role admin"
+        );
     }
     for runbook in all_runbooks() {
         let markdown = runbook.to_markdown();
@@ -131,33 +136,111 @@ fn the_admins_name_is_a_value() {
 }
 
 #[test]
+fn a_default_disappears_once_the_reader_has_a_value() {
+    let values = Values::from([("SECOND_ADMIN_NAME".into(), "maya".into())]);
+    for id in ["activate-linux", "activate-cloudhsm-cli-windows", BUILD] {
+        let runbook = Runbook::find(id).unwrap();
+        let markdown = runbook.to_markdown_with(&values, &|_| false);
+        assert_eq!(markdown.matches(" maya ").count(), 2, "{id}");
+        assert!(!markdown.contains("deputy"), "{id}");
+    }
+}
+
+#[test]
+fn the_second_admins_name_has_to_be_new_and_valid() {
+    let runbook = Runbook::find(BUILD).unwrap();
+    for name in ["admin", "Restore_Test", "j.doe", &"x".repeat(32)] {
+        let values = Values::from([("SECOND_ADMIN_NAME".into(), name.into())]);
+        let markdown = runbook.to_markdown_with(&values, &|_| false);
+        assert_contains(&markdown, "user create --username <SECOND_ADMIN_NAME> ");
+    }
+}
+
+#[test]
+fn a_label_can_be_anything_that_cloudhsm_cli_accepts() {
+    let runbook = Runbook::find("recover-in-another-region").unwrap();
+    let step = runbook.steps().find(|it| it.id == "test-failover").unwrap();
+    let mut reader = new_reader(&runbook);
+    reader.perform(runbook.steps().next().unwrap()).unwrap();
+    let longest = "é".repeat(63) + "x";
+    for label in [
+        "prod/tls:2027",
+        "Ana's key #1",
+        "a=b $(id) \"c\"",
+        "-x",
+        &longest,
+    ] {
+        reader.type_lines(&format!(
+            "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=restore_test:Daitokuji2 \
+             /opt/cloudhsm/bin/cloudhsm-cli key generate-asymmetric-pair ec --curve secp256r1 \
+             --public-label public --private-attributes sign=true --private-label='{}'",
+            label.replace('\'', r"'\''")
+        ));
+        reader.values.insert("KEY_LABEL".into(), label.into());
+        assert_eq!(reader.perform(step).err(), None, "{label}");
+    }
+    let values = Values::from([("KEY_LABEL".into(), longest + "x")]);
+    let markdown = runbook.to_markdown_with(&values, &|_| false);
+    assert_contains(&markdown, "attr.label=<KEY_LABEL>");
+}
+
+/// Returns the IAM actions for the `aws` commands in `text`, in lowercase.
+fn actions_in(text: &str) -> BTreeSet<String> {
+    let call = regex_lite::Regex::new(r"aws (cloudhsm|ec2)(?:v2)? ([a-z-]+)").unwrap();
+    call.captures_iter(text)
+        .map(|found| format!("{}:{}", &found[1], found[2].replace('-', "")))
+        .collect()
+}
+
+#[test]
 fn the_iam_policy_allows_every_aws_command_in_the_build_runbook() {
     let runbook = Runbook::find(BUILD).unwrap();
-    let text = runbook.iam_policy().unwrap();
-    assert!(
-        runbook
-            .to_markdown()
-            .contains(&format!("```json\n{text}\n```"))
-    );
-    let policy = dojo_base::saved::parse(text).unwrap();
-    let actions = policy["Statement"][0]["Action"].as_array().unwrap();
-    let allowed: Vec<_> = actions
-        .iter()
-        .map(|it| it.as_str().unwrap().to_lowercase())
-        .collect();
+    let policy = runbook.iam_policy().unwrap();
+    assert_contains(&runbook.to_markdown(), &format!("```json\n{policy}\n```"));
+    dojo_base::saved::parse(policy).unwrap();
 
-    let call = regex_lite::Regex::new(r"aws (cloudhsm|ec2)(?:v2)? ([a-z-]+)").unwrap();
     let entries = runbook.steps().flat_map(|step| &step.entries);
     let code: Vec<_> = entries
         .filter_map(|entry| entry.code(runbook.flavour))
         .collect();
-    let used: BTreeSet<_> = call
-        .captures_iter(&code.join("\n"))
-        .map(|found| format!("{}:{}", &found[1], found[2].replace('-', "")))
-        .collect();
+    let used = actions_in(&code.join("\n"));
     assert!(used.contains("ec2:describesubnets"));
     for action in used {
-        assert!(allowed.contains(&action), "{action}");
+        assert_contains(&policy.to_lowercase(), &format!("\"{action}\""));
+    }
+}
+
+#[test]
+fn a_remedy_names_any_action_that_the_runbooks_own_commands_do_not_need() {
+    for runbook in all_runbooks() {
+        let entries = runbook.steps().flat_map(|step| &step.entries);
+        let code: Vec<_> = entries
+            .filter_map(|entry| entry.code(runbook.flavour))
+            .collect();
+        let allowed = actions_in(&code.join("\n"));
+        for step in runbook.steps() {
+            for text in [&step.text, &step.on_failure].into_iter().flatten() {
+                for action in actions_in(text).difference(&allowed) {
+                    assert_contains(&text.to_lowercase(), &format!("`{action}`"));
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn the_build_runbook_stays_short_and_keeps_the_ca_key_off_the_instance() {
+    let runbook = Runbook::find(BUILD).unwrap();
+    assert!(runbook.steps().count() <= 59);
+    assert!(runbook.variables().len() < 19);
+
+    let mut learner = Learner::new(BUILD);
+    for step in runbook.steps().take_while(|step| step.id != "install-cli") {
+        learner.pass(step);
+        let mut observer = learner.clone();
+        observer.switch(Terminal::First);
+        let found = observer.type_lines("grep -rl 'PRIVATE KEY' . | wc -l");
+        assert!(found.starts_with("0 "), "{}: {found}", step.id);
     }
 }
 
@@ -187,12 +270,12 @@ fn markdown_has_the_warnings_values_and_check_marks() {
     let markdown = runbook.to_markdown_with(&values, &|key| key == "connect");
     for expected in [
         "# Runbook: Activate a cluster with CMU from Linux\n",
-        "> Version 3. This runbook was tested on HSM Dojo's simulator, not on AWS.",
+        "> Version 4. This runbook was tested on HSM Dojo's simulator, not on AWS.",
         "> **Warning:** New AWS clusters need CloudHSM CLI",
         "SSH_KEY_FILE=\"<path to the instance's private key>\"\nCLIENT_IP='192.0.2.7'\n",
-        "- [x] Done\n\n## 2. Confirm which HSM",
-        "## 7. Change the password\n\n> **You can't undo this step.** No one can",
-        "Continue only if steps 2, 4, and 5 succeeded.",
+        "- [x] Done\n\n## 2. Confirm the cluster",
+        "## 8. Change the password\n\n> **You can't undo this step.** No one can",
+        "Continue only if steps 2, 3, 5, and 6 succeeded.",
         "```\nchangePswd PRECO admin <AdminPassword>\n```",
         "**Passes if:** The output shows `1 CO admin`.",
         "(https://docs.aws.amazon.com/cloudhsm/latest/userguide/cloudhsm_mgmt_util.html)",

@@ -404,8 +404,10 @@ fn activation_stops_at_the_wrong_cluster_or_a_failed_hsm() {
         for drift in [Drift::Lookalike, Drift::HsmDown] {
             let mut reader = new_reader(runbook);
             if drift == Drift::Lookalike {
-                // The lab's cluster, at 10.0.1.12, plays the one that the reader doesn't mean.
-                reader.values.insert("HSM_IP".into(), "10.0.1.1".into());
+                // The lab's cluster plays the one that the reader doesn't mean.
+                reader
+                    .values
+                    .insert("CLUSTER_ID".into(), "cluster-abcdefghijk".into());
             } else {
                 reader.terminals.take_down_hsm();
             }
