@@ -92,6 +92,8 @@ fn merge_runbooks(out_dir: &Path) -> Result<(), Box<dyn Error>> {
         }
         library.extend(table);
     }
+    // Only the tests read the table of problems.
+    library.remove("problems");
     library.insert("steps".to_owned(), steps.into());
 
     let runbooks = library.get("runbooks").and_then(toml::Value::as_table);

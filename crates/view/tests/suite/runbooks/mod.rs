@@ -4,6 +4,7 @@ mod learner;
 mod marks;
 mod mistakes;
 mod practice;
+mod problems;
 mod released;
 mod resuming;
 mod simulation;
