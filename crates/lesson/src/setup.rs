@@ -250,7 +250,7 @@ pub enum Stage {
     Cluster,
     /// Creates the cluster's first HSM.
     Hsm,
-    /// Creates an HSM that ends up `DEGRADED`.
+    /// Creates an HSM that ends up `DEGRADED`. If the first HSM has been requested, that one does.
     FailedHsm,
     /// Deletes the cluster's first HSM and creates a replacement.
     ReplacedHsm,

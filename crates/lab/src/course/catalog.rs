@@ -158,6 +158,8 @@ pub struct Exercise {
     drill: Option<DrillId>,
     /// The ID of the runbook to practice.
     runbook: Option<&'static str>,
+    /// The number that decides which problem the practice lab hides, if it may hide one.
+    surprise: Option<u32>,
 }
 
 /// The error returned when a lesson file doesn't match its catalog entry.
@@ -185,17 +187,22 @@ impl Exercise {
             entry,
             drill,
             runbook: None,
+            surprise: None,
         })
     }
 
-    /// Looks up a runbook's practice lab by an ID such as `practice-tear-down`. These are never
-    /// graded or assigned, so [`Exercise::find`] doesn't include them.
+    /// Looks up a runbook's practice lab by an ID such as `practice-tear-down`, or a surprise by
+    /// one such as `practice-tear-down-4711`. These are never graded or assigned, so
+    /// [`Exercise::find`] doesn't include them.
     pub fn find_practice(id: &str) -> Option<Self> {
-        let (runbook, entry) = practice::template(id.strip_prefix(practice::ID_PREFIX)?)?;
+        let name = id.strip_prefix(practice::ID_PREFIX)?;
+        let surprise = practice::split_surprise(name);
+        let (runbook, entry) = practice::template(surprise.map_or(name, |(runbook, _)| runbook))?;
         Some(Self {
             entry,
             drill: None,
             runbook: Some(runbook),
+            surprise: surprise.map(|(_, number)| number),
         })
     }
 
@@ -204,12 +211,21 @@ impl Exercise {
         self.runbook
     }
 
+    /// Returns the number in the ID, if this is a practice lab that may hide a problem.
+    #[doc(hidden)]
+    pub fn surprise(self) -> Option<u32> {
+        self.surprise
+    }
+
     /// Returns the lesson or drill ID, such as `users` or `drill-easy-4711`. This is the inverse of
     /// [`Exercise::find`] and [`Exercise::find_practice`].
     pub fn id(self) -> Cow<'static, str> {
         match (self.drill, self.runbook) {
             (Some(drill), _) => drill.to_string().into(),
-            (_, Some(runbook)) => practice::id(runbook).into(),
+            (_, Some(runbook)) => match self.surprise {
+                Some(number) => practice::surprise_id(runbook, number.into()).into(),
+                None => practice::id(runbook).into(),
+            },
             _ => self.entry.id.into(),
         }
     }
@@ -218,7 +234,7 @@ impl Exercise {
     pub fn title(self) -> Cow<'static, str> {
         match (self.drill, self.runbook) {
             (Some(drill), _) => drill.title(self.entry.title).into(),
-            (_, Some(runbook)) => practice::title(runbook, self.entry).into(),
+            (_, Some(runbook)) => practice::title(runbook, self.entry, self.surprise).into(),
             _ => self.entry.title.into(),
         }
     }

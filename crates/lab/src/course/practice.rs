@@ -3,13 +3,34 @@
 
 use dojo_lesson::{DrillScoring, LESSONS_WITH_RUNBOOKS};
 
-use super::{Course, Document, Entry, Exercise, Lesson};
+use super::{Course, Document, Entry, Exercise, Lesson, drill};
 
 pub(crate) const ID_PREFIX: &str = "practice-";
 
 /// Returns the ID of a runbook's practice lab.
 pub fn id(runbook: &str) -> String {
     format!("{ID_PREFIX}{runbook}")
+}
+
+/// Returns `true` if `static/runbooks/surprises.toml` lists the runbook.
+#[doc(hidden)]
+pub fn has_surprises(runbook: &str) -> bool {
+    runbook.starts_with("activate-")
+        || matches!(runbook, "build-a-cluster" | "tear-down" | "upgrade-client")
+}
+
+/// Returns the ID of one of a runbook's surprises, deriving its number from `random`.
+#[doc(hidden)]
+pub fn surprise_id(runbook: &str, random: u64) -> String {
+    format!("{ID_PREFIX}{runbook}-{}", drill::short_number(random))
+}
+
+/// Splits `activate-linux-4711` into a runbook and a surprise's number. Larger numbers than the
+/// random ones are reserved, so that new surprises never change an existing link.
+pub(super) fn split_surprise(name: &str) -> Option<(&str, u32)> {
+    let (runbook, digits) = name.rsplit_once('-')?;
+    let number = drill::parse_number(digits)?;
+    (number < drill::RANDOM_NUMBERS && has_surprises(runbook)).then_some((runbook, number))
 }
 
 /// Returns a runbook's ID, and the lesson that starts where it does.
@@ -23,9 +44,12 @@ pub(super) fn template(runbook: &str) -> Option<(&'static str, &'static Entry)> 
         .then_some((entry.id, entry))
 }
 
-pub(super) fn title(runbook: &str, template: &Entry) -> String {
+pub(super) fn title(runbook: &str, template: &Entry, surprise: Option<u32>) -> String {
     let title = Course::find(runbook).map_or(template.title, |course| course.title);
-    format!("Practice: {title}")
+    match surprise {
+        Some(number) => format!("Surprise {number}: {title}"),
+        None => format!("Practice: {title}"),
+    }
 }
 
 /// Keeps only what `template` says about its starting world.

@@ -53,6 +53,9 @@ pub struct Progress {
     /// Like `failing_checks`, for the checks that were giving a warning.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     warning_checks: Option<BTreeSet<ReviewCheck>>,
+    /// The IDs of the steps that the learner marked as failed, in a runbook's surprise.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) marked_failed: BTreeSet<String>,
     /// The highest `since` value in the lesson when the lab was started.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     revision: Option<u32>,
@@ -138,8 +141,36 @@ impl Progress {
             .is_some_and(|matched| matched.contains(&index))
     }
 
-    pub(crate) fn has_passed(&self, checkpoint: &Checkpoint) -> bool {
+    /// Returns `true` if the checkpoint's goal has been met, even if it no longer is.
+    #[doc(hidden)]
+    pub fn has_passed(&self, checkpoint: &Checkpoint) -> bool {
         self.checkpoints.contains(&checkpoint.id)
+    }
+
+    /// Returns `true` if the learner has marked the runbook step with this ID as failed.
+    #[doc(hidden)]
+    pub fn is_marked_failed(&self, step: &str) -> bool {
+        self.marked_failed.contains(step)
+    }
+
+    /// Returns `true` if the most recent line was entered while `step` was the current step.
+    #[doc(hidden)]
+    pub fn last_typed_in(&self, step: &str) -> bool {
+        self.last_input_step.as_deref() == Some(step)
+    }
+
+    /// Completes `step` at the end of the current input, which triggers its scripted changes.
+    pub(crate) fn check_off(&mut self, step: &Step) {
+        self.earlier.completed.push(step.id.clone());
+    }
+
+    /// Skips every step that isn't complete, even the required ones.
+    pub(crate) fn abandon(&mut self, lesson: &Lesson) {
+        for step in &lesson.steps {
+            if !self.done.contains(&step.id) {
+                self.skipped.insert(step.id.clone());
+            }
+        }
     }
 
     /// Returns `true` if the lab was started before the revision `since`. Its world may lack

@@ -59,7 +59,8 @@ pub enum Input {
     /// A line that **Show me** typed for the learner. It runs like any other line, but doesn't add
     /// to the learner's command or mistake counts.
     Show(String),
-    /// The learner asked for a hint. The lab only counts the request.
+    /// The learner asked for a hint. The lab only counts the request, except that a runbook's
+    /// surprise marks the current step as failed.
     Hint,
     /// The learner marked the current step as finished and asked for it to be checked.
     Check,
@@ -75,7 +76,8 @@ pub enum Input {
     /// The learner chose **Connect**, which logs them in to the client instance without their
     /// having to type a command.
     Connect,
-    /// Skips the optional lesson step with this ID.
+    /// Skips the optional lesson step with this ID. In a runbook's surprise, skipping a required
+    /// current step stops the runbook there.
     Skip(String),
     /// Writes or deletes a file on an emulated machine without going through a terminal. If the
     /// terminal has the file open in an editor, the editor writes it with its own permissions.

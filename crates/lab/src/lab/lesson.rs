@@ -181,8 +181,8 @@ impl Lab {
         course::expand_document(&Document(blocks), &scene)
     }
 
-    /// Returns `true` if the front end should hide `view` (`users`, `keys`, `audit`, or `picture`)
-    /// because it would give away the answer to the current step.
+    /// Returns `true` if the front end should hide `view` (`users`, `keys`, `audit`, `picture`, or
+    /// the cluster's `state`) because it would give away the answer to the current step.
     ///
     /// A drill hides the simulator's inside views of the cluster until it's solved. It keeps the
     /// audit log unless the step hides it, because operators can read that on a real cluster too.

@@ -3,8 +3,8 @@
 use dojo_base::console::{Console, Effect};
 use dojo_world::host::World;
 
-use super::Lab;
-use crate::course::practice::ID_PREFIX;
+use super::{Lab, state::State, terminals::CONNECT_LABEL};
+use crate::course::{Exercise, Step, practice::ID_PREFIX};
 
 impl Lab {
     /// Returns `true` in a runbook's practice lab. It isn't recorded or checked for damage,
@@ -20,14 +20,68 @@ impl Lab {
         self.starting_state(self.revision()).world
     }
 
+    /// Returns the surprise's number, if this practice lab may hide a problem. In a surprise,
+    /// [`Input::Hint`](super::Input::Hint) marks the current step as failed, and
+    /// [`Input::Skip`](super::Input::Skip) with a required current step stops the runbook there.
+    #[doc(hidden)]
+    pub fn surprise(&self) -> Option<u32> {
+        Exercise::find_practice(self.start.lesson.as_deref()?)?.surprise()
+    }
+
+    /// Returns the first line of each command entered during the current step. Returns `None` if
+    /// the undo history doesn't go back that far.
+    #[doc(hidden)]
+    pub fn commands_in_step(&self) -> Option<Vec<&str>> {
+        let step = &self.current_step()?.id;
+        let snapshots: Vec<_> = (self.history.undoable())
+            .take_while(|snapshot| self.is_at(&snapshot.state, step))
+            .collect();
+        let earliest = snapshots.last().map_or(&self.state, |it| &it.state);
+        let labels = snapshots.iter().map(|snapshot| snapshot.label.as_str());
+        (!earliest.progress.as_ref()?.last_typed_in(step))
+            .then(|| labels.filter(|label| *label != CONNECT_LABEL).collect())
+    }
+
+    /// Returns how many undos lead back to the moment before the learner left `step`.
+    #[doc(hidden)]
+    pub fn undos_to(&self, step: &str) -> Option<usize> {
+        let mut snapshots = self.history.undoable();
+        Some(snapshots.position(|it| self.is_at(&it.state, step))? + 1)
+    }
+
+    fn is_at(&self, state: &State, step: &str) -> bool {
+        let current = || state.progress.as_ref()?.current(self.lesson()?);
+        current().is_some_and(|current| current.id == step)
+    }
+
     /// Completes the current step. This can be undone.
-    pub(super) fn check_off(&mut self, console: &mut Console) {
+    pub(super) fn check_off(&mut self) {
         let Some(step) = self.current_step().cloned() else {
             return;
         };
         self.push_undo(format!("Check off: {}", step.title));
         if let Some(progress) = &mut self.state.progress {
-            progress.complete(&step);
+            progress.check_off(&step);
+        }
+    }
+
+    pub(super) fn mark_failed(&mut self) {
+        let step = self.current_step().map(|step| step.id.clone());
+        if let Some((progress, step)) = self.state.progress.as_mut().zip(step) {
+            progress.marked_failed.insert(step);
+        }
+    }
+
+    pub(super) fn can_stop_at(&self, step: &str) -> bool {
+        let is_required = |current: &Step| current.id == step && !current.optional;
+        self.surprise().is_some() && self.current_step().is_some_and(is_required)
+    }
+
+    /// Gives up the remaining steps. This can be undone.
+    pub(super) fn stop(&mut self, console: &mut Console) {
+        self.push_undo("Stop here".to_owned());
+        if let Some((progress, lesson)) = self.state.progress.as_mut().zip(self.lesson.as_ref()) {
+            progress.abandon(lesson);
         }
         console.emit(Effect::Progress);
     }

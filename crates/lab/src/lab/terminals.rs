@@ -18,6 +18,8 @@ use crate::course::InputSource;
 /// The maximum length of an undo label, in characters.
 const LABEL_MAX: usize = 80;
 
+pub(super) const CONNECT_LABEL: &str = "Connect to the client instance";
+
 impl Lab {
     /// Returns the processes running in a terminal, or `None` if the terminal isn't open.
     pub fn session(&self, terminal: TerminalId) -> Option<&Session> {
@@ -362,7 +364,7 @@ impl Lab {
                 self.undo_label(id, line)
             }
             Input::EndOfInput if at_command => "Ctrl-D".to_owned(),
-            Input::Connect if at_command => "Connect to the client instance".to_owned(),
+            Input::Connect if at_command => CONNECT_LABEL.to_owned(),
             Input::Interrupt if !in_shell => "Ctrl-C".to_owned(),
             _ => return,
         };

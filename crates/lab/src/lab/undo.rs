@@ -23,7 +23,7 @@ const BYTES_MAX: usize = 16_000_000;
 pub(super) struct Snapshot {
     /// An ID that's unique within the lab, so a front end can use it as a key for its own data.
     number: u64,
-    label: String,
+    pub label: String,
     pub state: Rc<State>,
     /// The attempt statistics to restore when undoing or redoing a reset, which switches attempts.
     /// Other snapshots have `None`, because undo doesn't roll back statistics within an attempt.

@@ -27,7 +27,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use serde::Deserialize;
 use toml::{
     Spanned,
-    de::{DeTable, Deserializer},
+    de::{DeTable, Deserializer, ValueDeserializer},
 };
 
 #[cfg(any(test, feature = "schema"))]
@@ -183,6 +183,18 @@ pub fn load_all(
 /// a `(name, contents)` pair for the file that defines the shared notes and situations.
 pub fn check(file: &str, text: &str, shared: (&str, &str)) -> Report {
     check_with(file, text, &Source::new(shared.0, shared.1))
+}
+
+/// Compiles one goal, written as an inline table in a lesson file's syntax.
+///
+/// # Errors
+/// Fails if `goal` has an unknown fact, event, or field.
+#[doc(hidden)]
+pub fn compile_goal(goal: &str) -> Result<Goal, String> {
+    let raw = ValueDeserializer::parse(goal)
+        .and_then(raw::RawGoal::deserialize)
+        .map_err(|error| error.to_string())?;
+    raw.to_goal()
 }
 
 fn check_with(file: &str, text: &str, shared: &Source) -> Report {

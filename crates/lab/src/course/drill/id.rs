@@ -6,7 +6,7 @@ use super::{ACTIVATION, CLI_ACTIVATION, COVERAGE, QUORUM, TEMPLATE, prng::Prng};
 
 /// The exclusive upper bound on the drill numbers that [`DrillId::random`] picks. IDs with larger
 /// numbers are still valid.
-const RANDOM_DRILLS: u64 = 100_000;
+pub(in crate::course) const RANDOM_NUMBERS: u32 = 100_000;
 
 /// A drill's difficulty or topic, which determines the kind and number of its problems.
 // The discriminants are part of a drill's random seed, so reordering the variants would change
@@ -133,18 +133,15 @@ impl DrillId {
             Some((level, digits)) => (Some(Level::from_name(level)?), digits),
             None => (None, rest),
         };
-
-        // Reject spellings such as `007` and `+7`, so that each drill has exactly one ID.
-        let number: u32 = digits.parse().ok()?;
-        (number.to_string() == digits).then_some(Self { level, number })
+        let number = parse_number(digits)?;
+        Some(Self { level, number })
     }
 
     /// Picks a drill at `level`, deriving a short, shareable drill number from `random`.
     pub fn random(level: Level, random: u64) -> Self {
-        let number = u32::try_from(random % RANDOM_DRILLS).unwrap_or_default();
         Self {
             level: Some(level),
-            number,
+            number: short_number(random),
         }
     }
 
@@ -179,6 +176,16 @@ impl DrillId {
         let level = self.level.map_or(0, |level| level as u64 + 1);
         Prng::new((level << 32) | u64::from(self.number))
     }
+}
+
+/// Rejects spellings such as `007` and `+7`, so that each exercise has exactly one ID.
+pub(in crate::course) fn parse_number(digits: &str) -> Option<u32> {
+    let number: u32 = digits.parse().ok()?;
+    (number.to_string() == digits).then_some(number)
+}
+
+pub(in crate::course) fn short_number(random: u64) -> u32 {
+    u32::try_from(random % u64::from(RANDOM_NUMBERS)).unwrap_or_default()
 }
 
 impl fmt::Display for DrillId {

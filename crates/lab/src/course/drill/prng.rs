@@ -1,11 +1,13 @@
-//! The seeded pseudorandom number generator for drills.
+//! The seeded pseudorandom number generator for drills and surprises.
 
 const PASSWORD_WORDS: [&str; 6] = ["Harbor", "Lantern", "Meadow", "Copper", "Willow", "Anchor"];
 
 /// A `SplitMix64` generator. It produces the same sequence for a given seed on every platform.
-pub(super) struct Prng(u64);
+#[derive(Debug)]
+pub struct Prng(u64);
 
 impl Prng {
+    /// Creates a generator whose sequence depends only on `seed`.
     pub fn new(seed: u64) -> Self {
         Self(seed)
     }
@@ -20,16 +22,16 @@ impl Prng {
     }
 
     /// Picks a random element. Panics if `items` is empty.
-    pub fn choose<T: Copy>(&mut self, items: &[T]) -> T {
+    pub(super) fn choose<T: Copy>(&mut self, items: &[T]) -> T {
         items[self.roll(items.len())]
     }
 
-    pub fn coin_flip(&mut self) -> bool {
+    pub(super) fn coin_flip(&mut self) -> bool {
         self.roll(2) == 0
     }
 
     /// Generates a password made of a word and four digits, such as `Harbor4711`.
-    pub fn password(&mut self) -> String {
+    pub(super) fn password(&mut self) -> String {
         let word = self.choose(&PASSWORD_WORDS);
         format!("{word}{}", 1000 + self.roll(9000))
     }

@@ -25,7 +25,10 @@ pub fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         Stage::AllConfigured => configure_client(world, world.cluster.current().nodes().len()),
         Stage::Hsm => create_hsm(world, ZONES[0]),
         Stage::FailedHsm => {
-            create_hsm(world, ZONES[0])?;
+            if cluster_record_mut(world)?.pending_hsms.is_empty() {
+                create_hsm(world, ZONES[0])?;
+            }
+            wait_for_pending(world)?;
             cluster_record_mut(world)?.degrade_first_hsm()
         }
         Stage::ReplacedHsm => {
