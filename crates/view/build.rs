@@ -21,6 +21,9 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use dojo_lesson::loader;
+use serde_json::Value;
+
 fn main() -> Result<(), Box<dyn Error>> {
     env::set_current_dir("../..")?;
     let out_dir = PathBuf::from(env::var("OUT_DIR")?);
@@ -92,8 +95,7 @@ fn merge_runbooks(out_dir: &Path) -> Result<(), Box<dyn Error>> {
         }
         library.extend(table);
     }
-    // Only the tests read the table of problems.
-    library.remove("problems");
+    write_practice_tables(&mut library, out_dir)?;
     library.insert("steps".to_owned(), steps.into());
 
     let runbooks = library.get("runbooks").and_then(toml::Value::as_table);
@@ -103,4 +105,36 @@ fn merge_runbooks(out_dir: &Path) -> Result<(), Box<dyn Error>> {
         out_dir.join("runbooks.json"),
         serde_json::to_string(&library)?,
     )?)
+}
+
+/// Moves the tables that only a practice lab needs into `practice.json`, which loads later.
+fn write_practice_tables(library: &mut toml::Table, out_dir: &Path) -> Result<(), Box<dyn Error>> {
+    let mut tables = toml::Table::new();
+    for name in ["results", "problems", "surprises"] {
+        let table = library.remove(name).ok_or(format!("there are no {name}"))?;
+        tables.insert(name.to_owned(), table);
+    }
+    let mut tables = serde_json::to_value(tables)?;
+    compile_goals(&mut tables)?;
+    Ok(fs::write(
+        out_dir.join("practice.json"),
+        serde_json::to_string(&tables)?,
+    )?)
+}
+
+/// Converts each `goal` from the syntax of lesson files to its saved form.
+fn compile_goals(value: &mut Value) -> Result<(), Box<dyn Error>> {
+    match value {
+        Value::Array(items) => items.iter_mut().try_for_each(compile_goals),
+        Value::Object(fields) => fields.iter_mut().try_for_each(|(name, field)| {
+            if name != "goal" {
+                return compile_goals(field);
+            }
+            let goal = loader::compile_goal(&toml::Value::try_from(&*field)?.to_string())
+                .map_err(|error| format!("{field}: {error}"))?;
+            *field = serde_json::to_value(goal)?;
+            Ok(())
+        }),
+        _ => Ok(()),
+    }
 }

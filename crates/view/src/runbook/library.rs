@@ -127,13 +127,19 @@ pub(super) fn practice_labs() -> &'static Labs {
     &LIBRARY.practice
 }
 
-/// Returns `None` if there's no such runbook, or if it refers to a step that's missing.
-pub(super) fn assemble(id: &str, title: String, flavour: Flavour) -> Option<Runbook> {
+/// Returns `None` if there's no such runbook, or if it refers to a step that's missing. The part
+/// that begins with the step `entry_point` sets its values again.
+pub(super) fn assemble(
+    id: &str,
+    title: String,
+    flavour: Flavour,
+    entry_point: Option<&String>,
+) -> Option<Runbook> {
     let outline = LIBRARY.runbooks.get(name(id))?;
     let mut writer = StepWriter::new(flavour);
     let mut parts = Vec::new();
     for part in &outline.parts {
-        if part.is_entry_point {
+        if part.is_entry_point || part.steps.first() == entry_point {
             writer.assigned.clear();
         }
         parts.push(RunbookPart {

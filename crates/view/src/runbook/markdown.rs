@@ -44,6 +44,7 @@ impl Runbook {
         );
         blocks.extend([
             "## Before you start".to_owned(),
+            self.practice_advice().to_owned(),
             self.conventions(),
             lines(prerequisites),
         ]);

@@ -21,7 +21,7 @@ pub use self::{
     secrets::Secret,
     variables::{Values, Variable},
 };
-use dojo_lab::course::{Course, Exercise, Lesson, catalog};
+use dojo_lab::course::{Course, Exercise, Lesson, catalog, practice::has_surprises};
 use dojo_world::host::Flavour;
 
 /// The warning at the top of every runbook.
@@ -115,7 +115,7 @@ impl Runbook {
             Some(it) => (it.title().into_owned(), Flavour::find(it.entry.host)?),
             None => (Course::find(id)?.title.to_owned(), Flavour::Linux),
         };
-        library::assemble(id, title, flavour)
+        library::assemble(id, title, flavour, None)
     }
 
     /// Returns the runbook for `lesson`, if it has one.
@@ -175,6 +175,17 @@ impl Runbook {
             }
         }
         all
+    }
+
+    /// Suggests practicing the runbook before following it on a real cluster.
+    #[doc(hidden)]
+    pub fn practice_advice(&self) -> &'static str {
+        if has_surprises(&self.id) {
+            "The day before, practice this runbook in HSM Dojo's lab: once as it is, and once with \
+             a surprise."
+        } else {
+            "The day before, practice this runbook in HSM Dojo's lab."
+        }
     }
 
     /// Says which shell to use and how to read the checks.

@@ -62,7 +62,7 @@ pub fn completion_heading(lab: &Lab) -> &'static str {
     if lab.is_task() {
         "Task complete"
     } else if lab.is_runbook_practice() {
-        "Practice complete"
+        "Practice ended"
     } else {
         "Lesson complete"
     }

@@ -3,20 +3,35 @@
 //! The exercise's [`Lesson`] has only each step's ID and title. Everything else comes from the
 //! [`Runbook`], with the lab's values and sample passwords filled in as it's shown.
 
+mod debrief;
+mod effort;
+mod job;
+mod surprise;
+mod tables;
 mod values;
 
 use std::collections::BTreeMap;
 
 use dojo_cluster::{cloud::Node, hsm::UserType, secret::Secret as Password};
 use dojo_lab::{
-    course::{Change, Document, Exercise, Goal, Lesson, Step, UserState, WorldChange},
+    course::{Change, Document, Exercise, Goal, Lesson, Step, StepState, UserState, WorldChange},
     lab::Lab,
 };
 use serde::Deserialize;
 
+pub use self::{
+    debrief::{Debrief, Outcome, debrief},
+    effort::not_run,
+    job::{Missing, first_missing},
+    surprise::Surprise,
+    tables::{Action, Problem, Response, problems},
+};
 use super::{Entry, Runbook, RunbookStep, Secret, Terminal, Values, library, name, secrets};
 
 const NOT_SIMULATED: &str = "The lab can't simulate this step. Read it, and then check it off.";
+
+/// What the cluster panel would give away in a surprise.
+const REVEALING_VIEWS: [&str; 5] = ["picture", "users", "keys", "audit", "state"];
 
 const OWNER_PASSWORD: &str = "<KeyOwnerPassword>";
 
@@ -51,31 +66,69 @@ fn setup(runbook: &str) -> Option<&'static Setup> {
     library::practice_labs().labs.get(name(runbook))
 }
 
+/// Returns the runbook that `exercise` practices. A surprise may have only its first parts.
+pub fn runbook(exercise: Exercise) -> Option<Runbook> {
+    let whole = Runbook::find(exercise.practiced_runbook()?)?;
+    match Surprise::find(exercise) {
+        Some(surprise) => surprise.excerpt(whole),
+        None => Some(whole),
+    }
+}
+
 /// Generates a practice lab's lesson from its template. Returns `None` for any other exercise.
 pub fn lesson(exercise: Exercise, template: Lesson) -> Option<Lesson> {
-    let runbook = Runbook::find(exercise.practiced_runbook()?)?;
+    let runbook = runbook(exercise)?;
     let mut lesson = exercise.instantiate(template);
     let additions = setup(&runbook.id).into_iter().flat_map(|it| &it.changes);
-    lesson
-        .changes
-        .extend(additions.cloned().map(|action| Change {
-            after: None,
-            until: None,
-            server: None,
-            since: None,
-            action,
-        }));
+    lesson.changes.extend(additions.cloned().map(change));
+    // This changes nothing, but it sets the revision that a new lab records.
+    lesson.changes.push(Change {
+        since: job::REVISION,
+        ..change(WorldChange::RunLines(Vec::new()))
+    });
     for part in &runbook.parts {
         let optional = runbook.condition(part).is_some();
         lesson
             .steps
             .extend(part.steps.iter().map(|step| unjudged(step, optional)));
     }
+    if let Some(surprise) = Surprise::find(exercise) {
+        hide(surprise, &runbook, &mut lesson);
+    }
     Some(lesson)
+}
+
+fn change(action: WorldChange) -> Change {
+    Change {
+        after: None,
+        until: None,
+        server: None,
+        since: None,
+        action,
+    }
+}
+
+fn hide(surprise: Surprise, runbook: &Runbook, lesson: &mut Lesson) {
+    lesson.changes.extend(surprise.changes(runbook));
+    lesson.offers_review = false;
+    let done = surprise.steps_done(runbook);
+    for step in &mut lesson.steps {
+        step.hidden_views = REVEALING_VIEWS.map(String::from).into();
+        if done.iter().any(|it| it.id == step.id) {
+            step.goal = Goal::AllOf(Vec::new());
+            step.checkpoints.clear();
+        }
+        if let Some(problem) = surprise.problem().filter(|it| it.noticed_by == step.id) {
+            let handled = problem.handled.as_ref();
+            step.checkpoints
+                .extend(handled.and_then(|it| it.checkpoint(&problem.id)));
+        }
+    }
 }
 
 /// Returns a step whose goal is never met, so that only the learner can complete it.
 fn unjudged(step: &RunbookStep, optional: bool) -> Step {
+    let checkpoint = tables::result_of(&step.id).and_then(|it| it.checkpoint(&step.id));
     Step {
         id: step.id.clone(),
         title: step.title.clone(),
@@ -96,7 +149,7 @@ fn unjudged(step: &RunbookStep, optional: bool) -> Step {
         solution: Vec::new(),
         goal: Goal::AnyOf(Vec::new()),
         earlier_goal: None,
-        checkpoints: Vec::new(),
+        checkpoints: checkpoint.into_iter().collect(),
     }
 }
 
@@ -109,8 +162,16 @@ pub fn note(step: &RunbookStep) -> Option<&'static str> {
 
 /// Returns the runbook's resume block, with the values that the lab has so far.
 pub fn resume_code(runbook: &Runbook, lab: &Lab) -> Option<String> {
-    let values = values::current(runbook, lab.world());
-    runbook.resume_block().code_with(&values, runbook.flavour)
+    let values = values::current(runbook, lab);
+    code(&runbook.resume_block(), runbook, &values, lab)
+}
+
+fn code(entry: &Entry, runbook: &Runbook, values: &Values, lab: &Lab) -> Option<String> {
+    let code = entry.code_with(values, runbook.flavour)?;
+    Some(match (entry, Surprise::of(lab)) {
+        (Entry::Variables(_), Some(surprise)) => surprise.miswrite(code),
+        _ => code,
+    })
 }
 
 /// One person's part in a step.
@@ -143,7 +204,7 @@ pub struct Prompt {
 
 /// Returns what to do in `step`, given the lab's current state.
 pub fn turns(runbook: &Runbook, step: &RunbookStep, lab: &Lab) -> Vec<Turn> {
-    let values = values::current(runbook, lab.world());
+    let values = values::current(runbook, lab);
     if !step.is_for_each_owner() {
         return vec![turn(runbook, step, lab, &values)];
     }
@@ -162,7 +223,7 @@ pub fn turns(runbook: &Runbook, step: &RunbookStep, lab: &Lab) -> Vec<Turn> {
 fn turn(runbook: &Runbook, step: &RunbookStep, lab: &Lab, values: &Values) -> Turn {
     let fill = |text: &String| {
         step.secrets.iter().fold(text.clone(), |text, secret| {
-            match sample(secret.placeholder, values, lab) {
+            match sample(secret.placeholder, runbook, values, lab) {
                 Some(password) => text.replace(secret.placeholder, password),
                 None => text,
             }
@@ -186,9 +247,12 @@ fn turn(runbook: &Runbook, step: &RunbookStep, lab: &Lab, values: &Values) -> Tu
             Entry::Answers(answers) => Entry::Answers(answers.iter().map(fill).collect()),
             _ => original.clone(),
         };
-        let code = entry.code_with(values, runbook.flavour);
+        let code = code(&entry, runbook, values, lab);
         let instruction = match entry {
             Entry::Variables(_) if code.is_none() => continue,
+            Entry::Variables(_) if lab.surprise().is_some() => {
+                Some("Set the values that your colleague wrote down:".into())
+            }
             Entry::Variables(_) => Some("Set the values, which are filled in for this lab:".into()),
             _ => entry.instruction_with(values),
         };
@@ -231,7 +295,12 @@ fn starting_owners(lab: &Lab) -> impl Iterator<Item = (&str, &str)> {
 }
 
 /// Returns the sample for a password placeholder, unless its user now has a different password.
-fn sample<'a>(placeholder: &str, values: &Values, lab: &'a Lab) -> Option<&'a str> {
+fn sample<'a>(
+    placeholder: &str,
+    runbook: &Runbook,
+    values: &Values,
+    lab: &'a Lab,
+) -> Option<&'a str> {
     let (name, password) = if placeholder == OWNER_PASSWORD {
         let owner = values.get("KEY_OWNER")?;
         let (name, password) = starting_owners(lab).find(|(name, _)| name == owner)?;
@@ -240,6 +309,11 @@ fn sample<'a>(placeholder: &str, values: &Values, lab: &'a Lab) -> Option<&'a st
         let sample = library::practice_labs().passwords.get(placeholder)?;
         (sample.user.as_deref(), sample.password.as_str())
     };
+
+    // Otherwise, a missing sample would reveal that someone else has set the password.
+    if lab.surprise().is_some() && !has_reached(placeholder, runbook, lab) {
+        return Some(password);
+    }
 
     let world = lab.world();
     let hashed = Password::new(&world.salt, password);
@@ -250,4 +324,13 @@ fn sample<'a>(placeholder: &str, values: &Values, lab: &'a Lab) -> Option<&'a st
         .filter(|user| Some(user.name()) == name && user.user_type() != UserType::Preco)
         .any(|user| !user.has_password(&hashed));
     (!is_replaced).then_some(password)
+}
+
+/// Returns `true` once the learner has come to the first step that uses a password placeholder.
+fn has_reached(placeholder: &str, runbook: &Runbook, lab: &Lab) -> bool {
+    let uses_it = |step: &&RunbookStep| step.secrets.iter().any(|it| it.placeholder == placeholder);
+    let first = runbook.steps().find(uses_it);
+    (lab.steps().into_iter()).any(|(step, state)| {
+        state != StepState::Todo && first.is_some_and(|first| first.id == step.id)
+    })
 }

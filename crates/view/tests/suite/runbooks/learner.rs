@@ -35,12 +35,16 @@ pub(super) struct Learner {
 
 impl Learner {
     pub fn new(runbook: &str) -> Self {
-        let exercise = Exercise::find_practice(&id(runbook)).unwrap();
+        Self::in_lab(&id(runbook))
+    }
+
+    pub fn in_lab(id: &str) -> Self {
+        let exercise = Exercise::find_practice(id).unwrap();
         let template = course::built_in(exercise.entry.id).unwrap();
         let lesson = practice::lesson(exercise, template).unwrap();
         let start = Start::lesson(exercise, 7).unwrap().with_real_date(TODAY);
         Self {
-            runbook: Runbook::find(runbook).unwrap(),
+            runbook: practice::runbook(exercise).unwrap(),
             lab: Lab::new(start, Some(Rc::new(lesson))),
             terminal: FIRST_TERMINAL,
             replacements: Vec::new(),
@@ -172,7 +176,7 @@ impl Learner {
         if has_passed { Ok(output) } else { Err(output) }
     }
 
-    fn is_asking(&self) -> bool {
+    pub fn is_asking(&self) -> bool {
         self.lab.prompt(self.terminal).unwrap().kind != PromptKind::Command
     }
 
@@ -208,7 +212,7 @@ impl Learner {
         }
     }
 
-    fn reload(&mut self) {
+    pub fn reload(&mut self) {
         self.open(&self.lab.save());
     }
 

@@ -8,6 +8,7 @@ mod problems;
 mod released;
 mod resuming;
 mod simulation;
+mod surprises;
 mod text;
 
 use dojo_cluster::cloud::Fault;

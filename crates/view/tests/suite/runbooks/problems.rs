@@ -3,66 +3,16 @@
 use std::collections::BTreeMap;
 
 use dojo_cluster::cloud::Fault;
-use dojo_lab::course::WorldChange;
-use dojo_view::runbook::{RunbookStep, Terminal};
+use dojo_view::runbook::{
+    RunbookStep,
+    practice::{Action, Problem, Response, problems},
+};
 use dojo_world::review::Review;
-use serde::Deserialize;
 
 use super::{BUILD, all_runbooks, learner::Learner, set_fault, stage};
 use crate::support::assert_contains;
 
-const TABLE: &str = include_str!("../../../../../static/runbooks/problems.toml");
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Table {
-    problems: Vec<Problem>,
-}
-
-/// The table's header describes the fields.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Problem {
-    id: String,
-    title: String,
-    runbooks: Vec<String>,
-    at: String,
-    #[serde(default)]
-    stage: Vec<Action>,
-    mistype: Option<(String, String)>,
-    noticed_by: String,
-    too_late_for: Option<String>,
-    advice: String,
-    outcome: Outcome,
-    #[serde(default)]
-    remedy: Vec<Action>,
-    continue_at: Option<String>,
-    cost: String,
-}
-
-#[derive(Deserialize, PartialEq)]
-#[serde(rename_all = "kebab-case")]
-enum Outcome {
-    Recover,
-    Stop,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Action {
-    Change(WorldChange),
-    Type(Vec<String>),
-    Switch(Terminal),
-    Step(String),
-    Fault(String),
-    Reconnect {},
-}
-
-fn problems() -> Vec<Problem> {
-    toml::from_str::<Table>(TABLE).unwrap().problems
-}
-
-fn act(learner: &mut Learner, actions: &[Action]) {
+pub(super) fn act(learner: &mut Learner, actions: &[Action]) {
     for action in actions {
         match action {
             Action::Change(change) => stage(&mut learner.lab, change.clone()),
@@ -89,7 +39,7 @@ fn steps_from(learner: &Learner, first: &str) -> Vec<RunbookStep> {
 
 /// Returns the first step that fails after the problem is staged.
 fn run_into(problem: &Problem, learner: &mut Learner) -> RunbookStep {
-    act(learner, &problem.stage);
+    act(learner, problem.stage(learner.runbook.flavour));
     learner.replacements.extend(problem.mistype.clone());
     let mut irreversible = Vec::new();
     for step in steps_from(learner, &problem.at) {
@@ -97,6 +47,7 @@ fn run_into(problem: &Problem, learner: &mut Learner) -> RunbookStep {
         learner.replacements.clear();
         if let Err(output) = result {
             assert_eq!(step.id, problem.noticed_by, "{output}");
+            assert_contains(&output, problem.shows.as_deref().unwrap_or_default());
             assert_eq!(irreversible, problem.too_late_for.as_slice());
             return step;
         }
@@ -108,15 +59,16 @@ fn run_into(problem: &Problem, learner: &mut Learner) -> RunbookStep {
 }
 
 fn check(problem: &Problem, mut learner: Learner) {
+    let remedy = problem.remedy(learner.runbook.flavour);
     let failed = run_into(problem, &mut learner);
     assert_contains(failed.on_failure.as_ref().unwrap(), &problem.advice);
-    if problem.outcome == Outcome::Stop {
+    if problem.outcome == Response::Stop {
         assert_contains(&problem.advice.to_lowercase(), "stop");
-        assert!(problem.remedy.is_empty() && problem.continue_at.is_none());
+        assert!(remedy.is_empty() && problem.continue_at.is_none());
         return;
     }
 
-    act(&mut learner, &problem.remedy);
+    act(&mut learner, remedy);
     let next = problem.continue_at.as_ref().unwrap_or(&problem.noticed_by);
     for step in steps_from(&learner, next) {
         learner.pass(&step);
@@ -129,13 +81,13 @@ fn check(problem: &Problem, mut learner: Learner) {
 /// Checks each of the runbook's problems, starting from one run in which nothing goes wrong.
 fn check_all(id: &str) {
     let mut learner = Learner::new(id);
-    let mut remaining = problems();
+    let mut remaining: Vec<_> = problems().iter().collect();
     remaining.retain(|problem| problem.runbooks.iter().any(|it| it == id));
     for step in steps_from(&learner, "connect") {
         for problem in remaining.extract_if(.., |problem| problem.at == step.id) {
             // This identifies the problem if it panics.
             println!("{id}: {}", problem.id);
-            check(&problem, learner.clone());
+            check(problem, learner.clone());
         }
         if remaining.is_empty() {
             return;
@@ -163,11 +115,11 @@ fn every_runbook_has_at_least_two_problems() {
     let mut ids = Vec::new();
     for problem in problems() {
         assert!(!problem.title.is_empty() && !problem.cost.is_empty());
-        assert!(!ids.contains(&problem.id), "{} appears twice", problem.id);
+        assert!(!ids.contains(&&problem.id), "{} appears twice", problem.id);
         for runbook in &problem.runbooks {
             *counts.get_mut(runbook).expect(runbook) += 1;
         }
-        ids.push(problem.id);
+        ids.push(&problem.id);
     }
     assert!(counts.values().all(|count| *count >= 2), "{counts:?}");
 }

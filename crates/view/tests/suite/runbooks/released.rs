@@ -4,6 +4,7 @@
 //! `done`, the `terminal` that they were using, and the saved `lab`.
 
 use dojo_lab::lab::Input;
+use dojo_view::runbook::practice;
 use serde_json::{Value, json};
 
 use super::{BUILD, all_runbooks, learner::Learner};
@@ -71,6 +72,8 @@ fn samples_can_be_finished() {
         let mut learner = open(&sample);
         finish(&mut learner);
         assert!(learner.lab.is_complete(), "{}", sample["step"]);
+        let missing = practice::first_missing(&learner.runbook, &learner.lab);
+        assert!(missing.is_none(), "{missing:?}");
     }
 }
 
