@@ -11,6 +11,11 @@ use crate::support::{
 
 const PRACTICE: &str = "#/lesson/practice-activate-cloudhsm-cli-linux";
 
+const SURPRISE_LINK: &str = "a[href^='#/lesson/practice-activate-cloudhsm-cli-linux-']";
+
+/// Someone else activates the cluster just before step 7.
+const ALREADY_ACTIVATED: &str = "#/lesson/practice-activate-cloudhsm-cli-linux-4";
+
 /// Runs each of the current step's commands.
 async fn run_step(page: &TestPage) {
     let run = ".current-step button[aria-label^='Run: ']";
@@ -56,7 +61,8 @@ async fn practice_runs_to_the_end_without_touching_the_runbook_or_the_progress()
     finish_step(&page, &[]).await;
     finish_step(&page, &[]).await;
 
-    wait_for_text(&page, "Practice complete").await;
+    wait_for_text(&page, "The job is done").await;
+    assert!(page.find(SURPRISE_LINK).is_some());
     assert_contains(&page.text(".practice-changes"), "Added user deputy");
     assert!(page.find(".lesson-summary .review").is_some());
     assert_eq!(read_record(key).as_deref(), Some(record));
@@ -137,4 +143,76 @@ async fn practice_has_no_result_or_exam_and_is_closed_during_one() {
     let page = TestPage::open(PRACTICE).await;
     wait_for_lab(&page).await;
     assert_eq!(browser::hash(), exam);
+}
+
+#[wasm_bindgen_test]
+async fn checking_off_without_typing_does_not_do_the_job() {
+    let page = TestPage::fresh(PRACTICE).await;
+    assert_contains(&page.text(".step-decision"), "Not run yet");
+    assert!(page.button("Mark as failed").is_none());
+    while page.find(".current-step").is_some() {
+        page.click("Check off").await;
+    }
+    assert_contains(&page.text(".fell-short h2"), "The job isn't done");
+    assert_contains(
+        &page.text(".lesson-summary"),
+        "trust anchor isn't installed",
+    );
+    assert!(page.find(SURPRISE_LINK).is_none());
+
+    page.click("Go back to step 4").await;
+    assert_eq!(page.step_state("install-trust-anchor"), "current");
+}
+
+#[wasm_bindgen_test]
+async fn a_surprise_hides_its_problem_and_survives_a_reload() {
+    let page = TestPage::fresh(PRACTICE).await;
+    finish_step(&page, &["yes"]).await;
+    page.close().await;
+    let is_ordinary = |(key, _): &(String, String)| key.ends_with("-linux");
+    let ordinary = || -> Vec<_> { all_records().into_iter().filter(is_ordinary).collect() };
+    let before = ordinary();
+    assert!(!before.is_empty());
+
+    let page = TestPage::open(ALREADY_ACTIVATED).await;
+    wait_for_lab(&page).await;
+    finish_step(&page, &["yes"]).await;
+    for _ in 0..5 {
+        finish_step(&page, &[]).await;
+    }
+    for revealing in [".cluster-state", "#tab-review", "#step-advice"] {
+        assert!(page.find(revealing).is_none(), "{revealing}");
+    }
+    assert!(!page.text(".current-step").contains("If it fails"));
+    assert!(page.button("Stop here").is_none());
+    run_step(&page).await;
+    page.click("Mark as failed").await;
+
+    let page = page.reload().await;
+    wait_for_lab(&page).await;
+    assert_contains(&page.text("#step-advice"), "Otherwise, stop.");
+    page.click("Check off").await;
+    page.click("Check off").await;
+    page.click("Mark as failed").await;
+    page.click("Stop here").await;
+    assert_contains(&page.text(".fell-short h2"), "You missed a problem");
+
+    page.click("Go back to step 7").await;
+    page.click("Stop here").await;
+    let page = page.reload().await;
+    wait_for_text(&page, "You were right to stop").await;
+    assert_contains(&page.text(".debrief"), "Someone else has just activated");
+    assert_eq!(ordinary(), before);
+}
+
+#[wasm_bindgen_test]
+async fn a_runbook_offers_a_surprise_only_if_it_has_one() {
+    let page = TestPage::fresh("#/runbook/activate-cloudhsm-cli-linux").await;
+    page.click_element(SURPRISE_LINK).await;
+    wait_for_text(&page, "Something may be wrong").await;
+    page.close().await;
+
+    let page = TestPage::open("#/runbook/mutual-tls").await;
+    wait_for_text(&page, "The day before, practice").await;
+    assert!(!page.text("main").contains("surprise"));
 }

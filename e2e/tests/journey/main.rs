@@ -54,6 +54,7 @@ mod reloads;
 mod review;
 mod runbook_tabs;
 mod steps_in_view;
+mod surprises;
 mod terminal_room;
 mod translation;
 mod zoom;

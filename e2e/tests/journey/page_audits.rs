@@ -9,6 +9,7 @@ use crate::{
     effort,
     lesson::{CMU_PROMPT, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, PASSWORD_PROMPT, WINDOWS},
     page::Page,
+    surprises,
 };
 
 /// A page in a particular state, ready to be audited.
@@ -250,6 +251,16 @@ const SCENES: &[Scene] = &[
         name: "a runbook's practice lab",
         route: "#/lesson/practice-tear-down",
         setup: |page| page.await_button("Check off"),
+    },
+    Scene {
+        name: "a failed step in a surprise",
+        route: surprises::WRONG_ACCOUNT,
+        setup: surprises::open_advice,
+    },
+    Scene {
+        name: "a surprise's debrief",
+        route: "#/lesson/practice-activate-linux-4",
+        setup: surprises::open_debrief,
     },
     Scene {
         name: "the worksheet",

@@ -116,7 +116,9 @@ impl Heard {
         // A step can be completed before its command has finished printing.
         if handle.terminal().due().is_none() && handle.terminal().job().is_none() {
             let state = cluster_state(handle);
-            if mem::replace(&mut self.cluster_state, state) != state {
+            if mem::replace(&mut self.cluster_state, state) != state
+                && !handle.model().lab().conceals("state")
+            {
                 lines.push(format!("Cluster state: {state}."));
             }
             lines.extend(self.lesson_changes(handle));

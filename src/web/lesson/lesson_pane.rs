@@ -103,9 +103,15 @@ pub(crate) fn header(handle: &LabHandle, title: &str, parent: Option<(&str, Stri
         .iter()
         .filter(|(_, state)| matches!(state, StepState::Done | StepState::Skipped))
         .count();
+    // Reaching the end of a runbook doesn't mean that its job is done.
+    let end = if lab.is_runbook_practice() {
+        "Ended"
+    } else {
+        "Complete"
+    };
     let position = view::step_position(lab)
         .filter(|_| view::offered_step(lab).is_none())
-        .unwrap_or_else(|| "Complete".to_owned());
+        .unwrap_or_else(|| end.to_owned());
     // This can't be an anchor link, because the app uses the URL fragment for routing.
     let show_steps = |_| {
         browser::scroll_into_view(STEP_LIST_ID);

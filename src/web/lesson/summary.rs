@@ -8,13 +8,14 @@ use super::{
     steps::STEP_FOCUS_TARGETS,
 };
 use crate::{
-    course::{Course, Exercise, Inline, Lesson},
+    course::{Course, Exercise, Inline, Lesson, practice::has_surprises},
     lab::{Input, Lab},
     view::{self, Summary},
     web::{
         addresses, deferred,
         effects::{then_focus, then_reveal},
         elements::{bullet_list, description_list, link_button, quiet_button},
+        pages::runbook::SurpriseOffer,
         state::LabHandle,
         ui::{Badge, Menu, Variant},
     },
@@ -54,11 +55,14 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
             </Menu>
         </div>
     };
+    let surprise = surprise_offer(lab, lesson);
+    let details = attempt_details(&summary);
     // A whole course's recap would push these buttons out of view.
     let (above, below) = if finished_course(lesson).is_some_and(Course::has_runbook) {
-        (actions, Html::default())
+        (html! { <>{ actions }{ surprise }</> }, details)
     } else {
-        (Html::default(), actions)
+        let footer = html! { <div class="summary-footer">{ details }{ surprise }</div> };
+        (Html::default(), html! { <>{ actions }{ footer }</> })
     };
     html! {
         <>
@@ -74,9 +78,19 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
                 { current_tool_link(lab) }
             </div>
             { below }
-            { attempt_details(&summary) }
         </>
     }
+}
+
+/// Leads to the surprises of the lesson's own runbook, or of the course that it finishes.
+fn surprise_offer(lab: &Lab, lesson: &Lesson) -> Option<Html> {
+    let guided = Exercise::find(&lesson.id)?.entry.guided_id();
+    let runbook = finished_course(lesson)
+        .map(|course| course.id)
+        .into_iter()
+        .chain([guided])
+        .find(|id| has_surprises(id) && !lab.is_exam())?;
+    Some(html! { <SurpriseOffer {runbook} /> })
 }
 
 fn recap(title: &'static str, sentences: &[Vec<Inline>]) -> Html {

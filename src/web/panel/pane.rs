@@ -48,6 +48,9 @@ fn ClusterPanel(ClusterPanelProps { handle, .. }: &ClusterPanelProps) -> Html {
     let on_request = move |_| requested_at.set(Some(lines));
 
     let is_expanded = state.expanded || is_editing;
+    let lab = handle.model().lab();
+    let badge =
+        (!lab.conceals("state")).then(|| state_badge(lab.world().cluster.current().state()));
     let icon = if is_expanded {
         Icon::ChevronDown
     } else {
@@ -70,7 +73,7 @@ fn ClusterPanel(ClusterPanelProps { handle, .. }: &ClusterPanelProps) -> Html {
             <div class="cluster-header" onclick={on_request}>
                 <h2>{ "Cluster" }</h2>
                 { tab_list(handle) }
-                { state_badge(handle.model().lab().world().cluster.current().state()) }
+                { badge }
                 <Button
                     class="expand-button"
                     name="Expand cluster panel"

@@ -3,6 +3,7 @@
 //! Its check marks are the lab's own progress, and its values come from the lab, so it never reads
 //! or writes what the reader has saved on the real runbook.
 
+mod decision;
 mod ending;
 mod step;
 mod terminals;
@@ -18,14 +19,36 @@ use super::{
     state::LabHandle,
     ui::{Callout, Tone},
 };
-use crate::{course::Step, runbook::Runbook};
+use crate::{
+    course::{Exercise, Step},
+    lab::Lab,
+    runbook::{
+        Runbook,
+        practice::{self, Surprise},
+    },
+};
 
 const OVERVIEW: &str = "This lab meets the runbook's prerequisites. Run each step, compare the \
     output with its pass condition, and check it off. Nothing is graded, and your own values and \
     check marks on the runbook don't change.";
 
+const SURPRISE_OVERVIEW: &str = "Something may be wrong in this lab, or nothing may be. Run one step \
+    at a time, and compare the output with its pass condition. Then check it off or mark it as \
+    failed. Nothing is graded, and this page's link gives anyone the same surprise.";
+
 fn runbook(handle: &LabHandle) -> Option<Runbook> {
-    Runbook::find(handle.address().practiced_runbook()?)
+    practice::runbook(Exercise::find_practice(&handle.address().id()?)?)
+}
+
+/// Says which steps are the learner's, if someone else has done the earlier ones.
+fn handover(runbook: &Runbook, lab: &Lab) -> Option<String> {
+    let done = Surprise::of(lab)?.steps_done(runbook).last()?.number;
+    let last = runbook.steps().last()?.number;
+    Some(format!(
+        "A colleague has finished the work through step {done}. Connect, and then do steps {} \
+         through {last}.",
+        done + 1
+    ))
 }
 
 pub(super) fn pane(handle: &LabHandle) -> Html {
@@ -34,6 +57,10 @@ pub(super) fn pane(handle: &LabHandle) -> Html {
     };
     let lab = handle.model().lab();
     let link = ("Runbook", addresses::runbook_hash(&runbook.id));
+    let (kind, overview) = match lab.surprise() {
+        Some(number) => (format!("Surprise {number}"), SURPRISE_OVERVIEW),
+        None => ("Practice".to_owned(), OVERVIEW),
+    };
     let is_unread = bool_attribute(lab.tally().has_no_activity());
     let body = StepBody {
         render: listed_step,
@@ -41,11 +68,14 @@ pub(super) fn pane(handle: &LabHandle) -> Html {
     };
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson runbook-practice" aria-label="Runbook">
-            { header(handle, &format!("Practice: {}", runbook.title), Some(link)) }
+            { header(handle, &format!("{kind}: {}", runbook.title), Some(link)) }
             <div id="lesson-body" class="lesson-body">
                 <section id="overview" class="overview" aria-label="Overview" data-unread={is_unread}>
                     <div class="prose">
-                        <p>{ OVERVIEW }</p>
+                        <p>{ overview }</p>
+                        if let Some(text) = handover(&runbook, lab) {
+                            <p>{ text }</p>
+                        }
                         if let Some(warning) = &runbook.warning {
                             <Callout tone={Tone::Warning}><p>{ marked_up(warning) }</p></Callout>
                         }
@@ -57,7 +87,7 @@ pub(super) fn pane(handle: &LabHandle) -> Html {
                     if let Some(current) = lab.current_step() {
                         { step::current(handle, &runbook, &current.id) }
                     } else {
-                        <Ending handle={handle.clone()} />
+                        <Ending handle={handle.clone()} runbook={runbook.clone()} />
                     }
                     <span id="step-end" />
                     if lab.current_step().is_some() {

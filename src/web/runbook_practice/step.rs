@@ -2,7 +2,10 @@
 
 use yew::prelude::*;
 
-use super::terminals::{is_showing, switch_button};
+use super::{
+    decision,
+    terminals::{is_showing, switch_button},
+};
 use crate::{
     lab::{Input, PromptKind},
     runbook::{
@@ -34,7 +37,12 @@ pub(super) fn current(handle: &LabHandle, runbook: &Runbook, id: &str) -> Option
         let step = part.steps.iter().find(|step| step.id == id)?;
         Some((part, step))
     })?;
-    let onclick = then_focus(handle.on_click_input(Input::Check), STEP_FOCUS_TARGETS);
+    let lab = handle.model().lab();
+    // A surprise shows the advice only after the learner has judged the output.
+    let shown = RunbookStep {
+        on_failure: step.on_failure.clone().filter(|_| lab.surprise().is_none()),
+        ..step.clone()
+    };
     Some(html! {
         <section class="current-step" aria-labelledby="current-step-title">
             if let Some(title) = &part.title {
@@ -49,10 +57,9 @@ pub(super) fn current(handle: &LabHandle, runbook: &Runbook, id: &str) -> Option
                     <p>{ skip_button(handle, part) }</p>
                 </Callout>
             }
-            { instructions(handle, runbook, step) }
-            <div class="row">
-                <Button label="Check off" icon={Icon::CheckCircle} variant={Variant::Primary} {onclick} />
-            </div>
+            { instructions(handle, runbook, &shown) }
+            { decision::advice(lab, step) }
+            { decision::buttons(handle, runbook, step) }
         </section>
     })
 }

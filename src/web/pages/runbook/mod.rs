@@ -6,16 +6,18 @@ mod draft;
 pub(crate) mod resume;
 mod sheet;
 pub(crate) mod step;
+mod surprise;
 
 use std::rc::Rc;
 
 use gloo::events::EventListener;
 use yew::prelude::*;
 
+pub(crate) use self::surprise::{SurpriseButton, SurpriseOffer};
 use self::{draft::Draft, sheet::Sheet};
 use super::not_found;
 use crate::{
-    course::Exercise,
+    course::{Exercise, practice::has_surprises},
     runbook::{IAM_POLICY_NOTICE, RESUME_TITLE, Runbook, SIGN_OFF},
     web::{
         addresses, browser,
@@ -69,6 +71,7 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
                 <Callout tone={Tone::Info}><p>{ runbook.notice() }</p></Callout>
                 <section>
                     <h2>{ "Before you start" }</h2>
+                    <p>{ runbook.practice_advice() }</p>
                     <p>{ runbook.conventions() }</p>
                     <ul class="checklist" role="list">{ for prerequisites }</ul>
                     if let Some(code) = runbook.iam_policy() {
@@ -124,6 +127,11 @@ fn actions(sheet: &Sheet) -> Html {
     let id = &sheet.runbook.id;
     let practice = addresses::practice_hash(id);
     let file_name = format!("runbook-{id}.md");
+    let surprise = html! {
+        if has_surprises(id) {
+            <SurpriseButton runbook={id.clone()} />
+        }
+    };
     let sheet = sheet.clone();
     let on_download = Callback::from(move |_| {
         let markdown = sheet.runbook.to_markdown_with_changes(
@@ -135,6 +143,7 @@ fn actions(sheet: &Sheet) -> Html {
     });
     let buttons = vec![
         link_button(Variant::Primary, &practice, "Practice in the lab"),
+        surprise,
         button("Print", Callback::from(|_| browser::print())),
         button("Download Markdown", on_download),
         button(

@@ -1,0 +1,71 @@
+//! The buttons that end the current step, and the advice that a surprise holds back until it fails.
+
+use yew::prelude::*;
+
+use crate::{
+    lab::{Input, Lab},
+    runbook::{Runbook, RunbookStep, practice},
+    web::{
+        effects::{then_focus, then_reveal},
+        lesson::STEP_FOCUS_TARGETS,
+        pages::runbook::step::paragraph,
+        state::LabHandle,
+        ui::{Button, Callout, Icon, Tone, Variant},
+    },
+};
+
+const ADVICE_ID: &str = "step-advice";
+
+const NEXT_MOVE: &str = "If you can fix the problem, do that and check off the step. Any file that \
+    you need is on the instance, and you can repeat any step from the list below. Otherwise, choose \
+    \"Stop here.\"";
+
+fn is_marked_failed(lab: &Lab, step: &RunbookStep) -> bool {
+    lab.progress()
+        .is_some_and(|progress| progress.is_marked_failed(&step.id))
+}
+
+pub(super) fn advice(lab: &Lab, step: &RunbookStep) -> Option<Html> {
+    let text = (step.on_failure.as_ref()).filter(|_| is_marked_failed(lab, step))?;
+    Some(html! {
+        <div id={ADVICE_ID} tabindex="-1">
+            <Callout tone={Tone::Warning} title="If it fails">
+                { paragraph(text) }
+                <p class="help">{ NEXT_MOVE }</p>
+            </Callout>
+        </div>
+    })
+}
+
+pub(super) fn buttons(handle: &LabHandle, runbook: &Runbook, step: &RunbookStep) -> Html {
+    let lab = handle.model().lab();
+    let then_next = |input| then_focus(handle.on_click_input(input), STEP_FOCUS_TARGETS);
+    let not_run = practice::not_run(runbook, step, lab);
+    let is_failed = is_marked_failed(lab, step);
+    let is_required = lab.current_step().is_some_and(|it| !it.optional);
+    let can_fail = lab.surprise().is_some() && is_required && step.on_failure.is_some();
+    let on_failed = then_reveal(
+        then_focus(handle.on_click_input(Input::Hint), [ADVICE_ID; 2]),
+        "#step-advice",
+    );
+    html! {
+        <div class="row step-decision">
+            <Button
+                label="Check off"
+                title={not_run.map(AttrValue::Static)}
+                icon={Icon::CheckCircle}
+                variant={if not_run.is_some() || is_failed { Variant::Secondary } else { Variant::Primary }}
+                onclick={then_next(Input::Check)}
+            />
+            if can_fail {
+                <Button label="Mark as failed" pressed={is_failed} onclick={on_failed} />
+            }
+            if is_failed {
+                <Button label="Stop here" onclick={then_next(Input::Skip(step.id.clone()))} />
+            }
+            if let Some(status) = not_run {
+                <span class="help">{ status }</span>
+            }
+        </div>
+    }
+}
