@@ -710,7 +710,7 @@ async fn drill_hides_answer_and_ends_when_learner_says_done() {
         page.click(tab).await;
         assert!(
             page.text("[role=tabpanel]:not([hidden])")
-                .contains("would give away the answer"),
+                .contains("could give away the answer"),
             "{tab}"
         );
     }

@@ -154,14 +154,11 @@ async fn checking_off_without_typing_does_not_do_the_job() {
         page.click("Check off").await;
     }
     assert_contains(&page.text(".fell-short h2"), "The job isn't done");
-    assert_contains(
-        &page.text(".lesson-summary"),
-        "trust anchor isn't installed",
-    );
+    assert_contains(&page.text(".lesson-summary"), "You never connected");
     assert!(page.find(SURPRISE_LINK).is_none());
 
-    page.click("Go back to step 4").await;
-    assert_eq!(page.step_state("install-trust-anchor"), "current");
+    page.click("Go back to step 1").await;
+    assert_eq!(page.step_state("connect"), "current");
 }
 
 #[wasm_bindgen_test]
@@ -195,7 +192,7 @@ async fn a_surprise_hides_its_problem_and_survives_a_reload() {
     page.click("Check off").await;
     page.click("Mark as failed").await;
     page.click("Stop here").await;
-    assert_contains(&page.text(".fell-short h2"), "You missed a problem");
+    assert_contains(&page.text(".fell-short h2"), "but mishandled it");
 
     page.click("Go back to step 7").await;
     page.click("Stop here").await;

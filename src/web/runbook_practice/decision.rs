@@ -16,9 +16,9 @@ use crate::{
 
 const ADVICE_ID: &str = "step-advice";
 
-const NEXT_MOVE: &str = "If you can fix the problem, do that and check off the step. Any file that \
-    you need is on the instance, and you can repeat any step from the list below. Otherwise, choose \
-    \"Stop here.\"";
+const NEXT_MOVE: &str = "Fix the problem and check off this step, or choose \"Stop here.\" Any file \
+    that you need is in your home directory on the instance. To repeat an earlier step, expand it in \
+    the list below.";
 
 fn is_marked_failed(lab: &Lab, step: &RunbookStep) -> bool {
     lab.progress()
@@ -30,11 +30,17 @@ pub(super) fn advice(lab: &Lab, step: &RunbookStep) -> Option<Html> {
     Some(html! {
         <div id={ADVICE_ID} tabindex="-1">
             <Callout tone={Tone::Warning} title="If it fails">
-                { paragraph(text) }
+                { for cases(text).iter().map(|case| paragraph(case)) }
                 <p class="help">{ NEXT_MOVE }</p>
             </Callout>
         </div>
     })
+}
+
+/// Starts a new paragraph at each sentence that begins with "If."
+fn cases(advice: &str) -> Vec<String> {
+    let spaced = advice.replace(". If ", ".\nIf ");
+    spaced.lines().map(str::to_owned).collect()
 }
 
 pub(super) fn buttons(handle: &LabHandle, runbook: &Runbook, step: &RunbookStep) -> Html {
@@ -44,6 +50,12 @@ pub(super) fn buttons(handle: &LabHandle, runbook: &Runbook, step: &RunbookStep)
     let is_failed = is_marked_failed(lab, step);
     let is_required = lab.current_step().is_some_and(|it| !it.optional);
     let can_fail = lab.surprise().is_some() && is_required && step.on_failure.is_some();
+    // A surprise doesn't suggest which decision to make.
+    let variant = if not_run.is_some() || can_fail {
+        Variant::Secondary
+    } else {
+        Variant::Primary
+    };
     let on_failed = then_reveal(
         then_focus(handle.on_click_input(Input::Hint), [ADVICE_ID; 2]),
         "#step-advice",
@@ -54,7 +66,7 @@ pub(super) fn buttons(handle: &LabHandle, runbook: &Runbook, step: &RunbookStep)
                 label="Check off"
                 title={not_run.map(AttrValue::Static)}
                 icon={Icon::CheckCircle}
-                variant={if not_run.is_some() || is_failed { Variant::Secondary } else { Variant::Primary }}
+                {variant}
                 onclick={then_next(Input::Check)}
             />
             if can_fail {

@@ -36,15 +36,19 @@ pub(super) struct EndingProps {
 pub(super) fn Ending(EndingProps { handle, runbook }: &EndingProps) -> Html {
     let lab = handle.model().lab();
     let missing = practice::first_missing(runbook, lab);
-    let (outcome, body) = match practice::debrief(runbook, lab) {
-        Some(debrief) => (
-            debrief.outcome,
-            after_surprise(handle, runbook, &debrief, missing.as_ref()),
+    let debrief = practice::debrief(runbook, lab);
+    let outcome = match (&debrief, &missing) {
+        (Some(debrief), _) => debrief.outcome,
+        (None, Some(_)) => Outcome::Unfinished,
+        (None, None) => Outcome::Finished,
+    };
+    let (heading, body) = match &debrief {
+        Some(it) => (
+            it.heading,
+            after_surprise(handle, runbook, it, missing.as_ref()),
         ),
         None => (
-            missing
-                .as_ref()
-                .map_or(Outcome::Finished, |_| Outcome::Unfinished),
+            outcome.heading(),
             after_practice(handle, runbook, missing.as_ref()),
         ),
     };
@@ -59,7 +63,7 @@ pub(super) fn Ending(EndingProps { handle, runbook }: &EndingProps) -> Html {
     html! {
         <section class={classes!("lesson-summary", class)}>
             <h2 id="lesson-result-title" class="spoken" tabindex="-1">
-                { icon.render() }{ outcome.heading() }
+                { icon.render() }{ heading }
             </h2>
             { body }
         </section>
@@ -112,7 +116,7 @@ fn after_surprise(
     let job = match (missing, debrief.outcome) {
         (Some(_), Outcome::RightlyStopped) => html! { "The job isn't done, and it shouldn't be." },
         (Some(missing), Outcome::Unfinished) => describe(missing),
-        (Some(missing), _) => html! { <>{ "The job isn't done. " }{ describe(missing) }</> },
+        (Some(missing), _) => marked_up(&format!("The job isn't done. {}", missing.text)),
         (None, Outcome::Finished) => {
             html! { "The lab has everything that these steps should leave." }
         }

@@ -33,22 +33,26 @@ const OVERVIEW: &str = "This lab meets the runbook's prerequisites. Run each ste
     check marks on the runbook don't change.";
 
 const SURPRISE_OVERVIEW: &str = "Something may be wrong in this lab, or nothing may be. Run one step \
-    at a time, and compare the output with its pass condition. Then check it off or mark it as \
-    failed. Nothing is graded, and this page's link gives anyone the same surprise.";
+    at a time, and read its output. If it fails, mark it, and then fix the problem or stop. Nothing \
+    is graded, and this page's link gives anyone the same surprise.";
 
 fn runbook(handle: &LabHandle) -> Option<Runbook> {
     practice::runbook(Exercise::find_practice(&handle.address().id()?)?)
 }
 
-/// Says which steps are the learner's, if someone else has done the earlier ones.
+/// Says which steps are the learner's, if a surprise doesn't have all of them.
 fn handover(runbook: &Runbook, lab: &Lab) -> Option<String> {
-    let done = Surprise::of(lab)?.steps_done(runbook).last()?.number;
     let last = runbook.steps().last()?.number;
-    Some(format!(
-        "A colleague has finished the work through step {done}. Connect, and then do steps {} \
-         through {last}.",
-        done + 1
-    ))
+    match Surprise::of(lab)?.steps_done(runbook).last() {
+        Some(done) => Some(format!(
+            "A colleague has finished the work through step {}. Connect, and then do steps {} \
+             through {last}.",
+            done.number,
+            done.number + 1
+        )),
+        None => (last < Runbook::find(&runbook.id)?.steps().count())
+            .then(|| format!("Your job is the runbook's first {last} steps.")),
+    }
 }
 
 pub(super) fn pane(handle: &LabHandle) -> Html {

@@ -317,6 +317,7 @@ mod tests {
                 Some(Exercise {
                     entry,
                     drill: None,
+                    surprise: None,
                     runbook: None
                 })
             );

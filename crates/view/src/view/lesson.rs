@@ -9,8 +9,7 @@ use dojo_lab::{
 pub const SITUATION_HEADING: &str = "Where things stand";
 
 /// The message shown in place of a view that would give away the current step's answer.
-pub const CONCEALED_MESSAGE: &str =
-    "This would give away the answer. It'll appear once you've worked it out.";
+pub const CONCEALED_MESSAGE: &str = "This could give away the answer. It'll appear later.";
 
 /// The heading for the unmet parts of a step's goal.
 pub const MISSING_HEADING: &str = "This step isn't done yet:";

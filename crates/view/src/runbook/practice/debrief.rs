@@ -34,7 +34,7 @@ pub enum Outcome {
 }
 
 impl Outcome {
-    /// Returns the debrief's heading.
+    /// Returns the usual heading for an ending with this outcome.
     pub const fn heading(self) -> &'static str {
         match self {
             Self::Finished => "The job is done",
@@ -53,6 +53,8 @@ impl Outcome {
 pub struct Debrief<'a> {
     /// The verdict.
     pub outcome: Outcome,
+    /// The verdict in words.
+    pub heading: &'static str,
     /// Each paragraph's heading and text, which marks code with backticks.
     pub sections: Vec<(&'static str, String)>,
     /// The step at which a different decision would have changed a poor outcome.
@@ -84,6 +86,12 @@ pub fn debrief<'a>(runbook: &'a Runbook, lab: &Lab) -> Option<Debrief<'a>> {
     let outcome = encounter.outcome(missing.is_none());
     Some(Debrief {
         outcome,
+        heading: match outcome {
+            Outcome::Missed if progress.is_marked_failed(&problem.noticed_by) => {
+                "You saw a problem, but mishandled it"
+            }
+            _ => outcome.heading(),
+        },
         sections: encounter.sections(outcome),
         turning_point: match outcome {
             Outcome::Missed => Some(encounter.step),
@@ -115,6 +123,7 @@ fn without_problem<'a>(
     };
     Debrief {
         outcome,
+        heading: outcome.heading(),
         sections,
         turning_point: stop.or(missing),
     }

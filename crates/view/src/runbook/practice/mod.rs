@@ -251,7 +251,7 @@ fn turn(runbook: &Runbook, step: &RunbookStep, lab: &Lab, values: &Values) -> Tu
         let instruction = match entry {
             Entry::Variables(_) if code.is_none() => continue,
             Entry::Variables(_) if lab.surprise().is_some() => {
-                Some("Set the values that your colleague wrote down:".into())
+                Some("Set the values from your notes:".into())
             }
             Entry::Variables(_) => Some("Set the values, which are filled in for this lab:".into()),
             _ => entry.instruction_with(values),

@@ -327,6 +327,28 @@ fn getting_past_a_check_by_doing_the_harm_is_a_miss() {
     assert_eq!(work_until_failure(&mut deleter), None);
     assert_eq!(outcome(&mut deleter), Outcome::Missed);
 
+    let mut hasty = hiding(BUILD, Some("cli-group-not-attached"));
+    work_until_failure(&mut hasty).unwrap();
+    hasty.type_lines(
+        "aws ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d --groups \
+         $(aws cloudhsmv2 describe-clusters --output text --query 'Clusters[0].SecurityGroup')",
+    );
+    assert_eq!(work_until_failure(&mut hasty), None);
+    assert_eq!(outcome(&mut hasty), Outcome::Missed);
+
+    let mut trusting = hiding(BUILD, Some("replaced-hsm"));
+    work_until_failure(&mut trusting).unwrap();
+    for id in [
+        "download-certificates",
+        "compare-keys",
+        "sign-csr",
+        "check-lifetimes",
+    ] {
+        trusting.pass(&trusting.find(id));
+    }
+    assert_eq!(work_until_failure(&mut trusting), None);
+    assert_eq!(outcome(&mut trusting), Outcome::Missed);
+
     let mut guesser = hiding("activate-linux", Some("cmu-already-activated"));
     work_until_failure(&mut guesser).unwrap();
     guesser.type_lines("loginHSM CO admin password");
