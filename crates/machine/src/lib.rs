@@ -54,6 +54,8 @@ pub use kernel::{
 };
 pub use programs::registry::{LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
 pub use shell::last_word;
+#[doc(hidden)]
+pub use shell::statement_lines;
 pub use support::{options, wording::linux_error};
 pub use system::{
     archive::archive,

@@ -16,6 +16,7 @@ macro_rules! regex {
 mod document;
 mod invocation;
 mod irreversible;
+mod launch;
 mod offers;
 mod outcome;
 mod placeholders;
@@ -28,6 +29,8 @@ mod start;
 mod syntax;
 
 pub use document::{Correction, Document, Kind, Place, Step, decode};
+#[doc(hidden)]
+pub use launch::Launch;
 pub use outcome::{Finding, Outcome, Status};
 pub use placeholders::Placeholder;
 pub use rehearsal::{Action, Plan, Rehearsal, Stop};

@@ -13,9 +13,9 @@ use dojo_world::host::{Preset, World};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Correction, Document, Kind, Outcome, Placeholder, Status, Step, document,
+    Correction, Document, Kind, Launch, Outcome, Placeholder, Status, Step, document,
     offers::Offer,
-    placeholders::Placeholders,
+    placeholders::{self, Placeholders},
     run::{State, StepRecord, StepRun},
     secrets,
     start::{Assumption, Choices, Inference, Setup},
@@ -45,6 +45,18 @@ pub struct Plan {
 }
 
 impl Plan {
+    fn document(&self) -> Result<Document, String> {
+        let document = Document::parse(&self.source, &self.corrections)?;
+        Placeholders::check_limit(&document)?;
+        Ok(document)
+    }
+
+    /// Migrates a plan and its actions that were saved before rehearsals had a [`Launch`].
+    #[doc(hidden)]
+    pub fn regroup(&mut self, actions: &mut BTreeMap<usize, Action>) {
+        document::regroup(self, actions);
+    }
+
     /// Returns the actions by [`Step::offset`], for a plan from the first release that had
     /// rehearsals. Returns `None` if there are too many for that release to have written them.
     pub fn original_actions(&self) -> Option<BTreeMap<usize, Action>> {
@@ -72,6 +84,7 @@ pub enum Stop {
 #[derive(Clone, Debug)]
 pub struct Rehearsal {
     plan: Plan,
+    launch: Rc<Launch>,
     document: Rc<Document>,
     placeholders: Rc<Placeholders>,
     start: Rc<State>,
@@ -87,9 +100,13 @@ impl Rehearsal {
     /// # Errors
     /// Returns a message for the user if the runbook can't be read.
     pub fn new(plan: Plan, world: World) -> Result<Self, String> {
-        let document = Document::parse(&plan.source, &plan.corrections)?;
+        Self::in_world(plan, world, Rc::default())
+    }
+
+    fn in_world(plan: Plan, world: World, launch: Rc<Launch>) -> Result<Self, String> {
+        let document = plan.document()?;
         let setup = Setup::given(world, &document);
-        Ok(Self::with_setup(plan, Rc::new(document), setup))
+        Ok(Self::with_setup(plan, Rc::new(document), setup, launch))
     }
 
     /// Like [`Self::new`], but infers the starting point from the runbook's commands.
@@ -97,20 +114,36 @@ impl Rehearsal {
     /// # Errors
     /// Returns a message for the user if the runbook can't be read or a choice isn't valid.
     pub fn infer(plan: Plan, choices: Choices, seed: u64) -> Result<Self, String> {
-        let document = Document::parse(&plan.source, &plan.corrections)?;
-        let inference = Inference::new(&document, &plan.values, choices, seed)?;
-        let mut rehearsal = Self::with_setup(plan, Rc::new(document), inference.setup.clone());
+        Self::inferred(plan, choices, seed, Rc::default())
+    }
+
+    fn inferred(
+        plan: Plan,
+        choices: Choices,
+        seed: u64,
+        launch: Rc<Launch>,
+    ) -> Result<Self, String> {
+        let document = plan.document()?;
+        let inference = Inference::new(&document, &plan.values, &launch, choices, seed)?;
+        let setup = inference.setup.clone();
+        let mut rehearsal = Self::with_setup(plan, Rc::new(document), setup, launch);
         rehearsal.inference = Some(Rc::new(inference));
         Ok(rehearsal)
     }
 
-    fn with_setup(mut plan: Plan, mut document: Rc<Document>, setup: Setup) -> Self {
+    fn with_setup(
+        mut plan: Plan,
+        mut document: Rc<Document>,
+        setup: Setup,
+        launch: Rc<Launch>,
+    ) -> Self {
         Rc::make_mut(&mut document).select_distribution(setup.world.era());
         plan.actions.truncate(document.steps.len());
         Self {
             plan,
             placeholders: Rc::new(Placeholders::new(&document, setup.world.instance.flavour)),
-            start: Rc::new(State::new(setup, &document)),
+            start: Rc::new(State::new(setup, &document, &launch)),
+            launch,
             inference: None,
             document,
             finished: Vec::new(),
@@ -121,7 +154,12 @@ impl Rehearsal {
     pub fn restart_in(&mut self, world: World) {
         self.rewind(0);
         let setup = Setup::given(world, &self.document);
-        *self = Self::with_setup(self.plan.clone(), Rc::clone(&self.document), setup);
+        *self = Self::with_setup(
+            self.plan.clone(),
+            Rc::clone(&self.document),
+            setup,
+            Rc::clone(&self.launch),
+        );
     }
 
     /// Starts over with other choices, keeping the corrections and values.
@@ -130,9 +168,70 @@ impl Rehearsal {
     /// Returns a message for the user, and changes nothing, if a choice isn't valid.
     pub fn choose(&mut self, choices: Choices) -> Result<(), String> {
         let seed = self.inference.as_ref().map_or(1, |it| it.seed);
-        *self = Self::infer(self.plan.clone(), choices, seed)?;
+        *self = Self::inferred(self.plan.clone(), choices, seed, Rc::clone(&self.launch))?;
         self.rewind(0);
         Ok(())
+    }
+
+    /// Starts over with another environment or other arguments. A variable also fills in the
+    /// placeholder that has its name. Saved actions stay pending.
+    ///
+    /// # Errors
+    /// Returns a message for the user, and changes nothing, if a variable can't be set.
+    #[doc(hidden)]
+    pub fn set_launch(&mut self, launch: Launch) -> Result<(), String> {
+        launch.check()?;
+        let mut plan = self.plan.clone();
+        for (name, value) in launch.environment.iter().filter(|(_, it)| !it.is_empty()) {
+            let named = self
+                .placeholders
+                .public
+                .values()
+                .filter(|it| it.is_named(name));
+            plan.values
+                .extend(named.map(|it| (it.key(), value.clone())));
+        }
+        *self = self.reopened(plan, Rc::new(launch))?;
+        Ok(())
+    }
+
+    /// Returns how the runbook is started.
+    #[doc(hidden)]
+    pub fn launch(&self) -> &Launch {
+        &self.launch
+    }
+
+    /// Returns `true` if the runbook is a script that can take arguments and run as root.
+    #[doc(hidden)]
+    pub fn is_bash_file(&self) -> bool {
+        self.document.is_bash_file()
+    }
+
+    /// Says why the environment variable `name` would have no effect, if it wouldn't.
+    #[doc(hidden)]
+    pub fn why_unused(&self, name: &str) -> Option<String> {
+        let source = &*self.document.source;
+        let is_for_a_tool = regex!(r"^(AWS_|CLOUDHSM_(PIN|ROLE)$|n3fips_password$)").is_match(name);
+        let is_read = placeholders::variables(source).any(|it| it == name)
+            || source.contains(&format!("env:{name}"));
+        if Placeholders::overwrites(source, name) {
+            Some(format!(
+                "The runbook sets {name} itself, which replaces your value."
+            ))
+        } else {
+            (!is_for_a_tool && !is_read).then(|| {
+                format!(
+                    "The runbook has no placeholder named {name:?}, and doesn't read that variable."
+                )
+            })
+        }
+    }
+
+    fn reopened(&self, plan: Plan, launch: Rc<Launch>) -> Result<Self, String> {
+        match &self.inference {
+            Some(old) => Self::inferred(plan, old.choices.clone(), old.seed, launch),
+            None => Self::in_world(plan, self.starting_world().clone(), launch),
+        }
     }
 
     /// Returns the user's choices, or `None` if the starting point wasn't inferred.
@@ -319,11 +418,12 @@ impl Rehearsal {
             let new = Inference::new(
                 &self.document,
                 &self.plan.values,
+                &self.launch,
                 old.choices.clone(),
                 old.seed,
             )?;
             if new.setup != old.setup {
-                self.start = Rc::new(State::new(new.setup.clone(), &self.document));
+                self.start = Rc::new(State::new(new.setup.clone(), &self.document, &self.launch));
                 self.finished.clear();
             }
             self.inference = Some(Rc::new(new));
@@ -345,10 +445,7 @@ impl Rehearsal {
             correction,
         );
         plan.actions.truncate(index);
-        let mut corrected = match &self.inference {
-            Some(old) => Self::infer(plan, old.choices.clone(), old.seed)?,
-            None => Self::new(plan, self.starting_world().clone())?,
-        };
+        let mut corrected = self.reopened(plan, Rc::clone(&self.launch))?;
         // An edit can change how earlier steps are read, such as by setting a variable.
         if corrected.document.starts_locally() == self.document.starts_locally()
             && corrected.inferred_setup() == self.inferred_setup()

@@ -227,3 +227,33 @@ fn a_skip_that_the_first_release_saved_stays_with_its_step() {
         assert!(page.text().contains("1 skipped"));
     }
 }
+
+#[test]
+fn a_script_keeps_its_arguments_and_root_but_not_its_environment_after_a_reload() {
+    let page = Page::open("#/rehearse");
+    paste(
+        &page,
+        "#!/bin/bash\necho \"got $2/$EUID/${TOKEN_NAME:-none}\"\n",
+    );
+    choose(&page, "Arguments");
+    for (field, text) in [
+        ("arguments", "one 'two words'"),
+        ("environment", "TOKEN_NAME=Secret-1"),
+    ] {
+        let element = format!("document.getElementById('rehearse-{field}')");
+        page.with_element(&element, async |field| field.click().await);
+        page.send_keys(text);
+    }
+    page.with_element("document.getElementById('rehearse-root')", async |field| {
+        field.click().await
+    });
+    page.click("Done");
+    choose(&page, "Run step");
+    page.await_text("got two words/0/");
+    assert!(!page.text().contains("0/none"));
+    assert!(!page.dump_storage().contains("Secret-1"));
+
+    page.reload();
+    page.await_text("got two words/0/none");
+    page.assert_no_errors();
+}

@@ -30,6 +30,7 @@ mod native {
     mod custom_ca;
     mod manual;
     mod pipelines;
+    mod rehearsed_scripts;
     mod scripts;
 }
 #[cfg(target_os = "linux")]

@@ -2,6 +2,7 @@
 
 use std::{
     cell::{Ref, RefCell},
+    collections::BTreeMap,
     rc::{Rc, Weak},
 };
 
@@ -11,7 +12,7 @@ use super::{NEXT_ACTION, values};
 use crate::{
     host::{Flavour, Preset},
     lab::{Lab, Start},
-    rehearsal::{Action, Choices, Rehearsal, Status, Stop},
+    rehearsal::{Action, Choices, Launch, Rehearsal, Status, Stop},
     web::{
         browser,
         effects::after_render,
@@ -50,18 +51,28 @@ impl Session {
             name,
             preset,
             flavour,
-            plan,
+            mut plan,
             choices,
             actions,
+            launch,
         } = record;
         // Only the first release, which found fewer steps, saved a rehearsal without choices.
-        let actions = actions.or_else(|| plan.original_actions().filter(|_| choices.is_none()));
+        let mut actions = actions.or_else(|| plan.original_actions().filter(|_| choices.is_none()));
+        if let Some(actions) = actions.as_mut().filter(|_| launch.is_none()) {
+            plan.regroup(actions);
+        }
         let mut rehearsal = if let Some(choices) = choices {
             Rehearsal::infer(plan, choices, SEED)?
         } else {
             let lab = Lab::new(Start::sandbox(preset, flavour, SEED), None);
             Rehearsal::new(plan, lab.world().clone())?
         };
+        if rehearsal.is_bash_file() {
+            rehearsal.set_launch(Launch {
+                name: name.clone(),
+                ..launch.unwrap_or_default()
+            })?;
+        }
         if let Some(actions) = &actions {
             rehearsal.restore_actions(actions);
         }
@@ -248,6 +259,10 @@ impl Handle {
             plan: session.rehearsal.plan_to_save(),
             choices: session.rehearsal.choices().cloned(),
             actions: None,
+            launch: session.rehearsal.is_bash_file().then(|| Launch {
+                environment: BTreeMap::new(),
+                ..session.rehearsal.launch().clone()
+            }),
         };
         // A record from an earlier release stays as it is until something else in it changes.
         if self.model().stored.as_ref() != Some(&record) {

@@ -4,6 +4,7 @@ mod assumptions;
 mod editor;
 mod handle;
 mod lab_view;
+mod launch;
 mod opening;
 mod report;
 mod steps;
@@ -52,6 +53,7 @@ fn RehearsePage() -> Html {
                     <h1>{ text_node(&session.name) }</h1>
                     { assumptions::dialog(&handle, session) }
                     { values::dialog(&handle, session) }
+                    { launch::dialog(&handle, session) }
                     { report::dialog(session, &report, model.is_busy()) }
                     <ConfirmButton
                         label="Close runbook"

@@ -35,15 +35,25 @@ pub(super) fn render(handle: &Handle) -> Html {
             });
         }
     };
-    let open = |name: &'static str, source: fn() -> String| {
+    let on_paste = {
         let handle = handle.clone();
-        Callback::from(move |_| handle.open(new_record(name, source())))
+        Callback::from(move |_| {
+            let field = browser::element(PASTE_ID);
+            let source = field
+                .map(|it| browser::field_value(&it))
+                .unwrap_or_default();
+            match decode(source.as_bytes()) {
+                Err(reason) if !source.trim().is_empty() => {
+                    handle.show_error(format!("Couldn't open runbook.md: {reason}."));
+                }
+                _ => handle.open(new_record("runbook.md", source)),
+            }
+        })
     };
-    let on_paste = open("runbook.md", || {
-        browser::element(PASTE_ID)
-            .map(|field| browser::field_value(&field))
-            .unwrap_or_default()
-    });
+    let on_sample = {
+        let handle = handle.clone();
+        Callback::from(move |_| handle.open(new_record("sample.md", SAMPLE.into())))
+    };
     let form = html! {
         <div class="form">
             <DropZone label="Open a Markdown, text, or script file" accept="" {on_files} />
@@ -53,7 +63,7 @@ pub(super) fn render(handle: &Handle) -> Html {
             </label>
             <p class="row">
                 <Button label="Rehearse pasted text" variant={Variant::Primary} onclick={on_paste} />
-                <Button label="Try a sample with mistakes" onclick={open("sample.md", || SAMPLE.into())} />
+                <Button label="Try a sample with mistakes" onclick={on_sample} />
             </p>
             { status(handle.model().feedback.clone()) }
         </div>
@@ -75,6 +85,7 @@ fn new_record(name: &str, source: String) -> RehearsalRecord {
         flavour: Flavour::default(),
         choices: Some(Choices::default()),
         actions: None,
+        launch: None,
         plan: Plan {
             source,
             ..Plan::default()

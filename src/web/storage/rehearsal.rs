@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     host::{Flavour, Preset},
-    rehearsal::{Action, Choices, Plan},
+    rehearsal::{Action, Choices, Launch, Plan},
 };
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,6 +26,9 @@ pub(crate) struct RehearsalRecord {
     /// The plan's actions by step offset. Older records have them only by index.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actions: Option<BTreeMap<usize, Action>>,
+    /// How a Bash script is started. Older records don't have this, and may have other steps.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub launch: Option<Launch>,
 }
 
 impl RehearsalRecord {

@@ -176,3 +176,15 @@ fn the_verdict_on_a_script_agrees_with_real_bash() {
     }
     assert_eq!(verdicts.len(), 2);
 }
+
+#[test]
+fn only_a_script_takes_arguments_and_a_supplied_name_is_never_silently_unused() {
+    let output = NativeEnv::new().bash(
+        r#"printf '#!/bin/bash\n[ "$0 $1 $EUID ${TEAM:-none}" = "s.sh -x 0 red" ] || exit 1\n' > s.sh
+        hsm-dojo rehearse s.sh --root --set TEAM=red --set OTHER=1 -- -x > /dev/null; echo -n $?
+        hsm-dojo rehearse s.sh --root --set TEAM=blue -- -x > /dev/null; echo -n $?
+        echo '    pwd' > r.md; hsm-dojo rehearse r.md -- -x 2> /dev/null; echo -n $?"#,
+    );
+    assert_eq!(output.stdout, "012");
+    assert!(output.stderr.contains("OTHER") && !output.stderr.contains("TEAM"));
+}

@@ -245,6 +245,7 @@ fn parse_subcommand(
                 .map(|it| it.to_string_lossy().into_owned())
                 .collect(),
             cloudhsm_only: is_set(matches, "cloudhsm-only"),
+            root: is_set(matches, "root"),
             dry_run: is_set(matches, "dry-run"),
         },
     };

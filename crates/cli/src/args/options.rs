@@ -218,7 +218,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 38] = [
+pub(crate) const FLAGS: [Flag; 39] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -387,6 +387,7 @@ pub(crate) const FLAGS: [Flag; 38] = [
         REHEARSE,
         "Succeed even if unrelated programs can't be simulated",
     ),
+    flag("root", Value::None, REHEARSE, "Run a shell script as root"),
     flag(
         "dry-run",
         Value::None,
@@ -505,6 +506,7 @@ pub(crate) struct RehearseOptions {
     pub assumptions: Vec<String>,
     pub cleanup: bool,
     pub cloudhsm_only: bool,
+    pub root: bool,
     pub dry_run: bool,
 }
 
@@ -629,7 +631,9 @@ impl Subcommand {
             Self::Serve => "hsm-dojo serve FILE [--port NUMBER] [OPTIONS]",
             Self::Status => "hsm-dojo status FILE [--json]",
             Self::Check => "hsm-dojo check FILE CONDITION...",
-            Self::Rehearse => "hsm-dojo rehearse FILE [--set NAME=VALUE]... [OPTIONS]",
+            Self::Rehearse => {
+                "hsm-dojo rehearse FILE [--set NAME=VALUE]... [OPTIONS] [-- ARGUMENTS]"
+            }
             Self::Review => "hsm-dojo review FILE [--json] [--fail-on STATUS]",
             Self::Certificate => "hsm-dojo certificate FILE",
             Self::Explain => "hsm-dojo explain [TEXT] [--json]",

@@ -9,7 +9,8 @@ use dojo_base::{
 use dojo_classroom::results::run_blocking;
 use dojo_lab::lab::Lab;
 use dojo_rehearsal::{
-    Action, Assumption, Choices, Plan, Rehearsal, Report, Section, StepReport, Tally, Verdict,
+    Action, Assumption, Choices, Launch, Plan, Rehearsal, Report, Section, StepReport, Tally,
+    Verdict,
 };
 use dojo_store::{handle::WorldHandle, settings::Settings};
 use dojo_world::host::Flavour;
@@ -55,7 +56,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         rehearse: options,
         ..
     } = command_args;
-    let [path] = &operands[..] else {
+    let [path, arguments @ ..] = &operands[..] else {
         return Err(Subcommand::Rehearse.usage_error("specify one runbook"));
     };
     let unreadable = |reason| Failure::Usage(format!("{}: {reason}.", path.display()));
@@ -66,7 +67,26 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     };
     let flavour = world_options.flavour;
     let settings = Settings::new(world_options, None)?;
-    let play = |rehearsal: Result<_, _>| play(rehearsal.map_err(unreadable)?, &options, json);
+    let launch = Launch {
+        name: Path::new(path)
+            .file_name()
+            .unwrap_or(path)
+            .to_string_lossy()
+            .into_owned(),
+        arguments: (arguments.iter())
+            .map(|it| it.to_string_lossy().into_owned())
+            .collect(),
+        is_root: options.root,
+        ..Launch::default()
+    };
+    let play = |rehearsal: Result<_, _>| {
+        play(
+            rehearsal.map_err(unreadable)?,
+            launch.clone(),
+            &options,
+            json,
+        )
+    };
     let rehearsal = if settings.state.is_none() {
         let mut choices = Choices::default();
         choices.set_preset(settings.preset);
@@ -119,10 +139,15 @@ fn assume(choices: &mut Choices, assignments: &[String]) -> Result<(), Failure> 
 
 fn play(
     mut rehearsal: Rehearsal,
+    launch: Launch,
     options: &RehearseOptions,
     json: bool,
 ) -> Result<Rehearsal, Failure> {
-    set_values(&mut rehearsal, &options.values)?;
+    if !rehearsal.is_bash_file() && (launch.is_root || !launch.arguments.is_empty()) {
+        return Err(Subcommand::Rehearse
+            .usage_error("specify one runbook. Only a Bash script can take arguments or --root"));
+    }
+    set_values(&mut rehearsal, launch, &options.values)?;
     require_values(&rehearsal, options, json)?;
     run_blocking(dojo_jobs::run, async |runner| {
         while let Some(action) = rehearsal.default_action() {
@@ -135,7 +160,11 @@ fn play(
     Ok(rehearsal)
 }
 
-fn set_values(rehearsal: &mut Rehearsal, assignments: &[String]) -> Result<(), Failure> {
+fn set_values(
+    rehearsal: &mut Rehearsal,
+    mut launch: Launch,
+    assignments: &[String],
+) -> Result<(), Failure> {
     let placeholders: Vec<_> = rehearsal
         .placeholders(rehearsal.indexes())
         .into_iter()
@@ -151,8 +180,14 @@ fn set_values(rehearsal: &mut Rehearsal, assignments: &[String]) -> Result<(), F
             .iter()
             .filter(|it| it.is_named(name))
             .peekable();
-        if named.peek().is_none() {
-            print_notice(&format!("The runbook has no placeholder named {name:?}."));
+        if Launch::is_variable_name(name) {
+            launch.environment.insert(name.to_owned(), value.to_owned());
+        }
+        if let Some(notice) = rehearsal
+            .why_unused(name)
+            .filter(|_| named.peek().is_none())
+        {
+            print_notice(&notice);
         }
         for placeholder in named {
             rehearsal
@@ -160,7 +195,9 @@ fn set_values(rehearsal: &mut Rehearsal, assignments: &[String]) -> Result<(), F
                 .map_err(|reason| Subcommand::Rehearse.usage_error(&reason))?;
         }
     }
-    Ok(())
+    rehearsal
+        .set_launch(launch)
+        .map_err(|reason| Subcommand::Rehearse.usage_error(&reason))
 }
 
 fn require_values(

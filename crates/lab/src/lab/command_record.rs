@@ -27,6 +27,15 @@ impl Lab {
         session.is_some_and(|session| session.type_ahead(lines))
     }
 
+    /// Makes the Bash in `terminal` treat the commands that it gets as the script `name`, which ends
+    /// at [`Input::EndOfInput`](super::Input::EndOfInput).
+    #[doc(hidden)]
+    pub fn feed_script(&mut self, terminal: TerminalId, name: &str, arguments: &[String]) {
+        if let Some(session) = self.state.sessions.get_mut(&terminal) {
+            session.feed_script(name, arguments);
+        }
+    }
+
     /// Advances the clock until AWS has finished what it's doing.
     #[doc(hidden)]
     pub fn wait_for_aws(&mut self) {

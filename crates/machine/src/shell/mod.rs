@@ -27,7 +27,10 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use self::bash::{Version as BashVersion, quoting};
 use self::{bash::Bash, cmd::Cmd};
-pub use self::{bash::last_word, pattern::Pattern};
+pub use self::{
+    bash::{last_word, statement_lines},
+    pattern::Pattern,
+};
 use crate::{
     ProgramCode, World,
     files::{FileError, Path},

@@ -1,13 +1,13 @@
 //! Separates a code block's commands from its prompts, answers, comments, and output.
 
-use std::{collections::BTreeSet, iter::Peekable};
+use std::{collections::BTreeSet, iter::Peekable, ops::Range};
 
 use dojo_world::host::Flavour;
 
 use super::{
     COMMANDS_MAX, Distribution, Form, Kind, Step, prose,
     quoting::Scanner,
-    shape,
+    script, shape,
     vocabulary::{self, Target},
 };
 use crate::{invocation::Invocation, syntax};
@@ -214,6 +214,28 @@ const fn host_of(target: Target) -> Option<Flavour> {
         Target::Cmd | Target::PowerShell => Some(Flavour::Windows),
         _ => None,
     }
+}
+
+/// Returns the top-level commands in one step of a Bash script.
+pub(super) fn statements(step: &Step) -> Vec<Command> {
+    let lines: Vec<_> = step.code.split('\n').collect();
+    let target = shell_of(&step.language).unwrap_or(Target::Shell);
+    let command = |range: Range<usize>| Command {
+        line: step.line + range.start,
+        text: lines[range.start..range.end.min(lines.len())].join("\n"),
+        target,
+        directory: None,
+        host: host_of(target),
+        is_labeled: false,
+        has_alternative: false,
+        answers: Vec::new(),
+        distribution: None,
+        is_other_distribution: false,
+    };
+    script::statements(&step.code)
+        .into_iter()
+        .map(command)
+        .collect()
 }
 
 /// Returns a block's commands, and the line numbers of its sample output.

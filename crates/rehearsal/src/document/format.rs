@@ -1,6 +1,6 @@
 //! Recognizes the file formats that can't be rehearsed, and says how to convert them.
 
-use dojo_base::text_file;
+use dojo_base::{saved, text_file};
 
 /// Decodes a runbook that's in UTF-8, or in UTF-16 with a byte order mark.
 ///
@@ -44,7 +44,57 @@ fn decode_text(bytes: &[u8]) -> Result<String, String> {
         }
     })?;
     check_markup(&text)?;
-    Ok(text)
+    match other_language(&text) {
+        Some(language) => Err(format!(
+            "the file is {language}, and a rehearsal runs only runbooks and shell scripts. To test \
+             it, put the simulated tools on your PATH with `hsm-dojo install`, and run it as usual"
+        )),
+        None => Ok(text),
+    }
+}
+
+fn other_language(text: &str) -> Option<&'static str> {
+    let text = text.trim_start();
+    let first = text.lines().next().unwrap_or_default();
+    if first.starts_with("#!") {
+        let known = [
+            ("python", "Python"),
+            ("expect", "an expect script"),
+            ("tclsh", "Tcl"),
+        ];
+        let name = known.into_iter().find(|(word, _)| first.contains(word));
+        return name
+            .map(|(_, name)| name)
+            .or((!first.contains("sh")).then_some("in another language"));
+    }
+    if text
+        .lines()
+        .any(|line| line.starts_with("```") || line.starts_with("~~~"))
+    {
+        return None;
+    }
+    let mut outer =
+        (text.lines()).filter(|line| !line.is_empty() && !line.starts_with([' ', '\t', '#']));
+    let has_line = |pattern: &regex_lite::Regex| text.lines().any(|line| pattern.is_match(line));
+    if text.starts_with(['{', '[']) && saved::parse(text).is_ok() {
+        Some("JSON")
+    } else if has_line(regex!(
+        r"^(import [\w., ]+|from [\w.]+ import .+|def \w+\(.*\).*:)$"
+    )) && !text.contains("<<")
+    {
+        Some("Python")
+    } else if has_line(regex!(r"^spawn "))
+        && has_line(regex!(r"^\s*expect "))
+        && !text.contains("<<")
+    {
+        Some("an expect script")
+    } else if has_line(regex!(r"^\s+(- )?[a-z_]\w*:( |$)|^Resources:"))
+        && outer.all(|line| regex!(r#"^(---|(- )?["']?[\w.-]+["']?:( .*)?)$"#).is_match(line))
+    {
+        Some("YAML")
+    } else {
+        None
+    }
 }
 
 fn conversion(name: &str, format: &str) -> String {

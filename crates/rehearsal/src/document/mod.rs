@@ -30,7 +30,7 @@ use self::distribution::Distribution;
 pub use self::format::decode;
 pub(crate) use self::{
     block::{Answer, Command},
-    rewrite::fenced,
+    rewrite::{fenced, regroup},
     unread::STRAY_OPTION,
     vocabulary::Target,
 };
@@ -94,8 +94,10 @@ enum Form {
     Inline,
     /// Lines of ordinary text, or a table cell.
     Unfenced,
-    /// Part of a shell script, which has no sample output.
+    /// Part of a plain list of commands, which has no sample output.
     Script,
+    /// Part of a script that Bash runs as a file.
+    BashFile,
     /// There's no code. A new block needs this many spaces of indentation.
     Absent(usize),
 }
@@ -176,7 +178,7 @@ impl Step {
 
     /// Returns `true` if the step is part of a shell script, as opposed to something a person types.
     pub(crate) fn is_script(&self) -> bool {
-        self.form == Form::Script
+        matches!(self.form, Form::Script | Form::BashFile)
     }
 
     /// Returns the unread lines, unless the step is for the other operating system.
@@ -191,13 +193,17 @@ impl Step {
 
     /// Derives the commands from the code and the answers in the prose.
     fn read_commands(&mut self) {
+        if self.kind == Kind::Commands && self.form == Form::BashFile {
+            self.commands = block::statements(self);
+            return;
+        }
         if self.kind == Kind::Commands {
             (self.commands, self.output_lines) = block::commands(self);
         }
         self.unread_in_any_tab = unread::lines(self);
         // Among real commands, a syntax summary is more likely to be a mistake.
         let is_synopsis = |command: &Command| shape::is_synopsis(&command.text, &self.title);
-        if self.form != Form::Script
+        if !self.is_script()
             && !self.commands.is_empty()
             && self
                 .commands
@@ -232,7 +238,7 @@ impl Document {
         let source = normalize(source);
         format::check_markup(&source)?;
         let steps = if script::is_script(&source) {
-            script::steps(&source)
+            script::steps(&source, script::is_for_bash(&source))
         } else {
             markdown::steps(&source, true)
         };
@@ -273,14 +279,24 @@ impl Document {
         Ok(document)
     }
 
+    /// Returns `true` if the runbook is a script that Bash runs as a file.
+    #[doc(hidden)]
+    pub fn is_bash_file(&self) -> bool {
+        self.steps.iter().any(|step| step.form == Form::BashFile)
+    }
+
     /// Returns `true` if the first command, apart from assignments, connects to the instance.
     pub(crate) fn starts_locally(&self) -> bool {
-        self.steps
-            .iter()
-            .filter(|step| step.place == Place::First)
-            .flat_map(|step| &step.commands)
-            .find(|command| !regex!(r#"^(export |set "?)?\w+=|^chmod "#).is_match(&command.text))
-            .is_some_and(Command::connects)
+        !self.is_bash_file()
+            && self
+                .steps
+                .iter()
+                .filter(|step| step.place == Place::First)
+                .flat_map(|step| &step.commands)
+                .find(|command| {
+                    !regex!(r#"^(export |set "?)?\w+=|^chmod "#).is_match(&command.text)
+                })
+                .is_some_and(Command::connects)
     }
 
     /// Returns `true` if the prose says that the reader's `PATH` includes the tools.

@@ -1,6 +1,50 @@
 //! Reads a shell script, in which each group of lines is a step.
 
-use super::{Form, Kind, STEPS_MAX, Step, prose, quoting::Scanner, shape, vocabulary};
+use std::ops::Range;
+
+use super::{Form, Kind, STEPS_MAX, Step, Target, prose, quoting::Scanner, shape, vocabulary};
+
+pub(super) fn has_shebang(source: &str) -> bool {
+    regex!(r"^\s*#!.*[/ ](ba|da|z|k)?sh\b").is_match(source)
+}
+
+/// Returns `true` if Bash could run a script as a file. Any other is a list of commands to type, at
+/// a Windows prompt or an HSM tool's.
+pub(super) fn is_for_bash(source: &str) -> bool {
+    let lines: Vec<_> = source.split('\n').collect();
+    let is_typed = |statement: &Range<usize>| {
+        let line = lines[statement.start].trim();
+        line.starts_with("ssh ")
+            || vocabulary::prompted(line).is_some()
+            || vocabulary::known_command(line)
+                .is_some_and(|target| !matches!(target, Target::Bash | Target::Shell))
+    };
+    has_shebang(source) || !statements(source).iter().any(is_typed)
+}
+
+/// Returns the indexes of the lines in each top-level command, according to the shell's parser.
+pub(super) fn statements(source: &str) -> Vec<Range<usize>> {
+    let placeholder = regex!(r"<[A-Za-z][^<>|;$\n]*[^<>|;$\s]>|\{\{[^{}\n]+\}\}");
+    dojo_machine::statement_lines(&placeholder.replace_all(source, "_"))
+}
+
+/// Says for each line whether it continues a command from the line before.
+pub(super) fn continuations(source: &str, is_for_bash: bool) -> Vec<bool> {
+    let mut scanner = Scanner::default();
+    let scan = |line| {
+        let is_open = scanner.is_open();
+        scanner.scan(line);
+        is_open
+    };
+    if !is_for_bash {
+        return source.split('\n').map(scan).collect();
+    }
+    let mut continues = vec![false; source.split('\n').count()];
+    for lines in statements(source) {
+        (continues.iter_mut().take(lines.end).skip(lines.start + 1)).for_each(|it| *it = true);
+    }
+    continues
+}
 
 /// Returns `true` if `source` has a shebang, or has nothing but commands and comments.
 pub(super) fn is_script(source: &str) -> bool {
@@ -32,9 +76,14 @@ pub(super) fn is_script(source: &str) -> bool {
 }
 
 /// Returns `None` if there are too many steps.
-pub(super) fn steps(source: &str) -> Option<Vec<Step>> {
+pub(super) fn steps(source: &str, is_for_bash: bool) -> Option<Vec<Step>> {
     let mut steps: Vec<Step> = Vec::new();
-    let mut scanner = Scanner::default();
+    let continues = continuations(source, is_for_bash);
+    let language = if is_for_bash && has_shebang(source) {
+        "bash"
+    } else {
+        "shell"
+    };
     let mut title = None;
     let mut is_in_step = false;
     let mut offset = 0;
@@ -42,7 +91,7 @@ pub(super) fn steps(source: &str) -> Option<Vec<Step>> {
         let range = offset..offset + text.len();
         offset = range.end + 1;
         if text.trim().is_empty() {
-            is_in_step &= scanner.is_open();
+            is_in_step &= continues[line - 1];
         } else if let Some(step) = steps.last_mut().filter(|_| is_in_step) {
             step.range.end = range.end;
         } else if let Some(comment) = text.trim_start().strip_prefix('#') {
@@ -57,16 +106,19 @@ pub(super) fn steps(source: &str) -> Option<Vec<Step>> {
             is_in_step = true;
             steps.push(Step {
                 line,
-                title: title.take().unwrap_or_else(|| "Untitled step".into()),
+                title: title.take().unwrap_or_else(|| format!("Line {line}")),
                 kind: Kind::Commands,
                 section: range.start,
-                language: "shell".into(),
-                form: Form::Script,
+                language: language.into(),
+                form: if is_for_bash {
+                    Form::BashFile
+                } else {
+                    Form::Script
+                },
                 range,
                 ..Step::default()
             });
         }
-        scanner.scan(text);
     }
     for step in &mut steps {
         source[step.range.clone()].clone_into(&mut step.code);

@@ -21,6 +21,9 @@ use crate::{
     syntax,
 };
 
+/// Each placeholder is compared with every variable, and its value is part of each step's state.
+const PLACEHOLDERS_MAX: usize = 500;
+
 /// A value that the runbook doesn't supply.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Placeholder {
@@ -156,6 +159,14 @@ impl Placeholders {
         {
             all.learn_names(command);
             for found in assignment.captures_iter(&command.text) {
+                // `NAME=${NAME:?}` only passes on what the caller supplies.
+                let rest = found.get(0).map_or("", |it| &command.text[it.end()..]);
+                let required = regex!(r#"^"?\$\{(\w+):?\?"#).captures(rest);
+                if required
+                    .is_some_and(|it| found.get(1).is_some_and(|name| name.as_str() == &it[1]))
+                {
+                    continue;
+                }
                 let names = found
                     .iter()
                     .skip(1)
@@ -172,6 +183,9 @@ impl Placeholders {
                 .iter()
                 .filter(|command| command.runs_on(flavour))
             {
+                if all.by_key.len() > PLACEHOLDERS_MAX {
+                    break;
+                }
                 let mut slots = all.in_command(command);
                 for answer in &command.answers {
                     slots.extend(all.in_answer(&answer.text).into_iter().map(|mut slot| {
@@ -214,6 +228,33 @@ impl Placeholders {
             placeholder.variable = None;
         }
         all
+    }
+
+    /// Rejects a runbook that has too many placeholders on either operating system.
+    pub fn check_limit(document: &Document) -> Result<(), String> {
+        let is_over = |flavour| Self::new(document, flavour).by_key.len() > PLACEHOLDERS_MAX;
+        if Flavour::ALL.into_iter().any(is_over) {
+            return Err(format!(
+                "the runbook has more than the limit of {PLACEHOLDERS_MAX} placeholders and unset \
+                 variables, so split it up"
+            ));
+        }
+        Ok(())
+    }
+
+    /// Returns `true` if the runbook gives `name` a value that doesn't come from the environment.
+    pub fn overwrites(source: &str, name: &str) -> bool {
+        let own = |line: &&str| {
+            let line = line
+                .trim_start_matches("export ")
+                .trim_start_matches("readonly ");
+            line.strip_prefix(name)
+                .is_some_and(|rest| rest.starts_with('='))
+        };
+        let first = source
+            .lines()
+            .find(|line| own(line) || variables(line).any(|it| it == name));
+        first.is_some_and(|line| !variables(line).any(|it| it == name))
     }
 
     fn learn_names(&mut self, command: &Command) {

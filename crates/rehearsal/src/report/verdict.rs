@@ -75,8 +75,10 @@ impl<'a> Report<'a> {
         let unread = count(Subject::UnreadLine, false);
         let untested = count(Subject::OtherProgram, false);
         let has_run = tally.ran > 0 || (has(Status::Ran) && !self.is_cloudhsm_only);
-        let has_doubt =
-            tally.untested > 0 || unread > 0 || (untested > 0 && !self.is_cloudhsm_only);
+        let has_doubt = tally.untested > 0
+            || unread > 0
+            || self.rehearsal.records().any(|it| it.cannot_pass)
+            || (untested > 0 && !self.is_cloudhsm_only);
 
         let mut sentences: Vec<_> = tally.sentence().into_iter().collect();
         let others = if sentences.is_empty() {

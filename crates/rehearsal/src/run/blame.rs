@@ -31,6 +31,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             }
             _ => {}
         }
+        if call.program() == "trap" && self.state.is_bash_file && !self.trace.is_ending {
+            self.state.trap = Some(self.trace.source.clone());
+        }
         if let Some(passphrase) = call
             .option("-passout")
             .and_then(|it| it.strip_prefix("pass:"))
@@ -136,8 +139,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     pub(super) fn report_dependent(&mut self, site: &Site, need: &str, line: usize) {
         if !self.report_misspelling(site) {
             let need = self.mask(need);
-            let explanation = match self.state.unknown_inputs.get(&line) {
-                Some(text) => (*text).to_owned(),
+            let input = self.state.unknown_inputs.get(&line);
+            self.state.ledger.current.cannot_pass |= input.is_some();
+            let explanation = match input {
+                Some(text) => text.clone(),
                 None => format!(
                     "This needs {need} from line {line}, which the rehearsal couldn't complete."
                 ),

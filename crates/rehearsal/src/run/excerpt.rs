@@ -18,6 +18,12 @@ pub(super) fn of_error(output: &str) -> String {
     abridge(lines[start..].iter().copied())
 }
 
+/// Returns the last few lines, where a script says why it's about to exit.
+pub(super) fn ending(output: &str) -> String {
+    let lines: Vec<_> = output.lines().collect();
+    lines[lines.len().saturating_sub(3)..].join("\n")
+}
+
 /// Joins the first few `lines`, with an ellipsis wherever something is left out.
 pub(super) fn abridge<'a>(mut lines: impl Iterator<Item = &'a str>) -> String {
     let shorten = |line: &str| match line.char_indices().nth(COLUMNS_MAX) {

@@ -11,6 +11,9 @@ use dojo_lab::{course::Scene, lab::ReplayRunner};
 use super::{Need, StepRun, coach, site::Site, tree::Tree};
 use crate::{Status, document::STRAY_OPTION};
 
+const POWERSHELL: &str = "The lab simulates only a little of PowerShell, so this may work on a real \
+    machine. To test the script there, use `hsm-dojo install`.";
+
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Reports a failure that might not be the runbook's fault. Returns `false` if it is.
     pub(super) fn report_if_in_doubt(
@@ -35,6 +38,14 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             self.report_unless_caused(site, Status::Inconclusive, String::new(), &needs);
         } else if let Some(line) = doubt {
             self.report_dependent(site, "a result", line);
+        } else if let Some(text) = self.missing_from_caller(tree, index) {
+            let line = self.note_input(site.line, text);
+            self.report_dependent(site, "a result", line);
+        } else if self.state.is_script
+            && self.session().is_some_and(|it| it.is_at_powershell())
+            && rejection.is_none_or(|it| it.program == "shell")
+        {
+            self.report(site, Status::Inconclusive, POWERSHELL.to_owned());
         } else if let Some((status, explanation)) = self.guess_behind(tree, index) {
             self.report_unless_caused(site, status, self.mask(&explanation), &[]);
         } else {
@@ -92,6 +103,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             _ if rejection.is_some_and(|it| it.reason == Reason::Syntax.id()) => {
                 "The shell can't parse this command.".into()
             }
+            "exit" => "The script exits here with an error.".into(),
             "" => "The command exited with an error.".into(),
             program => self.mask(&format!("`{program}` exited with an error.")),
         }

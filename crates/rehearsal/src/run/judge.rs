@@ -6,7 +6,7 @@ use dojo_base::record::{Check, Kind, ROOT};
 use dojo_lab::lab::ReplayRunner;
 
 use super::{
-    StepRun, coach,
+    StepRun, coach, excerpt,
     needs::{self, Need},
     outside,
     site::Site,
@@ -70,7 +70,9 @@ fn names_an_error(condition: &str, call: &Invocation) -> bool {
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Judges the statement that just ran.
     pub(super) fn judge(&mut self) {
-        self.trace.has_failed |= self.session().is_some_and(|session| session.has_failed());
+        let has_failed = self.session().is_some_and(|session| session.has_failed());
+        self.trace.has_failed |= has_failed && !self.trace.is_ending;
+        let earlier_problems = self.state.ledger.current.problems.len();
         let record = self.state.lab.restart_record();
         let tree = Tree::new(&record, self.is_status_read_next);
         let secrets = Rc::make_mut(&mut self.state.secrets);
@@ -114,8 +116,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         self.state
             .ledger
             .set_gaps(doubt, [Need::Variable("?".into())]);
-        if judgment.was_cut_short && !self.trace.has_failed && judgment.flow_doubt.is_none() {
-            self.finish_early();
+        if judgment.was_cut_short && !self.trace.is_ending {
+            self.note_exit(judgment.flow_doubt, earlier_problems);
         }
         if doubt.is_none()
             && let Some(warning) = tree[ROOT].events.iter().find_map(coach::copy_mistake)
@@ -132,7 +134,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let input_doubt = tree
             .lineage(index)
             .find_map(|at| judgment.effects[at].input_doubt)
-            .or_else(|| self.note_unknown_input(tree, index, site.line));
+            .or_else(|| self.note_missing_input(tree, index, site.line));
         let mut effects = judgment.effects[index];
         let has_failed = if index == ROOT {
             self.trace.has_failed
@@ -175,8 +177,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             let doubt = effects
                 .doubt
                 .or(self.made_up_value_in(call).map(|_| site.line));
-            judgment.condition_doubt =
-                doubt.or(judgment.condition_doubt.filter(|it| *it == site.line));
+            judgment.condition_doubt = doubt
+                .or_else(|| self.note_optional_input(tree, index, site.line))
+                .or(judgment.condition_doubt.filter(|it| *it == site.line));
             judgment.flow_doubt = judgment.flow_doubt.or(doubt);
         } else if call.is_launcher() {
             judgment.flow_doubt = judgment.flow_doubt.or(input_doubt);
@@ -272,8 +275,18 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         };
         judgment.handled.remove(&cause);
         let follows_condition = cause != index || passes_on_failure(&tree.calls[index]);
-        let doubt = input_doubt.or(judgment.condition_doubt.filter(|_| follows_condition));
-        let site = self.site(tree, cause);
+        let mut site = self.site(tree, cause);
+        let doubt = input_doubt
+            .or(judgment.condition_doubt.filter(|_| follows_condition))
+            .or_else(|| self.note_optional_input(tree, cause, site.line));
+        if site.output.is_empty() && passes_on_failure(&tree.calls[index]) {
+            let outputs = [&self.trace.output, &self.previous_output];
+            site.output = outputs
+                .into_iter()
+                .find(|it| !it.is_empty())
+                .map(|it| excerpt::ending(it))
+                .unwrap_or_default();
+        }
         if !self.report_if_in_doubt(tree, cause, &site, doubt) {
             let explanation = self.explain(tree, cause);
             self.report(&site, Status::Failed, explanation);

@@ -21,6 +21,9 @@ pub(crate) struct StepRecord {
     pub irreversible: BTreeSet<(usize, &'static str)>,
     /// Whether a command worked only because the lab has an HSM type that AWS has retired.
     pub needs_retired_type: bool,
+    /// Whether the script lacked something from its caller, such as an argument, or reached a limit.
+    /// It can't pass then, even if no CloudHSM command seems to be affected.
+    pub cannot_pass: bool,
 }
 
 #[derive(Clone, Debug)]

@@ -8,9 +8,11 @@ mod blame;
 mod chores;
 mod coach;
 mod excerpt;
+mod exiting;
 mod explaining;
 mod filling;
 mod guesses;
+mod inputs;
 mod judge;
 mod ledger;
 mod needs;
@@ -67,6 +69,8 @@ struct Trace {
     stopped: Option<&'static str>,
     has_failed: bool,
     has_exited: bool,
+    /// Whether this is the end of a script, where only its `EXIT` trap runs.
+    is_ending: bool,
     /// The commands that opened an editor, by their index in the record.
     edits: BTreeSet<usize>,
     /// The commands whose password the rehearsal had to guess.
@@ -95,6 +99,8 @@ pub(crate) struct StepRun<'a, R> {
     made_up_value: Option<String>,
     /// Everything that the step has printed, for checking a pass condition.
     output: String,
+    /// What the step's last statement with any output printed, before the current one.
+    previous_output: String,
     transcript_bytes: usize,
 }
 
@@ -120,6 +126,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             has_open_tool: false,
             made_up_value: None,
             output: String::new(),
+            previous_output: String::new(),
             transcript_bytes: 0,
         }
     }
@@ -132,8 +139,8 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         for _ in 0..if step.repeats { REPEATS_MAX } else { 1 } {
             self.state.exit_line.take_if(|_| !self.state.is_script);
             for (index, command) in step.commands.iter().enumerate() {
-                if self.is_past_exit() {
-                    break;
+                if self.is_past_exit(command) {
+                    continue;
                 }
                 self.is_status_read_next = step
                     .commands
@@ -151,6 +158,9 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             if self.missing_output().is_none() || self.outcome.status != Status::Ran {
                 break;
             }
+        }
+        if self.is_last_in_script || self.state.exit_line.is_some() {
+            self.end_script().await?;
         }
         self.check_output(step);
         self.state.lab.clear_undo_history();
@@ -197,6 +207,9 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
     /// Starts a statement at the line `offset` of `command`.
     fn begin_statement(&mut self, command: &Command, offset: usize) {
         let line = command.line + offset;
+        if !self.trace.output.is_empty() {
+            self.previous_output = std::mem::take(&mut self.trace.output);
+        }
         self.trace = Trace {
             line,
             source: Source::new(line, command.text.lines().skip(offset)),
@@ -306,9 +319,15 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         }
 
         let last = lines.len().min(shown.len()).saturating_sub(1);
-        let is_ahead = last > TYPED_LINES_MAX && self.type_ahead(&lines[..last], &shown[..last]);
+        // Blank lines make `$LINENO`, error messages, and the record agree with the file.
+        if self.state.is_bash_file && command.line > 1 {
+            let blank = "\n".repeat(command.line - 2);
+            self.state.lab.type_ahead(self.state.terminal, &blank);
+        }
+        let is_long = last > TYPED_LINES_MAX || (self.state.is_bash_file && last > 0);
+        let is_ahead = is_long && self.type_ahead(&lines[..last], &shown[..last]);
         for (offset, (line, shown)) in lines.iter().zip(shown).enumerate() {
-            if offset > 0 && !self.is_continuing() {
+            if offset > 0 && !is_ahead && !self.is_continuing() {
                 self.begin_statement(command, offset);
             }
             self.trace.text.extend([line, "\n"]);

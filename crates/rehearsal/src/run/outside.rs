@@ -152,6 +152,9 @@ impl Overview {
                 }
             }
         }
+        if document.is_bash_file() {
+            preview.end();
+        }
         overview.called = preview.called;
         overview
     }

@@ -1,5 +1,7 @@
 //! Chooses the terminal for a command and gets it to the right prompt.
 
+use std::rc::Rc;
+
 use dojo_cluster::{cloudhsm_cli, cmu, hsm::Client, kmu, service::network::REGION};
 use dojo_lab::lab::{Driver, FIRST_TERMINAL, ReplayRunner, TerminalId};
 use dojo_world::host::{Flavour, MachineId, Tool};
@@ -30,28 +32,58 @@ impl State {
         let client = Client(CLIENT_BASE + self.terminal);
         self.lab.drop_lost_clients(|other| other != client);
         self.lab.open_shell_on(machine, self.terminal, client);
+        let flavour = self.lab.world().instance.flavour;
+        let mut lines = Vec::new();
+        if self.is_bash_file {
+            lines.push(
+                if self.launch.is_root {
+                    "sudo bash"
+                } else {
+                    "bash"
+                }
+                .to_owned(),
+            );
+        } else if self.is_script && self.is_linux() {
+            lines.push("set +H".to_owned());
+        }
         if self.assumes_region
             || (!self.source.contains("aws configure")
                 && self.lab.world().home_file(".aws/config").is_none())
         {
-            let line = match self.lab.world().instance.flavour {
+            lines.push(match flavour {
                 Flavour::Linux => format!("export AWS_DEFAULT_REGION={REGION}"),
                 Flavour::Windows => format!("set AWS_DEFAULT_REGION={REGION}"),
-            };
-            Driver::line(&self.lab, self.terminal, &line).finish(&mut self.lab);
-        }
-        if self.is_script && self.is_linux() {
-            Driver::line(&self.lab, self.terminal, "set +H").finish(&mut self.lab);
+            });
         }
         if self.assumes_path {
-            let line = match self.lab.world().instance.flavour {
-                Flavour::Linux => "PATH=$PATH:/opt/cloudhsm/bin",
-                Flavour::Windows => concat!(
-                    r"set PATH=%PATH%;C:\Program Files\Amazon\CloudHSM;",
-                    r"C:\Program Files\Amazon\CloudHSM\bin"
-                ),
-            };
-            Driver::line(&self.lab, self.terminal, line).finish(&mut self.lab);
+            lines.push(
+                match flavour {
+                    Flavour::Linux => "PATH=$PATH:/opt/cloudhsm/bin",
+                    Flavour::Windows => concat!(
+                        r"set PATH=%PATH%;C:\Program Files\Amazon\CloudHSM;",
+                        r"C:\Program Files\Amazon\CloudHSM\bin"
+                    ),
+                }
+                .to_owned(),
+            );
+        }
+        let launch = Rc::clone(&self.launch);
+        lines.extend(launch.exports(flavour).map(|line| self.translate(&line)));
+        if let Some(options) = regex!(r"^#!\S+sh +(-[aeufxE]+)\b").captures(&self.source) {
+            lines.push(format!("set {}", &options[1]));
+        }
+        for line in lines {
+            Driver::line(&self.lab, self.terminal, &line).finish(&mut self.lab);
+        }
+        if self.is_bash_file {
+            let arguments: Vec<_> = launch
+                .arguments
+                .iter()
+                .map(|it| self.translate(it))
+                .collect();
+            let name = Some(&*launch.name).filter(|it| !it.is_empty());
+            self.lab
+                .feed_script(self.terminal, name.unwrap_or("script.sh"), &arguments);
         }
     }
 

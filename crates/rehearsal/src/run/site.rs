@@ -118,7 +118,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             let source = self
                 .source_of(tree, at)
                 .filter(|_| !tree[at].source.contains("$@"))?;
-            let offset = tree[at].line?.checked_sub(1)?;
+            let first = if self.state.is_bash_file {
+                source.line
+            } else {
+                1
+            };
+            let offset = tree[at].line?.checked_sub(first)?;
             let (line, text) = source.command_at(offset)?;
             Some(match command.kind {
                 Kind::ToolLine => source

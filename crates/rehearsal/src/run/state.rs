@@ -12,7 +12,7 @@ use dojo_world::host::{Flavour, MachineId, Preset, World};
 
 use super::{ledger::Ledger, outside::Overview, routing::CLIENT_BASE, site::Source};
 use crate::{
-    Document, Place, Step,
+    Document, Launch, Place, Step,
     secrets::Secrets,
     start::{Aliases, Guess, Setup, Ubuntu, create_cluster},
     syntax::{self, Preview},
@@ -31,7 +31,7 @@ pub(crate) struct State {
     /// Like `made_up`, for the subnets, zones, and keys that the lab picked.
     pub(super) picked: Rc<BTreeMap<String, String>>,
     /// The lines that read something that a rehearsal lacks, each with an explanation.
-    pub(super) unknown_inputs: Rc<BTreeMap<usize, &'static str>>,
+    pub(super) unknown_inputs: Rc<BTreeMap<usize, String>>,
     pub(super) has_stand_in_password: bool,
     /// Whether the starting point was inferred, and so lacks the reader's own files.
     pub(super) is_inferred: bool,
@@ -44,8 +44,15 @@ pub(crate) struct State {
     /// The line and name of a slow AWS operation that the runbook hasn't waited for yet.
     pub(super) unawaited: Option<(usize, &'static str)>,
     pub(super) is_script: bool,
+    /// Whether Bash runs the runbook as a file, instead of someone typing it.
+    pub(super) is_bash_file: bool,
+    pub(super) launch: Rc<Launch>,
     /// The line of the `exit` that ended the script or block.
     pub(super) exit_line: Option<usize>,
+    /// The line that makes that exit unreliable, such as one that needs an argument.
+    pub(super) exit_doubt: Option<usize>,
+    /// The latest statement that set a trap, until the script ends.
+    pub(super) trap: Option<Source>,
     pub(super) place: Place,
     pub(super) terminal: TerminalId,
     pub(super) source: Rc<str>,
@@ -64,11 +71,16 @@ pub(crate) struct State {
 }
 
 impl State {
-    pub fn new(setup: Setup, document: &Document) -> Self {
+    pub fn new(setup: Setup, document: &Document, launch: &Rc<Launch>) -> Self {
         let mut world = setup.world;
         // Runbooks take working AWS credentials for granted.
         world.cluster.grant_role();
         let starts_active = world.cluster.current().state() == ClusterState::Active;
+        let is_bash_file = document.is_bash_file() && world.instance.flavour == Flavour::Linux;
+        let mut secrets = Secrets::default();
+        for line in launch.exports(Flavour::Linux) {
+            secrets.add_written(&line);
+        }
         let mut lab = Lab::new(
             Start::sandbox(Preset::default(), world.instance.flavour, 0),
             None,
@@ -80,7 +92,7 @@ impl State {
             lab,
             offered: Rc::default(),
             ledger: Ledger::default(),
-            secrets: Rc::default(),
+            secrets: Rc::new(secrets),
             made_up: Rc::default(),
             picked: Rc::default(),
             unknown_inputs: Rc::default(),
@@ -93,7 +105,11 @@ impl State {
             functions: Rc::default(),
             unawaited: None,
             is_script: document.steps.iter().any(Step::is_script),
+            is_bash_file,
+            launch: Rc::clone(launch),
             exit_line: None,
+            exit_doubt: None,
+            trap: None,
             place: Place::First,
             terminal: FIRST_TERMINAL,
             source: Rc::clone(&document.source),

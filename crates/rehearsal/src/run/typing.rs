@@ -19,6 +19,9 @@ use crate::{Stop, invocation::Invocation, secrets};
 const TURNS_MAX: usize = 1_000;
 const TURNS_MIN: usize = 30;
 
+const UNFINISHED: &str = "The command didn't finish within a rehearsal's limit, which is 8 MB of output \
+    and about 200 HSM operations or 1,000 waits. If it's a long loop, try it with fewer items.";
+
 /// How many extra turns a cryptographic job counts for.
 const JOB_TURNS: usize = 3;
 const OUTPUT_BYTES_MAX: usize = 8_000_000;
@@ -79,9 +82,14 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 Rc::make_mut(&mut self.state.passwords).insert(span.text);
             }
         }
-        if !self.send(Input::Line(line.to_owned())).await? {
+        self.run_to_prompt(Input::Line(line.to_owned())).await
+    }
+
+    pub(super) async fn run_to_prompt(&mut self, input: Input) -> Result<(), Stop> {
+        if !self.send(input).await? {
             self.state.timeouts += 1;
-            self.trace.stopped = Some("The command didn't finish, so the rehearsal stopped it.");
+            self.trace.stopped = Some(UNFINISHED);
+            self.state.ledger.current.cannot_pass |= self.state.is_bash_file;
             self.interrupt().await?;
         }
         Ok(())

@@ -5,7 +5,6 @@ use dojo_lab::lab::ReplayRunner;
 
 use super::{StepRun, needs, site::Site, tree::Tree};
 use crate::{
-    Status,
     invocation::Invocation,
     syntax::{self, Call},
 };
@@ -13,7 +12,7 @@ use crate::{
 const UNREACHED: &str =
     "A branch or loop didn't run, so its CloudHSM commands were only checked for spelling.";
 const UNCALLED: &str = "The runbook never calls this function directly, so its CloudHSM commands \
-    might not have run. A rehearsal doesn't trigger the script's `EXIT` trap.";
+    might not have run.";
 
 /// Returns `true` if `recorded` could be what `written` expands to.
 fn could_be(written: &Invocation, recorded: &Invocation) -> bool {
@@ -97,7 +96,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         }
     }
 
-    /// Checks the spelling in the functions that the runbook defines but never calls, such as traps.
+    /// Checks the spelling in the functions that the runbook defines but never calls.
     fn proofread_unused_functions(&mut self) {
         let text = self.trace.text.clone();
         if syntax::functions(&text).any(|name| !self.state.overview.called.contains(&name)) {
@@ -130,25 +129,5 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             is_literal: true,
             ..Site::default()
         }
-    }
-
-    /// Leaves out what follows a successful `exit`: the rest of a script, or of a block.
-    pub(super) fn finish_early(&mut self) {
-        let is_logout = self.trace.text.trim() == "exit" || self.trace.text.trim() == "logout";
-        if self.state.is_script || !is_logout {
-            self.state.exit_line = Some(self.trace.line);
-        }
-    }
-
-    /// Returns `true`, after saying so, if an earlier `exit` keeps the next command from running.
-    pub(super) fn is_past_exit(&mut self) -> bool {
-        if let Some(line) = self.state.exit_line {
-            self.warn(
-                line,
-                "The script exits here, so the commands after it didn't run.",
-            );
-            self.outcome.status = self.outcome.status.max(Status::Skipped);
-        }
-        self.state.exit_line.is_some()
     }
 }

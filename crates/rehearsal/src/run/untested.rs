@@ -1,27 +1,10 @@
-//! Reports the commands that the lab couldn't run, and the inputs that it doesn't have.
-
-use std::rc::Rc;
+//! Reports the commands that the lab couldn't run.
 
 use dojo_base::record::{Kind, ROOT};
 use dojo_lab::lab::ReplayRunner;
 
 use super::{StepRun, coach, needs, outside, site::Site, tree::Tree};
 use crate::Status;
-
-const ARGUMENTS: &str = "This depends on the script's arguments, and a rehearsal gives it none. To \
-    test it, add `set -- ARGUMENTS` near the top.";
-const ACCOUNT: &str = "This depends on which Linux user runs it, and a rehearsal isn't root.";
-
-/// Returns `true` if `source` reads an argument that has no default, or counts the arguments.
-fn reads_arguments(source: &str) -> bool {
-    source.split('$').skip(1).any(|rest| {
-        let name = rest.trim_start_matches('{');
-        // `${1:-}` only keeps `set -u` from stopping the script.
-        let default = name.get(1..).and_then(|it| it.strip_prefix(":-"));
-        let has_default = rest.starts_with('{') && default.is_some_and(|it| !it.starts_with('}'));
-        rest.starts_with('#') || (name.starts_with(|c| ('1'..='9').contains(&c)) && !has_default)
-    })
-}
 
 impl<R: ReplayRunner> StepRun<'_, R> {
     pub(super) fn why_not_simulated(&self, tree: &Tree, index: usize) -> Option<String> {
@@ -39,6 +22,13 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         editing
             .or_else(|| command.unsimulated.clone())
             .or_else(|| coach::rejections(&command.events).find_map(outside))
+            .or_else(|| {
+                let is_unrelated = tree.has_failed(index) && !call.mentions("cloudhsm");
+                let mut notices = command.notices.iter();
+                notices
+                    .find(|it| is_unrelated && it.contains("fully simulate /"))
+                    .cloned()
+            })
             .or_else(|| outside::foreign_address(call, self.state.lab.world()))
             .or_else(|| {
                 outside::missing_prerequisite(call, self.state.is_linux()).filter(|_| ran_nothing)
@@ -77,35 +67,5 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .collect();
         self.report_unless_caused(&site, Status::NotSimulated, explanation, &variables);
         site.line
-    }
-
-    /// Returns `line` if the command at `index` depends on the script's arguments or Linux user.
-    pub(super) fn note_unknown_input(
-        &mut self,
-        tree: &Tree,
-        index: usize,
-        line: usize,
-    ) -> Option<usize> {
-        let (source, call) = (&tree[index].source, &tree.calls[index]);
-        let mut callers = tree
-            .lineage(index)
-            .skip(1)
-            .filter(|at| tree[*at].kind == Kind::Call);
-        let loops_over_arguments =
-            tree[index].kind == Kind::Header && (source.contains("$@") || source.contains("$*"));
-        let lacks_arguments = self.state.is_script
-            && (reads_arguments(source) || loops_over_arguments || call.program() == "getopts")
-            && !call.has_any(&["awk", "sed"])
-            && callers.all(|at| tree[at].source.contains("$@"))
-            && !self.state.source.contains("set -- ");
-        let explanation = if lacks_arguments {
-            ARGUMENTS
-        } else if source.contains("EUID") || call.words == ["id", "-u"] {
-            ACCOUNT
-        } else {
-            return None;
-        };
-        Rc::make_mut(&mut self.state.unknown_inputs).insert(line, explanation);
-        Some(line)
     }
 }

@@ -23,7 +23,7 @@ use dojo_world::host::{Preset, World};
 pub use self::choices::{Assumption, Choices};
 pub(crate) use self::{aliases::Aliases, choices::Guess, cluster::create_cluster, ubuntu::Ubuntu};
 use self::{choices::Decisions, cluster::StartingCluster, script::Script};
-use crate::Document;
+use crate::{Document, Launch};
 
 /// The limit on assumed users, keys, profiles, or IDs. Each is compared with the rest of the runbook.
 const SUBJECTS_MAX: usize = 64;
@@ -74,12 +74,13 @@ impl Inference {
     pub fn new(
         document: &Document,
         values: &Values,
+        launch: &Launch,
         choices: Choices,
         seed: u64,
     ) -> Result<Self, String> {
         let mut decisions = Decisions::new(&choices)?;
         let flavour = client::host(document, &mut decisions);
-        let script = Script::read(document, flavour, values);
+        let script = Script::read(document, flavour, values, launch);
         let cluster = StartingCluster::decide(&script, document, &mut decisions);
         let ubuntu = Ubuntu::assume(document, flavour, &mut decisions);
         let software = client::software(&script, cluster.era, ubuntu.is_some(), &mut decisions);

@@ -6,7 +6,8 @@ use regex_lite::Captures;
 
 pub(super) use crate::syntax::Call;
 use crate::{
-    Document,
+    Document, Launch,
+    document::Target,
     offers::Offer,
     placeholders::{self, Placeholders, Slot, names_secret},
     syntax::{Preview, UNKNOWN},
@@ -43,7 +44,7 @@ pub(super) struct Script {
 }
 
 impl Script {
-    pub fn read(document: &Document, flavour: Flavour, values: &Values) -> Self {
+    pub fn read(document: &Document, flavour: Flavour, values: &Values, launch: &Launch) -> Self {
         let placeholders = Placeholders::new(document, flavour);
         let mut values = values.clone();
         let mut texts = Values::new();
@@ -60,7 +61,11 @@ impl Script {
         let text_of = |slot: &Slot| texts.get(&slot.placeholder.key()).map(String::as_str);
 
         let mut preview = Preview::with_values();
-        let mut calls = Vec::new();
+        preview.arguments.clone_from(&launch.arguments);
+        let exports = launch.exports(Flavour::Linux);
+        let mut calls: Vec<_> = exports
+            .flat_map(|line| preview.read(&line, Target::Bash, None))
+            .collect();
         for step in &document.steps {
             for command in step.commands.iter().filter(|it| it.runs_on(flavour)) {
                 let text = placeholders.without_fetches(command, text_of);
@@ -80,6 +85,12 @@ impl Script {
                 }));
             }
         }
+        calls.extend(
+            preview
+                .end()
+                .into_iter()
+                .filter(|_| document.is_bash_file()),
+        );
         calls.sort_by_key(|call| call.is_on_request);
         Self { calls, values }
     }

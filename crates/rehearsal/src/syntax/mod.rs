@@ -124,6 +124,18 @@ pub(crate) fn wrapped(call: &Invocation) -> Vec<Invocation> {
 /// Returns the text that `call` prints, if that's evident.
 pub(crate) fn printed(call: &Invocation) -> String {
     match call.program() {
+        "printf"
+            if let [format, values @ ..] = call.arguments()
+                && format.matches("%s").count() == values.len() =>
+        {
+            let values = values.iter().map(String::as_str).chain([""]);
+            let text: String = format
+                .split("%s")
+                .zip(values)
+                .flat_map(<[_; 2]>::from)
+                .collect();
+            text.replace(r"\n", "\n")
+        }
         "echo" | "printf" => {
             let texts = call
                 .arguments()
@@ -189,6 +201,10 @@ impl Reader {
                 self.push("$()");
                 self.enclosing.push(mem::take(&mut self.current));
                 return 2;
+            }
+            (None, '$') if let Some(expansion) = regex!(r"^\$\{[^{}$]*\}").find(text) => {
+                self.push(expansion.as_str());
+                return expansion.end();
             }
             (None, '"' | '\'') => {
                 self.push("");

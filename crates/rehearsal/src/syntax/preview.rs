@@ -58,6 +58,8 @@ struct Scope {
     depth: usize,
     repeats: bool,
     answer: Option<String>,
+    /// The text that's piped to the enclosing function.
+    input: Rc<str>,
 }
 
 /// What the commands so far have defined.
@@ -65,11 +67,14 @@ struct Scope {
 pub(crate) struct Preview {
     variables: BTreeMap<String, String>,
     functions: BTreeMap<String, Rc<[Invocation]>>,
+    /// The script's own arguments.
+    pub arguments: Vec<String>,
     /// The functions that have been called.
     pub called: BTreeSet<String>,
     /// Whether to follow every variable, and not just those that hold a CloudHSM program.
     follows_values: bool,
     nested_words: usize,
+    exit_trap: Vec<Invocation>,
     calls: Vec<Call>,
 }
 
@@ -86,12 +91,21 @@ impl Preview {
     pub fn read(&mut self, text: &str, target: Target, answer: Option<String>) -> Vec<Call> {
         let mut scope = Scope {
             answer,
+            arguments: std::mem::take(&mut self.arguments),
             ..Scope::default()
         };
         match target {
             Target::Tool(tool) => self.add_tool_line(tool, text, &scope),
             _ => self.walk(&outline(text), &mut scope),
         }
+        self.arguments = scope.arguments;
+        std::mem::take(&mut self.calls)
+    }
+
+    /// Returns the calls in the `EXIT` trap.
+    pub fn end(&mut self) -> Vec<Call> {
+        let trap = std::mem::take(&mut self.exit_trap);
+        self.enter(&trap, &Scope::default());
         std::mem::take(&mut self.calls)
     }
 
@@ -102,12 +116,13 @@ impl Preview {
                 ("function", [name]) if let Some(body) = take_body(&mut rest, "{", "}") => {
                     self.functions.insert(name.clone(), body.into());
                 }
-                ("for", [name, _, ..])
+                ("for", [name, ..])
                     if scope.depth < DEPTH_MAX
                         && let Some(body) = take_body(&mut rest, "do", "done") =>
                 {
                     let header = self.expand(first, scope);
-                    self.walk_loop(name, header.words.get(3..).unwrap_or_default(), body, scope);
+                    let words = header.words.get(3..).unwrap_or(&scope.arguments).to_vec();
+                    self.walk_loop(name, &words, body, scope);
                 }
                 ("shift", count) => {
                     let count = count.first().and_then(|it| it.parse().ok()).unwrap_or(1);
@@ -120,7 +135,8 @@ impl Preview {
     }
 
     fn walk_loop(&mut self, name: &str, words: &[String], body: &[Invocation], scope: &Scope) {
-        let is_known = !words.iter().any(|word| word.contains(['$', '*', '{']));
+        let is_known =
+            !words.is_empty() && !words.iter().any(|word| word.contains(['$', '*', '{']));
         let unknown = [UNKNOWN.to_owned()];
         for word in if is_known { words } else { &unknown } {
             self.set(name, word);
@@ -171,9 +187,19 @@ impl Preview {
                 &body,
                 &Scope {
                     arguments,
+                    input: call.document.into(),
                     ..scope.clone()
                 },
             );
+        }
+
+        if let ("trap", [handler, signals @ ..]) = (call.program(), call.arguments())
+            && self.follows_values
+            && signals
+                .iter()
+                .any(|signal| signal == "EXIT" || signal == "0")
+        {
+            self.exit_trap = outline(handler);
         }
 
         let variable = |name: &str| {
@@ -201,7 +227,14 @@ impl Preview {
         let is_launcher = call.is_launcher() || call.program().starts_with('-');
         let saves_script = self.follows_values && ["cat", "tee"].contains(&call.program());
         if let Some(tool) = call.started_tool() {
-            for line in call.document.lines() {
+            let is_piped = call.document.is_empty();
+            for line in if is_piped {
+                &scope.input
+            } else {
+                &*call.document
+            }
+            .lines()
+            {
                 self.add_tool_line(tool, line, scope);
             }
         } else if let Some(inner) = trailing_command(call).filter(|_| is_launcher) {
@@ -239,7 +272,10 @@ impl Preview {
         call.words.clear();
         for word in &written.words {
             let expanded = self.expand_text(word, scope);
-            if (word == "$@" || word == "$*") && scope.depth > 0 && call.words.len() < WORDS_MAX {
+            if (word == "$@" || word == "$*")
+                && (scope.depth > 0 || !scope.arguments.is_empty())
+                && call.words.len() < WORDS_MAX
+            {
                 call.words.extend_from_slice(&scope.arguments);
             } else if word.starts_with('$') && !word.contains(' ') && expanded.contains(' ') {
                 call.words
@@ -259,19 +295,18 @@ impl Preview {
         if !text.contains(['$', '%']) {
             return text.to_owned();
         }
-        regex!(r"\$(?:env:)?(\w+)|\$\{(\w+)[^{}]*\}|%(\w+)%")
+        regex!(r"\$(?:env:)?(\w+)|\$\{(\w+)(?::?[-=](?<default>[^{}$]+)|[^{}]*)\}|%(\w+)%")
             .replace_all(text, |found: &Captures| {
-                let name = found
-                    .iter()
-                    .flatten()
-                    .last()
-                    .map_or("", |name| name.as_str());
+                let name = found.iter().flatten().nth(1).map_or("", |it| it.as_str());
                 let value = match name.parse::<usize>() {
                     Ok(number) => scope.arguments.get(number.wrapping_sub(1)),
                     Err(_) => self.variables.get(name),
                 };
+                let default = (found.name("default").map(|it| it.as_str()))
+                    .filter(|it| self.follows_values || holds_program(it));
+                let value = value.map(String::as_str).or(default);
                 let value = value.filter(|value| value.len() <= VARIABLE_BYTES_MAX);
-                value.map_or(&found[0], String::as_str).to_owned()
+                value.unwrap_or(&found[0]).to_owned()
             })
             .into_owned()
     }

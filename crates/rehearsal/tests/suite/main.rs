@@ -12,6 +12,7 @@ mod reading;
 mod recorded;
 mod reports;
 mod saved;
+mod scripts;
 mod starting;
 mod values;
 mod verdicts;

@@ -267,26 +267,26 @@ fn a_script_is_not_blamed_for_how_it_is_started() {
         (
             "[[ $# -ge 1 ]] || exit 1\nID=$1",
             Inconclusive,
-            "set -- ARGUMENTS",
+            "script's arguments",
         ),
-        ("ID=${1:?usage}", Inconclusive, "set -- ARGUMENTS"),
-        ("A=$1\nID=$(echo $A)", Inconclusive, "set -- ARGUMENTS"),
+        ("ID=${1:?usage}", Inconclusive, "script's arguments"),
+        ("A=$1\nID=$(echo $A)", Inconclusive, "script's arguments"),
         (
             "ID=\nwhile getopts c: o; do case $o in c) ID=$OPTARG;; esac; done",
             Inconclusive,
-            "set -- ARGUMENTS",
+            "script's arguments",
         ),
         (
             "ID=\nwhile [[ $# -gt 0 ]]; do ID=$2; shift 2; done",
             Inconclusive,
-            "set -- ARGUMENTS",
+            "script's arguments",
         ),
         ("set -- <cluster ID>\nID=$1", Succeeded, ""),
         ("choose() { ID=$1; }\nchoose wrong", Failed, ""),
         (
             "[[ $EUID -eq 0 ]] || exit 1\nID=<cluster ID>",
-            Succeeded,
-            "isn't root",
+            Inconclusive,
+            "--root",
         ),
         ("set -x\nID=$(echo <cluster ID>)", Succeeded, ""),
     ] {
@@ -303,11 +303,19 @@ fn a_script_is_not_blamed_for_how_it_is_started() {
 fn the_report_mentions_commands_that_never_ran() {
     let start = format!("#!/bin/bash\n{ADMIN}\n@cli user list");
     for (code, expected, phrase) in [
-        ("for user in \"$@\"; do FAILS; done", Inconclusive, "set --"),
-        ("case ${1:-} in rm) FAILS;; esac", Inconclusive, "set --"),
+        (
+            "for user in \"$@\"; do FAILS; done",
+            Inconclusive,
+            "script's arguments",
+        ),
+        (
+            "case ${1:-} in rm) FAILS;; esac",
+            Inconclusive,
+            "script's arguments",
+        ),
         ("case ${1:-ls} in rm) FAILS;; esac", Succeeded, "1 warning"),
         ("if [ -f app.conf ]; then FAILS; fi", Succeeded, "1 warning"),
-        ("undo() { FAILS; }\ntrap undo EXIT", Succeeded, "1 warning"),
+        ("undo() { FAILS; }\ntrap undo INT", Succeeded, "1 warning"),
     ] {
         let script = format!("{start}\n{}", code.replace("FAILS", FAILS));
         assert_verdicts(&[(&script, PRESET, expected, phrase)]);

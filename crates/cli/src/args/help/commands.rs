@@ -213,6 +213,11 @@ fn rehearse_description() -> Page {
              nothing, starts from that state file, and saves its changes there.",
         ),
         Block::text(
+            "A Bash script runs as Bash would run the file, with the ARGUMENTS after --. Each --set \
+             also sets an environment variable. To test a script in another language, use \
+             hsm-dojo install.",
+        ),
+        Block::text(
             "The exit status is 0 if every selected command succeeded, 1 if one failed, 2 if values \
              are missing or FILE can't be read, and 3 if the result is inconclusive or nothing ran.",
         ),

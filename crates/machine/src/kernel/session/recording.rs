@@ -84,6 +84,15 @@ impl Session {
         self.reader(world).map_or(ROOT, |id| record.command_of(id))
     }
 
+    /// Makes the Bash that's at its prompt run whatever it reads as the script `name`.
+    #[doc(hidden)]
+    pub fn feed_script(&mut self, name: &str, arguments: &[String]) {
+        let id = self.processes.foreground().map(|process| process.id);
+        if let Some(shell) = id.and_then(|id| self.processes.bash_mut(id)) {
+            shell.become_fed_script(name, arguments);
+        }
+    }
+
     /// Queues the start of a multiline command, so that Bash doesn't reparse it after every line.
     /// Returns `false` if Bash isn't at its prompt.
     #[doc(hidden)]

@@ -13,7 +13,7 @@ impl Shell {
     /// Exits because of `set -e`. Unlike `exit`, this can end the running functions before the `EXIT`
     /// trap starts.
     pub(super) fn exit_on_error(&mut self, context: &mut ProgramContext) -> Flow {
-        if self.bash.is_interactive() {
+        if self.bash.is_interactive() || self.postpones_exit(self.status) {
             self.exit_immediately(self.status, context);
             return Flow::Continue;
         }
@@ -144,8 +144,8 @@ impl Shell {
 
     /// Applies `set -e` without running the `ERR` trap or checking for a condition.
     pub(super) fn exit_immediately(&mut self, status: i32, context: &mut ProgramContext) {
-        if self.bash.is_interactive() {
-            if !self.record_exit(context) {
+        if self.bash.is_interactive() || self.postpones_exit(status) {
+            if !self.record_exit(status, context) {
                 context.console.notice(INTERACTIVE_ERREXIT);
             }
             return self.abort(status, context);

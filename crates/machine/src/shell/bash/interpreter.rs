@@ -41,7 +41,7 @@ impl Shell {
             if self.join_readers(context) {
                 return Outcome::Running;
             }
-            if self.bash.frames.is_empty() && self.bash.is_interactive() {
+            if self.bash.frames.is_empty() && (self.bash.is_interactive() || self.bash.is_fed) {
                 return Outcome::Running;
             }
             if context.output.is_blocked() {
@@ -50,6 +50,9 @@ impl Shell {
             match self.advance(context) {
                 Flow::Wait => return Outcome::Running,
                 Flow::Exit if !self.start_exit_trap(context) && !self.finish_readers(context) => {
+                    if self.bash.is_fed {
+                        return self.end_fed_script(context);
+                    }
                     return Outcome::Exited(self.bash.process.signal_status.unwrap_or(self.status));
                 }
                 Flow::Continue | Flow::Exit => {}

@@ -70,6 +70,7 @@ use serde::{Deserialize, Serialize};
 
 pub(super) use self::history::join_continued_lines;
 pub use self::history::last_word;
+pub use self::parser::statement_lines;
 pub(crate) use self::version::Version;
 use self::{
     array::Key, built_ins::PendingRead, call_stack::Call, expansion::Expander, frame::Frame,
@@ -258,6 +259,12 @@ pub(super) struct Bash {
     /// How many letters of the current argument `getopts` has handled.
     #[serde(skip_serializing_if = "is_default")]
     option_offset: usize,
+    /// Whether this is a script that gets its commands from the terminal. See [`recording`].
+    #[serde(skip)]
+    is_fed: bool,
+    /// Like `is_fed`, and also true of that script's subshells.
+    #[serde(skip)]
+    is_from_terminal: bool,
     /// The reading of the lab's clock, in seconds, at which `SECONDS` was 0.
     #[serde(skip_serializing_if = "is_default")]
     seconds_origin: i64,
@@ -336,6 +343,7 @@ impl Bash {
         }
         self.parent_calls = self.calls();
         self.frames = vec![frame];
+        self.is_fed = false;
         self.parent_traps.extend(self.traps.clone());
         self.readers = Vec::new();
         self.watched_script = None;

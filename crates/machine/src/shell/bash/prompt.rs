@@ -95,6 +95,12 @@ impl Shell {
             return self.resume(context);
         }
         self.print_exit_message(context);
+        if self.bash.is_fed {
+            self.bash
+                .frames
+                .push(Frame::new([super::script::Step::Exit].into()));
+            return self.resume(context);
+        }
         if self.start_exit_trap(context) {
             return self.resume(context);
         }

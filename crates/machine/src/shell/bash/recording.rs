@@ -3,11 +3,18 @@
 //! The caller judges each recorded command separately, so as many as possible need to run. While
 //! recording, `exit N` leaves an interactive shell open, and a missing program doesn't trigger
 //! `set -e`.
+//!
+//! A *fed* script is a non-interactive shell that gets its commands from the terminal, one at a time,
+//! and ends with the input. It stays open after a failure would end it, with its traps still set, so
+//! that the caller can decide whether to continue.
 
-use dojo_base::record::{Check, Command, Kind};
+use dojo_base::{
+    program::Outcome,
+    record::{Check, Command, Kind},
+};
 
 use super::{
-    Frame, Shell,
+    Frame, Mode, Shell,
     recovery::is_nested_script,
     script::{CommandStep, Step},
     subshells::SubshellKind,
@@ -38,7 +45,7 @@ impl Shell {
         };
         let frames = &self.bash.frames;
         let function = frames.iter().rposition(Frame::is_function);
-        let is_typed = self.bash.started_interactively()
+        let is_typed = (self.bash.started_interactively() || self.bash.is_from_terminal)
             && !frames[function.unwrap_or(0)..].iter().any(is_nested_script);
         command.line = is_typed.then_some(match step {
             Step::Command(step) => step.line,
@@ -71,15 +78,39 @@ impl Shell {
     }
 
     /// Records that the shell would exit here. Returns `false` if there's no record, or if the shell
-    /// isn't interactive and so really exits.
-    pub(super) fn record_exit(&self, context: &mut ProgramContext) -> bool {
+    /// really exits.
+    pub(super) fn record_exit(&self, status: i32, context: &mut ProgramContext) -> bool {
         match context.console.record() {
-            Some(record) if self.bash.is_interactive() => {
+            Some(record) if self.bash.is_interactive() || self.postpones_exit(status) => {
                 record.cut_short();
                 true
             }
             _ => false,
         }
+    }
+
+    /// Returns `true` if this is a fed script that stays open instead of exiting with `status`.
+    pub(super) fn postpones_exit(&self, status: i32) -> bool {
+        self.bash.is_fed && status != 0 && !self.is_in_exit_trap()
+    }
+
+    /// Turns an idle shell into a fed script whose `$0` is `name`.
+    pub(crate) fn become_fed_script(&mut self, name: &str, arguments: &[String]) {
+        self.bash.mode = Mode::Script(name.to_owned());
+        self.bash.arguments = arguments.to_vec();
+        self.bash.aliases.clear();
+        self.bash.is_fed = true;
+        self.bash.is_from_terminal = true;
+    }
+
+    /// Records that a fed script has exited, after running its `EXIT` trap.
+    pub(super) fn end_fed_script(&mut self, context: &mut ProgramContext) -> Outcome {
+        let status = self.bash.process.signal_status.take();
+        self.abort(status.unwrap_or(self.status), context);
+        if let Some(record) = context.console.record() {
+            record.cut_short();
+        }
+        Outcome::Running
     }
 
     /// Returns `true` if the last command's failure should be recorded without triggering `set -e`.
@@ -130,7 +161,7 @@ fn outline(step: &Step, frame: &Frame) -> Option<Command> {
         Step::For {
             variable, words, ..
         } => {
-            let words = words.as_deref().unwrap_or_default().join(" ");
+            let words = words.as_ref().map_or("$@".to_owned(), |it| it.join(" "));
             let mut command = new(Kind::Header, None, words);
             command.assignments.push((variable.clone(), String::new()));
             command

@@ -46,7 +46,7 @@ impl Shell {
                 self.warn_about_previous_status(context);
                 self.unwind_to_top_level(context);
             }
-            Halt::Fatal(message) if self.bash.exits_on_error() => {
+            Halt::Fatal(message) if self.bash.exits_on_error() || self.postpones_exit(1) => {
                 self.print_error(&message, context);
                 self.exit_immediately(1, context);
             }

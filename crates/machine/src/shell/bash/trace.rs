@@ -38,7 +38,11 @@ impl Shell {
 
     /// Shows a notice the first time that real Bash would print `step` differently for `set -x`.
     pub(super) fn report_untraced(&mut self, step: &Step, context: &mut ProgramContext) {
-        if !self.bash.has_option('x') || self.bash.has_reported_untraced {
+        // A rehearsal doesn't judge the trace.
+        if !self.bash.has_option('x')
+            || self.bash.has_reported_untraced
+            || self.bash.is_from_terminal
+        {
             return;
         }
         self.bash.has_reported_untraced = match step {

@@ -370,7 +370,7 @@ impl Shell {
 
         // The operating system keeps only the low byte of an exit status.
         self.status = (status & 0xff) as i32;
-        if self.record_exit(context) {
+        if self.record_exit(self.status, context) {
             self.abort(self.status, context);
             return Flow::Continue;
         }

@@ -17,7 +17,7 @@ mod substitutions;
 pub(super) mod syntax;
 pub(super) mod words;
 
-use std::{collections::BTreeSet, rc::Rc};
+use std::{collections::BTreeSet, ops::Range, rc::Rc};
 
 pub(super) use self::error::ParseError;
 use self::{
@@ -68,6 +68,27 @@ pub fn parse(text: &str, version: Version) -> Program {
         warning: parser.warning,
         needs_extglob: parser.needs_extglob,
         open_document: parser.open_document,
+    }
+}
+
+/// Returns the indexes of the lines that each of a script's top-level commands occupies. After a
+/// syntax error, the rest of the script counts as one command.
+pub fn statement_lines(script: &str) -> Vec<Range<usize>> {
+    let text = format!("{script}\n");
+    let mut parser = Parser::new(&text, Version::V5_2);
+    let mut lines = Vec::new();
+    parser.cursor.skip_continuations();
+    loop {
+        parser.skip_newlines();
+        let start = parser.cursor.position().line - 1;
+        match parser.statement() {
+            Ok(Some(_)) => lines.push(start..parser.cursor.position().line - 1),
+            Ok(None) => return lines,
+            Err(_) => {
+                lines.push(start..script.split('\n').count());
+                return lines;
+            }
+        }
     }
 }
 

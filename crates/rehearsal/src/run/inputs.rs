@@ -1,0 +1,149 @@
+//! Recognizes what a script needs from its caller: arguments, variables, a login, and root. A failure
+//! for lack of one isn't the author's mistake.
+
+use std::rc::Rc;
+
+use dojo_base::{reason::Reason, record::Kind};
+use dojo_lab::lab::ReplayRunner;
+
+use super::{StepRun, tree::Tree};
+use crate::placeholders::Placeholders;
+
+const ARGUMENTS: &str = "This depends on the script's arguments. Add them after `--`, or under \
+    \"Arguments\" in the browser.";
+const ROOT: &str = "This needs root. Add `--root`, or choose \"Run as root\" in the browser.";
+const LOGIN: &str = "The script never logs in, so it needs a login from its caller. Add \
+    `--set CLOUDHSM_ROLE=ROLE --set CLOUDHSM_PIN=USER:PASSWORD`.";
+
+/// Returns `true` if `source` reads an argument that has no default and isn't among the first `count`.
+fn reads_argument_after(count: usize, source: &str) -> bool {
+    // `${1:-}` only keeps `set -u` from stopping the script.
+    let mut uses = regex!(r"\$\{?([1-9])(:?-[^}])?").captures_iter(source);
+    uses.any(|it| {
+        it[1].parse().is_ok_and(|number: usize| number > count)
+            && !(it.get(2).is_some() && it[0].contains('{'))
+    })
+}
+
+impl<R: ReplayRunner> StepRun<'_, R> {
+    pub(super) fn note_input(&mut self, line: usize, explanation: String) -> usize {
+        Rc::make_mut(&mut self.state.unknown_inputs).insert(line, explanation);
+        line
+    }
+
+    /// Returns `true` unless the command at `index` sees a function's own arguments.
+    fn sees_arguments(&self, tree: &Tree, index: usize) -> bool {
+        let lineage = tree.lineage(index).skip(1);
+        let mut callers = lineage.filter(|at| tree[*at].kind == Kind::Call);
+        self.state.is_bash_file
+            && !tree.calls[index].has_any(&["awk", "sed"])
+            && callers.all(|at| tree[at].source.contains("$@"))
+            && !self.state.source.contains("set -- ")
+    }
+
+    /// Returns `line` if the command at `index` certainly lacks an argument or root.
+    pub(super) fn note_missing_input(
+        &mut self,
+        tree: &Tree,
+        index: usize,
+        line: usize,
+    ) -> Option<usize> {
+        let (source, call) = (&tree[index].source, &tree.calls[index]);
+        let count = self.state.launch.arguments.len();
+        let reads_all = source.contains("$#")
+            || call.program() == "getopts"
+            || (tree[index].kind == Kind::Header
+                && (source.contains("$@") || source.contains("$*")));
+        // A script that has some arguments may be checking whether there are more.
+        let lacks_argument = match count {
+            0 => reads_all || reads_argument_after(0, source),
+            _ => !source.contains(":-}") && reads_argument_after(count, source),
+        };
+        let checks_user = source.contains("UID") && regex!(r"\bE?UID\b").is_match(source)
+            || call.words == ["id", "-u"]
+            || (call.words == ["whoami"] && self.trace.text.contains("root"));
+        let explanation = if lacks_argument && self.sees_arguments(tree, index) {
+            ARGUMENTS
+        } else if checks_user && !self.state.launch.is_root {
+            ROOT
+        } else {
+            return None;
+        };
+        Some(self.note_input(line, explanation.to_owned()))
+    }
+
+    /// Returns `line` if the command at `index` reads something that the caller may have left out.
+    /// That matters only if the command fails or makes the script exit.
+    pub(super) fn note_optional_input(
+        &mut self,
+        tree: &Tree,
+        index: usize,
+        line: usize,
+    ) -> Option<usize> {
+        let state = &self.state;
+        let source = &tree[index].source;
+        let is_unsupplied = |name: &&str| {
+            let has_no_default = [":-}", "-}", ":=}", "+", ":+"]
+                .iter()
+                .any(|ending| state.source.contains(&format!("${{{name}{ending}")));
+            has_no_default
+                && name.starts_with(char::is_uppercase)
+                && !state.launch.environment.contains_key(*name)
+                && !Placeholders::overwrites(&state.source, name)
+        };
+        let passes_none = source.contains("$@")
+            && tree[index].kind != Kind::Call
+            && !(state.launch.arguments.iter()).any(|it| tree.calls[index].has(it));
+        let is_argument = source.contains("$#")
+            || passes_none
+            || reads_argument_after(state.launch.arguments.len(), source);
+        let explanation = if !state.is_bash_file {
+            return None;
+        } else if let Some(name) = crate::placeholders::variables(source).find(is_unsupplied) {
+            format!("This depends on `{name}`, which isn't set. Add `--set {name}=VALUE`.")
+        } else if is_argument && self.sees_arguments(tree, index) {
+            ARGUMENTS.to_owned()
+        } else {
+            return None;
+        };
+        Some(self.note_input(line, explanation))
+    }
+
+    /// Explains a script's failure that its caller could prevent by logging in, being root, or having
+    /// the file that they named.
+    pub(super) fn missing_from_caller(&self, tree: &Tree, index: usize) -> Option<String> {
+        let (state, call) = (&self.state, &tree.calls[index]);
+        if !state.is_bash_file {
+            return None;
+        }
+        let reason = tree.rejection(index).map(|it| it.reason);
+        let logs_in = regex!(r"CLOUDHSM_PIN=|\blogin(HSM)? +(-|\w+ \S+ \S)")
+            .is_match(&state.source)
+            || state.launch.environment.contains_key("CLOUDHSM_PIN");
+        // A script that uses `sudo` elsewhere is meant for an ordinary user.
+        let is_for_root =
+            !state.launch.is_root && !regex!(r"(?m)^[^#\x22']*\bsudo ").is_match(&state.source);
+        // Most Unix programs report no event when they can't open a file.
+        let says = |text| tree[index].output.contains(text);
+        let is_denied = reason == Some(Reason::PermissionDenied.id())
+            || says("Permission denied")
+            || says("Operation not permitted");
+        let mut supplied = (state.launch.arguments.iter()).chain(state.launch.environment.values());
+        let is_absent = |path: &&String| {
+            tree[index].output.contains(path.as_str())
+                && !state.has_file(path)
+                && says("No such file")
+        };
+        if reason == Some(Reason::NotLoggedIn.id()) && !logs_in && call.program() == "cloudhsm-cli"
+        {
+            Some(LOGIN.to_owned())
+        } else if is_denied && is_for_root {
+            Some(ROOT.to_owned())
+        } else {
+            let path = supplied.find(is_absent)?;
+            Some(self.mask(&format!(
+                "The lab doesn't have your file `{path}`. To test it, start from a state file that does."
+            )))
+        }
+    }
+}
