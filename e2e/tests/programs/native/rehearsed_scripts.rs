@@ -5,7 +5,8 @@ use dojo_e2e::real_programs;
 use super::custom_ca::with_certificates;
 use crate::support::{native::NativeEnv, root};
 
-const ENVIRONMENT: [&str; 6] = [
+const ENVIRONMENT: [&str; 7] = [
+    "CA_PASSPHRASE=Ginkakuji9",
     "CLOUDHSM_ROLE=admin",
     "CLOUDHSM_PIN=admin:co12345",
     "ADMIN_PASSWORD=Kiyomizu7",
@@ -56,15 +57,16 @@ fn the_examples_get_the_verdict_that_bash_gives() {
         ("cli-activate.sh", "--preset activation", "bad-name", false),
         ("cli-play.sh", "--preset activation", "carol dave", true),
         ("cli-play.sh", "--preset activation", "bad-name", false),
+        ("cli-road.sh", "--preset empty-account", "carol", true),
         (
             "cli-road-jq.sh",
-            "--preset empty-account --unconfigured",
+            "--preset empty-account",
             &format!("carol {subnet} subnet-49a1bc00"),
             true,
         ),
         (
             "cli-road-resume.sh",
-            "--preset empty-account --unconfigured",
+            "--preset empty-account",
             &format!("carol {subnet} {zone}"),
             true,
         ),
@@ -108,9 +110,32 @@ fn generated_scripts_get_the_verdict_that_bash_gives() {
             guards[(first + second) % 3]
         );
         native.write_file("script.sh", &script);
-        for name in ["carol", "bad-name"] {
+        for name in ["newcomer", "bad-name"] {
             successes += usize::from(agreed_result(&native, "--preset active-cluster", name));
         }
     }
     assert_eq!(successes, 6);
+}
+
+#[test]
+fn no_example_is_blamed_when_it_gets_nothing_but_its_passwords() {
+    let native = NativeEnv::new();
+    let options = ENVIRONMENT.map(|it| format!("--set {it}"));
+    let passwords: Vec<_> = options
+        .into_iter()
+        .filter(|it| it.contains("PASS"))
+        .collect();
+    for entry in std::fs::read_dir(root().join("examples/scripts")).unwrap() {
+        let path = entry.unwrap().path();
+        let is_bash = path.extension().is_some_and(|it| it == "sh");
+        let rehearse = format!("hsm-dojo rehearse '{}' --seed 1", path.display());
+        assert_eq!(native.bash(&rehearse).status, Some(2), "{rehearse}");
+        let result = native.bash(&format!("{rehearse} {}", passwords.join(" ")));
+        let allowed: &[i32] = if is_bash { &[0, 3] } else { &[2] };
+        assert!(
+            allowed.contains(&result.status.unwrap()),
+            "{rehearse}\n{}",
+            result.stdout
+        );
+    }
 }
