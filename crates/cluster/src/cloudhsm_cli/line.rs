@@ -232,6 +232,14 @@ pub fn password_ranges(line: &str) -> Vec<Range<usize>> {
         .collect()
 }
 
+/// Returns `true` if `option`, which includes its dashes, takes a password.
+#[doc(hidden)]
+pub fn is_password_option(option: &str) -> bool {
+    option
+        .strip_prefix("--")
+        .is_some_and(|name| PASSWORD_OPTIONS.contains(&name))
+}
+
 /// Replaces each password in `line` with a stand-in (a word that encodes the password's digest).
 /// The result can be recorded and replayed without revealing the password.
 ///

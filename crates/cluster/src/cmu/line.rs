@@ -205,6 +205,20 @@ pub fn passwords(line: &str, cluster: &Cluster) -> Vec<Range<usize>> {
         .collect()
 }
 
+/// Returns the password if `words` starts with a command that takes one. Unlike [`passwords`], this
+/// doesn't guess, so it's safe to use on words that might not be meant for CMU.
+#[doc(hidden)]
+pub fn password_argument(words: &[String]) -> Option<&str> {
+    let (name, arguments) = words.split_first()?;
+    let params = table::find(table::find_name_ignoring_case(name)?)?.params;
+    let index = params
+        .iter()
+        .position(|param| param.kind == ParamKind::Password)?;
+    let password = arguments.get(index)?;
+    // KMU's `loginHSM` takes flags instead.
+    (!arguments[0].starts_with('-') && password != "-hpswd").then_some(password)
+}
+
 /// Guesses whether `words` contains a (possibly misspelled) command that takes a password. Returns
 /// the command's index in `words` and the password's index among the command's parameters.
 fn command_with_password(words: &[&str]) -> Option<(usize, usize)> {

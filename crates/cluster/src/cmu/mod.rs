@@ -34,6 +34,8 @@ use dojo_base::{
     crypto::Job,
     program::{Event, FileRequest, InputKind, Outcome, Waiting},
 };
+#[doc(hidden)]
+pub use line::password_argument;
 pub use line::{Request, passwords};
 use serde::{Deserialize, Serialize};
 pub use table::{COMMANDS, CmuCommand, NAMES, Param, ParamKind, complete};

@@ -591,6 +591,17 @@ pub fn passwords(line: &str) -> Vec<Range<usize>> {
     ranges
 }
 
+/// Returns the passwords of the login commands among `words`. Unlike [`passwords`], this doesn't
+/// guess, so it leaves out the command that follows the login in `singlecmd` mode.
+#[doc(hidden)]
+pub fn password_arguments(words: &[String]) -> impl Iterator<Item = &str> {
+    words
+        .windows(2)
+        .skip_while(|pair| !pair[0].eq_ignore_ascii_case("loginHSM"))
+        .filter(|pair| pair[0] == "-p" && pair[1] != "-hpswd")
+        .map(|pair| pair[1].as_str())
+}
+
 /// Returns the completions for the last word of `line`. The first word completes to a command name,
 /// and later words complete to the command's unused flags.
 pub fn complete(line: &str) -> Vec<&'static str> {

@@ -13,7 +13,7 @@ use crate::{
     probe::Component,
     review::{
         ReviewCheck,
-        must_fix::{self, MustFix},
+        problems::{self, Problem},
     },
 };
 
@@ -61,7 +61,7 @@ pub(crate) fn review_damage(pair: &ClusterPair, found: &[Damage]) -> Vec<Damage>
 
     let mut damage = Vec::new();
     for &check in ReviewCheck::VARIANTS.iter().filter(|it| !it.only_warns()) {
-        for problem in must_fix::list(check, &after, cluster) {
+        for problem in problems::must_fix(check, &after, cluster) {
             if is_new(check, &problem, pair, &before) && !is_covered(check, &problem, found) {
                 damage.push(describe(check, &problem));
             }
@@ -70,7 +70,7 @@ pub(crate) fn review_damage(pair: &ClusterPair, found: &[Damage]) -> Vec<Damage>
     damage
 }
 
-fn describe(check: ReviewCheck, problem: &MustFix) -> Damage {
+fn describe(check: ReviewCheck, problem: &Problem) -> Damage {
     let consequence = if problem.needs_new_cluster {
         " That can't be changed on this cluster."
     } else {
@@ -84,7 +84,7 @@ fn describe(check: ReviewCheck, problem: &MustFix) -> Damage {
     .provisional()
 }
 
-fn is_new(check: ReviewCheck, problem: &MustFix, pair: &ClusterPair, before: &World) -> bool {
+fn is_new(check: ReviewCheck, problem: &Problem, pair: &ClusterPair, before: &World) -> bool {
     let is_active = |cluster: &Cluster| cluster.state() == ClusterState::Active;
     let is_claimed = |cluster: &Cluster| cluster.state().is_claimed();
     let is_restored = pair.before.is_none() && !pair.original_hsms().is_empty();
@@ -105,7 +105,7 @@ fn is_new(check: ReviewCheck, problem: &MustFix, pair: &ClusterPair, before: &Wo
         ReviewCheck::Passwords => {
             let mut hsms = pair.original_hsms();
             hsms.retain(|hsm| !is_unactivated(hsm));
-            return !must_fix::with_known_passwords(&before.salt, hsms).contains(&*problem.subject);
+            return !problems::with_known_passwords(&before.salt, hsms).contains(&*problem.subject);
         }
         ReviewCheck::ClientsConnect if was_out_of_date(&problem.subject, pair) => return false,
         _ => {}
@@ -113,8 +113,8 @@ fn is_new(check: ReviewCheck, problem: &MustFix, pair: &ClusterPair, before: &Wo
     // A restored cluster inherits its source's problems.
     !clusters(before)
         .filter(|cluster| is_restored || cluster.id() == pair.id)
-        .flat_map(|cluster| must_fix::list(check, before, cluster))
-        .any(|old| old.subject == problem.subject && old.severity >= problem.severity)
+        .flat_map(|cluster| problems::must_fix(check, before, cluster))
+        .any(|old| old.covers(problem))
 }
 
 /// Returns `true` if the client listed none of the cluster's HSMs at first, and the learner hasn't
@@ -143,7 +143,7 @@ fn is_unactivated(hsm: &Hsm) -> bool {
 }
 
 /// Returns `true` if `found` already has the cause of `problem`, even if the exercise intends it.
-fn is_covered(check: ReviewCheck, problem: &MustFix, found: &[Damage]) -> bool {
+fn is_covered(check: ReviewCheck, problem: &Problem, found: &[Damage]) -> bool {
     use DamageKind as Kind;
 
     found.iter().any(|damage| {

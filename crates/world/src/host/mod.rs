@@ -38,6 +38,8 @@ pub use dojo_machine::{Flavour, LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRE
 pub use preset::Preset;
 pub use session::Session;
 pub use software::Software;
+#[doc(hidden)]
+pub use tools::passwords::{option_values, password_arguments};
 pub use tools::{
     CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, TOOL_CODE, Tool, configure_help::configure_tables,
 };

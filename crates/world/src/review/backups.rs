@@ -46,6 +46,13 @@ pub(super) fn exist(account: &Account, cluster: &Cluster) -> Finding {
     }
 }
 
+/// Returns how many days the retention period falls short by.
+pub(super) fn retention_shortfall(account: &Account, cluster: &Cluster) -> usize {
+    live_record(account, cluster).map_or(0, |record| {
+        usize::from(RETENTION_DAYS_MIN.saturating_sub(record.retention_days()))
+    })
+}
+
 pub(super) fn retention(account: &Account, cluster: &Cluster) -> Finding {
     let Some(record) = live_record(account, cluster) else {
         return Finding::not_applicable("There's no backup retention policy to check yet");

@@ -11,7 +11,8 @@ use dojo_cluster::{
 use super::{Finding, client_certificates, list_names, network::live_record, users::active_nodes};
 use crate::host::World;
 
-pub(super) fn distinct_passwords(cluster: &Cluster) -> Finding {
+/// Groups the admins who have the same password.
+pub(super) fn admins_by_password(cluster: &Cluster) -> Vec<BTreeSet<&str>> {
     let mut admins_by_password = BTreeMap::<_, BTreeSet<_>>::new();
     for user in active_nodes(cluster)
         .iter()
@@ -24,13 +25,18 @@ pub(super) fn distinct_passwords(cluster: &Cluster) -> Finding {
                 .insert(user.name());
         }
     }
-    let admins: BTreeSet<_> = admins_by_password.values().flatten().collect();
+    admins_by_password.into_values().collect()
+}
+
+pub(super) fn distinct_passwords(cluster: &Cluster) -> Finding {
+    let admins_by_password = admins_by_password(cluster);
+    let admins: BTreeSet<_> = admins_by_password.iter().flatten().collect();
     if admins.len() < 2 {
         return Finding::not_applicable("There's no second admin to compare passwords with");
     }
 
     let sharing: BTreeSet<_> = admins_by_password
-        .values()
+        .iter()
         .filter(|names| names.len() > 1)
         .flatten()
         .collect();

@@ -14,23 +14,13 @@ use crate::{
 };
 
 pub(super) fn in_sync(cluster: &Cluster) -> Finding {
-    let nodes = cluster.nodes();
-    if nodes.len() < 2 || !cluster.has_keys() {
+    if cluster.nodes().len() < 2 || !cluster.has_keys() {
         return Finding::not_applicable("There are no keys to compare between HSMs");
     }
 
-    let token_keys = nodes
-        .iter()
-        .flat_map(|node| node.hsm().keys())
-        .filter(|key| key.is_token());
-    let keys = group_by_handle(token_keys);
-    let labels: Vec<_> = keys
-        .iter()
-        .filter(|copies| copies.len() < nodes.len())
-        .filter_map(|copies| Some(copies.first()?.label.as_str()))
-        .collect();
+    let labels = missing_somewhere(cluster);
     if labels.is_empty() {
-        return attributes_in_sync(&keys);
+        return attributes_in_sync(cluster);
     }
     Finding::warning("Some keys aren't on every HSM")
         .risk(format!(
@@ -44,21 +34,8 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
         )
 }
 
-/// Compares the copies of each key.
-fn attributes_in_sync(keys: &[Vec<&Rc<Key>>]) -> Finding {
-    let is_same = |a: &Key, b: &Key| {
-        a.label == b.label
-            && a.id == b.id
-            && a.flags == b.flags
-            && a.shared_with.len() == b.shared_with.len()
-            && a.shared_with.iter().all(|user| b.is_shared_with(user))
-    };
-    let labels: Vec<_> = keys
-        .iter()
-        .filter_map(|copies| copies.split_first())
-        .filter(|(first, others)| !others.iter().all(|other| is_same(first, other)))
-        .map(|(first, _)| &first.label)
-        .collect();
+fn attributes_in_sync(cluster: &Cluster) -> Finding {
+    let labels = differing(cluster);
     if labels.is_empty() {
         return Finding::passed("Every HSM has the same keys");
     }
@@ -69,6 +46,38 @@ fn attributes_in_sync(keys: &[Vec<&Rc<Key>>]) -> Finding {
             list_names(labels)
         ))
         .fix("Repeat the last change to each key while every HSM is reachable.")
+}
+
+/// Returns the copies of each token key.
+fn copies(cluster: &Cluster) -> Vec<Vec<&Rc<Key>>> {
+    let keys = cluster.nodes().iter().flat_map(|node| node.hsm().keys());
+    group_by_handle(keys.filter(|key| key.is_token()))
+}
+
+/// Returns the labels of the keys that aren't on every HSM.
+pub(super) fn missing_somewhere(cluster: &Cluster) -> Vec<&str> {
+    copies(cluster)
+        .iter()
+        .filter(|copies| copies.len() < cluster.nodes().len())
+        .filter_map(|copies| Some(copies.first()?.label.as_str()))
+        .collect()
+}
+
+/// Returns the labels of the keys whose copies differ.
+pub(super) fn differing(cluster: &Cluster) -> Vec<&str> {
+    let is_same = |a: &Key, b: &Key| {
+        a.label == b.label
+            && a.id == b.id
+            && a.flags == b.flags
+            && a.shared_with.len() == b.shared_with.len()
+            && a.shared_with.iter().all(|user| b.is_shared_with(user))
+    };
+    copies(cluster)
+        .iter()
+        .filter_map(|copies| copies.split_first())
+        .filter(|(first, others)| !others.iter().all(|other| is_same(first, other)))
+        .map(|(first, _)| first.label.as_str())
+        .collect()
 }
 
 pub(super) fn availability(world: &World, cluster: &Cluster) -> Finding {

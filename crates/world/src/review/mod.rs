@@ -10,15 +10,17 @@ mod client_certificates;
 mod clients;
 mod hardening;
 mod keys;
-pub(crate) mod must_fix;
 mod network;
 mod password_strength;
+pub(crate) mod problems;
 mod resilience;
 mod users;
 
 use dojo_base::text::pluralize;
 use dojo_cluster::cloud::{Cluster, ClusterState};
 pub use dojo_lesson::{ReviewCheck, ReviewStatus};
+#[doc(hidden)]
+pub use problems::new_findings;
 use strum::VariantArray;
 #[doc(hidden)]
 pub use users::KNOWN_PASSWORDS;

@@ -39,7 +39,8 @@ const REPEATED_LENGTH_MAX: usize = 4;
 /// The longest password that's guessed, which is also the longest that an HSM accepts.
 const LENGTH_MAX: usize = 32;
 
-pub(super) fn check(salt: &Salt, cluster: &Cluster) -> Finding {
+/// Names the users whose passwords could be guessed. Returns `None` if there are none to try.
+pub(super) fn guessable<'a>(salt: &Salt, cluster: &'a Cluster) -> Option<BTreeSet<&'a str>> {
     let passwords: BTreeSet<_> = active_nodes(cluster)
         .iter()
         .flat_map(|node| node.hsm().users())
@@ -52,7 +53,7 @@ pub(super) fn check(salt: &Salt, cluster: &Cluster) -> Finding {
         })
         .collect();
     if passwords.is_empty() {
-        return Finding::not_applicable("There are no passwords to guess yet");
+        return None;
     }
 
     let hash = |guess: String| Secret::new(salt, &guess).digest_hex();
@@ -61,7 +62,7 @@ pub(super) fn check(salt: &Salt, cluster: &Cluster) -> Finding {
         .map(|(_, length, _)| LENGTH_MAX.min(*length))
         .collect();
     let guessed: BTreeSet<_> = lengths.into_iter().flat_map(guesses).map(hash).collect();
-    let names: BTreeSet<_> = passwords
+    let names = passwords
         .iter()
         .filter(|(name, length, digest)| {
             guessed.contains(digest)
@@ -69,9 +70,14 @@ pub(super) fn check(salt: &Salt, cluster: &Cluster) -> Finding {
                     .into_iter()
                     .any(|guess| hash(guess) == *digest)
         })
-        .map(|(name, ..)| name)
-        .collect();
+        .map(|(name, ..)| *name);
+    Some(names.collect())
+}
 
+pub(super) fn check(salt: &Salt, cluster: &Cluster) -> Finding {
+    let Some(names) = guessable(salt, cluster) else {
+        return Finding::not_applicable("There are no passwords to guess yet");
+    };
     let title = match names.len() {
         0 => return Finding::passed("No password matches a common pattern"),
         1 => "A password follows a predictable pattern".to_owned(),

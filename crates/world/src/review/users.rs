@@ -115,17 +115,21 @@ pub(super) fn second_admin(cluster: &Cluster) -> Finding {
     }
 }
 
-pub(super) fn locked(cluster: &Cluster) -> Finding {
-    let nodes = active_nodes(cluster);
-    if nodes.is_empty() {
-        return Finding::not_applicable("There are no users to check for lockouts yet");
-    }
-    let names: BTreeSet<_> = nodes
+/// Names the users who are locked out on any HSM.
+pub(super) fn locked_out(cluster: &Cluster) -> BTreeSet<&str> {
+    active_nodes(cluster)
         .iter()
         .map(Node::hsm)
         .flat_map(|hsm| hsm.users().iter().filter(|user| hsm.is_locked(user)))
         .map(|user| user.name())
-        .collect();
+        .collect()
+}
+
+pub(super) fn locked(cluster: &Cluster) -> Finding {
+    if active_nodes(cluster).is_empty() {
+        return Finding::not_applicable("There are no users to check for lockouts yet");
+    }
+    let names = locked_out(cluster);
     let title = match names.len() {
         0 => return Finding::passed("No user is locked out"),
         1 => "A user is locked out".to_owned(),

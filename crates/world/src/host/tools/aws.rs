@@ -19,6 +19,9 @@ use serde::{Deserialize, Serialize};
 
 use super::{lab_world, lab_world_mut};
 
+/// Gives AWS KMS the password for a key store's `kmsuser`.
+pub(super) const PASSWORD_OPTION: &str = "--key-store-password";
+
 /// A running `aws` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]

@@ -16,6 +16,7 @@ mod configure_pkcs11;
 mod configure_sdk5;
 mod key_mgmt_util;
 pub(super) mod openssl_module;
+pub(super) mod passwords;
 mod pkcs11_tool;
 
 use std::any::Any;

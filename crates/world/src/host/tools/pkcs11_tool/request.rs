@@ -8,6 +8,7 @@ use dojo_machine::{
 use dojo_pkcs11::{attribute::ObjectClass, mechanism::MechanismType};
 
 use super::{PROGRAM, describe::mechanism_name};
+use crate::host::option_values;
 
 /// The options that have no short form use an arbitrary letter.
 pub(super) const SUPPORTED: &[Opt] = &[
@@ -52,8 +53,34 @@ const UNSUPPORTED: &str = "cfhrtvwz allow-sw allowed-mechanisms always-auth appl
     so-pin subject test test-ec test-fork test-hotplug test-threads undestroyable unlock-pin \
     unwrap use-locking verbose wrap write-object";
 
+const PIN_OPTIONS: [&str; 4] = ["--pin", "--new-pin", "--so-pin", "--puk"];
+
 /// The exit status for an invalid command line.
 const USAGE: i32 = 2;
+
+/// Returns the passwords in the PINs among `words`, without their usernames.
+pub(crate) fn password_arguments(words: &[String]) -> impl Iterator<Item = &str> {
+    // Other programs use `-p` for other things.
+    let own = words
+        .iter()
+        .enumerate()
+        .skip_while(|(_, word)| !word.contains(PROGRAM));
+    let after_short_option = own.filter_map(|(index, word)| {
+        let letters = word.strip_prefix('-')?.trim_start_matches(is_short_flag);
+        match letters.strip_prefix('p')? {
+            "" => words.get(index + 1).map(String::as_str),
+            attached => Some(attached),
+        }
+    });
+    option_values(words, |name| PIN_OPTIONS.contains(&name))
+        .chain(after_short_option)
+        .map(|pin| pin.split_once(':').map_or(pin, |(_, password)| password))
+}
+
+/// Returns `true` if `letter` takes no value, so that another option can follow it, as in `-lp`.
+fn is_short_flag(letter: char) -> bool {
+    "ILMOTbklstv".contains(letter)
+}
 
 /// Something that the tool can be asked to do. One command can ask for several.
 #[derive(Clone, Copy, PartialEq, Eq)]
