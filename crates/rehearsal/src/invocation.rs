@@ -1,11 +1,13 @@
 //! One command's words, whether they were read from a runbook or recorded by the shell.
 
 use dojo_machine::Extension;
-use dojo_world::host::Tool;
-use dojo_world::probe::Component;
+use dojo_world::{
+    host::{Tool, option_values},
+    probe::Component,
+};
 
 /// The SDK 3 commands that take a user type, a username, and possibly a password, in that order.
-pub(crate) const USER_COMMANDS: [&str; 4] = ["loginHSM", "createUser", "changePswd", "deleteUser"];
+const USER_COMMANDS: [&str; 4] = ["loginHSM", "createUser", "changePswd", "deleteUser"];
 
 /// The programs in the lab that run another command.
 const LAUNCHERS: [&str; 11] = [
@@ -180,13 +182,17 @@ impl Invocation {
 
     /// Returns the value in `NAME VALUE` or `NAME=VALUE`.
     pub fn option(&self, name: &str) -> Option<&str> {
-        self.words
-            .iter()
-            .enumerate()
-            .find_map(|(index, word)| match word.strip_prefix(name)? {
-                "" => self.words.get(index + 1).map(String::as_str),
-                rest => rest.strip_prefix('='),
-            })
+        option_values(&self.words, |other| other == name).next()
+    }
+
+    /// Returns the HSM user that this logs in as or changes.
+    pub fn username(&self) -> Option<&str> {
+        self.option("--username").or_else(|| {
+            let mut words = self.words.iter();
+            let index = words.position(|word| USER_COMMANDS.contains(&word.as_str()))?;
+            self.option("-s")
+                .or(self.words.get(index + 2).map(String::as_str))
+        })
     }
 
     /// Returns the CloudHSM engine or provider, if this is an `openssl` command that loads one.

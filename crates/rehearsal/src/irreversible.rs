@@ -1,6 +1,21 @@
 //! Recognizes commands that can't be undone on a real cluster.
 
+use dojo_base::{event::ToolEvent, program::InputKind, record::Command};
+
 use crate::invocation::Invocation;
+
+/// Returns `false` if `command` failed, wasn't simulated, or wasn't confirmed at its prompt.
+pub(crate) fn took_effect(command: &Command) -> bool {
+    let is_refusal = |event: &ToolEvent| match event {
+        ToolEvent::PromptAnswered { prompt, answer } => {
+            *prompt == InputKind::Confirm && *answer != "y"
+        }
+        event => matches!(event, ToolEvent::CommandRejected(_)),
+    };
+    command.status.is_none_or(|it| it == 0)
+        && command.unsimulated.is_none()
+        && !command.events.iter().any(is_refusal)
+}
 
 /// `is_in_tool` is `true` for a line that's typed at an HSM tool's prompt.
 pub(crate) fn reason(call: &Invocation, is_in_tool: bool) -> Option<&'static str> {

@@ -1,28 +1,18 @@
 //! Keeps passwords out of transcripts and reports.
 
-use std::{
-    cmp::Reverse,
-    collections::{BTreeMap, BTreeSet},
-};
+use std::{cmp::Reverse, collections::BTreeMap};
 
 use dojo_base::text::MASK;
+use dojo_world::host::{option_values, password_arguments};
 
 use crate::{
-    invocation::{Invocation, USER_COMMANDS},
+    invocation::Invocation,
     placeholders::{Placeholders, names_secret},
     syntax,
 };
 
-const PASSWORD_OPTIONS: [&str; 8] = [
-    "--password",
-    "--key-store-password",
-    "--pin",
-    "-passin",
-    "-passout",
-    "-pass",
-    "-storepass",
-    "-keypass",
-];
+/// The options of OpenSSL and `keytool`. The lab's CloudHSM tools report their own.
+const OTHER_OPTIONS: [&str; 5] = ["-passin", "-passout", "-pass", "-storepass", "-keypass"];
 
 /// An HSM's shortest password. Anything shorter is masked only where it's a whole word.
 const DISTINCT_BYTES_MIN: usize = 7;
@@ -51,29 +41,49 @@ pub(crate) fn mask(
         .fold(text.to_owned(), |text, secret| text.replace(secret, MASK))
 }
 
-/// The passwords that a runbook has used so far, by length.
+/// Hides the passwords in a command that never runs.
+pub(crate) fn mask_written(text: &str) -> String {
+    let mut secrets = Secrets::default();
+    secrets.add_written(text);
+    secrets.mask(text)
+}
+
+/// What a runbook has used some text for. The last of these that applies wins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Role {
+    /// The value of a variable whose name suggests a password.
+    Suspect,
+    /// A username, key label, or profile name.
+    Name,
+    Password,
+}
+
+/// The passwords that a runbook has used so far, and the names that resemble them, by length.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Secrets(BTreeMap<usize, BTreeSet<String>>);
+pub(crate) struct Secrets(BTreeMap<usize, BTreeMap<String, Role>>);
 
 impl Secrets {
     pub fn add(&mut self, secret: &str) {
-        let secret = secret.trim_matches(QUOTES);
-        for text in secret.split_whitespace().chain([secret]) {
+        self.insert(secret, Role::Password);
+    }
+
+    fn insert(&mut self, text: &str, role: Role) {
+        let text = text.trim_matches(QUOTES);
+        for text in text.split_whitespace().chain([text]) {
             let text = &text[..text.floor_char_boundary(BYTES_MAX)];
             // Every new cluster has this password, and it's in many messages.
             if text != "password" && !MASK.contains(text) {
-                self.0
-                    .entry(text.len())
-                    .or_default()
-                    .insert(text.to_owned());
+                let roles = self.0.entry(text.len()).or_default();
+                let known = roles.entry(text.to_owned()).or_insert(role);
+                *known = role.max(*known);
             }
         }
     }
 
     /// Adds the passwords among the arguments and variables of a command that ran.
     pub fn add_used(&mut self, call: &Invocation) {
-        for password in passwords(call) {
-            self.add(password);
+        for (text, role) in roles(call) {
+            self.insert(text, role);
         }
     }
 
@@ -91,76 +101,61 @@ impl Secrets {
             }
         });
         for call in syntax::invocations(text).into_iter().chain(unparsed) {
-            for password in passwords(&call).map(|it| it.trim_matches(QUOTES)) {
-                if !password.starts_with(['<', '$', '%']) && !password.ends_with('>') {
-                    self.add(password);
+            for (text, role) in roles(&call) {
+                let text = text.trim_matches(QUOTES);
+                if !text.starts_with(['<', '$', '%']) && !text.ends_with('>') {
+                    self.insert(text, role);
                 }
             }
         }
     }
 
     pub fn mask(&self, text: &str) -> String {
-        let is_in_word = |c: char| c.is_alphanumeric() || "_-".contains(c);
         let mut masked = String::with_capacity(text.len());
         let mut rest = text;
         while let Some(first) = rest.chars().next() {
-            let found = self.0.iter().rev().find(|(length, secrets)| {
-                rest.get(..**length).is_some_and(|it| secrets.contains(it))
-                    && (**length >= DISTINCT_BYTES_MIN
-                        || !masked.ends_with(is_in_word)
-                            && !rest[**length..].starts_with(is_in_word))
+            let found = self.0.iter().rev().find_map(|(&length, roles)| {
+                let is_secret = *roles.get(rest.get(..length)?)? != Role::Name;
+                let is_word =
+                    !masked.ends_with(is_in_word) && !rest[length..].starts_with(is_in_word);
+                (is_word || is_secret && length >= DISTINCT_BYTES_MIN)
+                    .then_some((length, is_secret))
             });
-            let length = found.map_or(first.len_utf8(), |(length, _)| *length);
-            masked += found.map_or(&rest[..length], |_| MASK);
+            let (length, is_secret) = found.unwrap_or((first.len_utf8(), false));
+            masked += if is_secret { MASK } else { &rest[..length] };
             rest = &rest[length..];
         }
         masked
     }
 }
 
-fn passwords(call: &Invocation) -> impl Iterator<Item = &str> {
-    let word = |index: usize| call.words.get(index).map(String::as_str);
-    let takes_short_option = call.program() == "pkcs11-tool" || call.has("loginHSM");
-    let in_words = call
-        .words
-        .iter()
-        .enumerate()
-        .filter_map(move |(index, text)| {
-            let (name, attached) = text.split_once('=').unzip();
-            let name = name.unwrap_or(text);
-            let is_named = |it: &&str| it.eq_ignore_ascii_case(name) && *it != "deleteUser";
-            if PASSWORD_OPTIONS.contains(&name) || (name == "-p" && takes_short_option) {
-                let value = attached.or(word(index + 1))?;
-                let is_indirect = value.starts_with("file:") || value.starts_with("env:");
-                let has_prefix = !name.ends_with("password");
-                (!is_indirect).then(|| {
-                    if has_prefix {
-                        without_user(value)
-                    } else {
-                        value
-                    }
-                })
-            } else if USER_COMMANDS.iter().any(is_named) && !word(index + 1)?.starts_with('-') {
-                word(index + 3)
-            } else {
-                None
-            }
-        });
-    let assigned = call.assignments.iter().filter_map(|(name, value)| {
-        let is_login = name == "CLOUDHSM_PIN" || name == "n3fips_password";
-        // A name such as `PASSED` can also be for a count or a path.
-        let is_likely =
-            names_secret(name) && value.len() >= DISTINCT_BYTES_MIN && !value.starts_with('/');
-        is_login
-            .then(|| without_user(value))
-            .or(is_likely.then_some(value))
-    });
-    in_words
-        .filter(|it| !it.starts_with("--") && *it != "-hpswd")
-        .chain(assigned)
+fn is_in_word(c: char) -> bool {
+    c.is_alphanumeric() || "_-".contains(c)
 }
 
-/// Removes a prefix such as `alice:` or OpenSSL's `pass:`.
-fn without_user(pin: &str) -> &str {
-    pin.split_once(':').map_or(pin, |(_, password)| password)
+fn roles(call: &Invocation) -> Vec<(&str, Role)> {
+    let others = option_values(&call.words, |name| OTHER_OPTIONS.contains(&name))
+        .filter(|value| !value.starts_with("file:") && !value.starts_with("env:"))
+        .map(|value| value.strip_prefix("pass:").unwrap_or(value));
+    let passwords = password_arguments(&call.words).into_iter().chain(others);
+    let names = option_values(&call.words, |it| {
+        it.ends_with("-label") || it == "--profile"
+    })
+    .chain(call.selected_labels().map(|(_, label)| label))
+    .chain(call.username());
+    let mut roles: Vec<_> = passwords.map(|it| (it, Role::Password)).collect();
+    roles.extend(names.map(|it| (it, Role::Name)));
+    for (name, value) in &call.assignments {
+        // A name such as `PASSED` can also be for a count or a path.
+        let is_likely = value.len() >= DISTINCT_BYTES_MIN && !value.starts_with('/');
+        if name == "CLOUDHSM_PIN" || name == "n3fips_password" {
+            let (user, password) = value.split_once(':').unwrap_or(("", value));
+            roles.extend([(user, Role::Name), (password, Role::Password)]);
+        } else if is_likely && names_secret(name) {
+            roles.push((value, Role::Suspect));
+        }
+    }
+    // A malformed name could contain a password, as `alice:PASSWORD` does.
+    roles.retain(|(text, role)| *role != Role::Name || text.chars().all(is_in_word));
+    roles
 }

@@ -15,13 +15,10 @@ pub(crate) fn is_near(one: &str, other: &str) -> bool {
     one.len().abs_diff(other.len()) <= typos && strsim::osa_distance(&one, &other) <= typos
 }
 
-/// Returns `true` for members of a series, such as `officer1` and `officer2`.
+/// Returns `true` for members of a series, such as `officer1` and `officer2`, or `app` and `app_v2`.
 pub(crate) fn is_series(one: &str, other: &str) -> bool {
-    fn stem(name: &str) -> &str {
-        match name.rsplit_once(['_', '-']) {
-            Some((stem, suffix)) if suffix.len() == 1 => stem,
-            _ => name.trim_end_matches(|c: char| c.is_ascii_digit()),
-        }
-    }
-    key(one) != key(other) && stem(one) == stem(other)
+    key(one) != key(other)
+        && [regex!(r"[_-].$|\d+$"), regex!(r"(?i)[_-]?v?\d+$")]
+            .iter()
+            .any(|suffix| suffix.replace(one, "") == suffix.replace(other, ""))
 }

@@ -5,7 +5,9 @@ use std::{collections::VecDeque, mem, ops::Range};
 use dojo_world::host::Flavour;
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Parser, Tag, TagEnd};
 
-use super::{Distribution, Form, Kind, Place, STEPS_MAX, Step, block, masking, prose, unfenced};
+use super::{
+    Distribution, Form, Kind, Place, STEPS_MAX, Step, block, masking, prose, shape, unfenced,
+};
 
 /// What the prose has said about the blocks that follow it.
 #[derive(Clone, Copy, Default)]
@@ -32,6 +34,10 @@ struct Section {
 #[derive(Default)]
 struct Reader<'a> {
     source: &'a str,
+    /// Whether to find only the steps that the first release did, which saved plans refer to.
+    is_original: bool,
+    /// The line and text of each CloudHSM command that the prose only suggests.
+    suggestions: Vec<(usize, String)>,
     line_starts: Vec<usize>,
     steps: Vec<Step>,
     headings: Vec<(HeadingLevel, Cues)>,
@@ -69,6 +75,7 @@ pub(super) fn steps(source: &str, finds_unfenced: bool) -> Option<Vec<Step>> {
         .chain(source.match_indices('\n').map(|(at, _)| at + 1));
     let mut reader = Reader {
         source,
+        is_original: !finds_unfenced,
         line_starts: line_starts.collect(),
         unfenced: unfenced.into(),
         ..Reader::default()
@@ -80,12 +87,17 @@ pub(super) fn steps(source: &str, finds_unfenced: bool) -> Option<Vec<Step>> {
             }
             event => reader.read(event, range),
         }
-        if reader.steps.len() > STEPS_MAX {
+        // Each pending command will be searched for in the next block.
+        let pending = reader.suggestions.len() + reader.section.inline_commands.len();
+        if reader.steps.len().max(pending) > STEPS_MAX {
             return None;
         }
     }
     reader.read_text(source.len()..source.len());
     reader.start_section(Section::default());
+    if let Some(last) = reader.steps.last_mut() {
+        last.suggestions.append(&mut reader.suggestions);
+    }
     (reader.steps.len() <= STEPS_MAX).then_some(reader.steps)
 }
 
@@ -105,14 +117,14 @@ impl Reader<'_> {
             .unfenced
             .front()
             .is_some_and(|step| step.range.start < end)
-            && let Some(step) = self.unfenced.pop_front()
+            && let Some(mut step) = self.unfenced.pop_front()
         {
             self.text += &self.source[start..step.range.start.max(start)];
             start = step.range.end.clamp(start, end);
             self.end_paragraph();
-            for inline in mem::take(&mut self.section.inline_commands) {
-                self.push_block(inline);
-            }
+            self.push_inline_commands();
+            let lead = self.paragraphs.last();
+            step.is_on_request |= lead.is_some_and(|it| prose::is_on_request(it));
             self.push_classified(step);
         }
         if start < end {
@@ -209,16 +221,29 @@ impl Reader<'_> {
             return;
         }
         if prose::introduces_command(&self.text)
-            && block::classify(code, "", false).0 == Kind::Commands
+            && let (kind @ Kind::Commands, is_guess) = block::classify(code, "", false)
         {
             self.section.inline_commands.push(Step {
-                code: code.to_owned(),
+                code: code.trim_end().to_owned(),
+                kind,
+                is_guess,
+                is_on_request: prose::is_on_request(&self.text),
                 range: range.clone(),
                 form: Form::Inline,
                 ..Step::default()
             });
+        } else if shape::is_cloudhsm(code) && self.is_suggested(range.start) {
+            self.suggestions
+                .push((self.line_of(range.start), code.to_owned()));
         }
         self.push_text(&format!("`{code}`"), range.end);
+    }
+
+    /// Returns `true` for inline code that has a cue, or shares a sentence with a command that runs.
+    fn is_suggested(&self, start: usize) -> bool {
+        let previous = self.section.inline_commands.last();
+        let gap = previous.and_then(|it| self.source.get(it.range.end..start));
+        prose::suggests_command(&self.text) || gap.is_some_and(|it| !it.contains(['.', '\n']))
     }
 
     /// Reads fences that are indented too far for the parser, as they often are inside tabs.
@@ -348,9 +373,48 @@ impl Reader<'_> {
         let lead = self.paragraphs.last().map_or("", String::as_str);
         step.code.truncate(step.code.trim_end().len());
         step.range.end = step.range.start + self.source[step.range.clone()].trim_end().len();
+        step.is_on_request = prose::is_on_request(lead);
         (step.kind, step.is_guess) =
             block::classify(&step.code, &step.language, prose::introduces_output(lead));
+        if step.kind == Kind::Manual
+            && let Some(prose) = self.prose_before_response(&step)
+        {
+            step.has_manual_change = prose::asks_for_change(prose);
+            (step.kind, step.is_guess) = (Kind::Output, true);
+        }
+
+        // A command that the prose mentions before a block often introduces that block.
+        for inline in mem::take(&mut self.section.inline_commands) {
+            if step.kind == Kind::Commands || self.is_original {
+                step.introductions
+                    .push((self.line_of(inline.range.start), inline.code));
+            } else if step.kind == Kind::Output || !step.code.contains(&inline.code) {
+                self.section.inline_commands.push(inline);
+            }
+        }
+        // A manual block shares the prose, which says what it's for.
+        let paragraphs = self.paragraphs.clone();
+        self.push_inline_commands();
+        if step.kind == Kind::Manual || step.has_manual_change {
+            self.paragraphs = paragraphs;
+        }
         self.push_classified(step);
+    }
+
+    /// If `step` is data that the previous command printed, returns the text between the two.
+    fn prose_before_response(&self, step: &Step) -> Option<&str> {
+        let last_block = self.steps.last().filter(|_| self.section.has_block);
+        let previous = self.section.inline_commands.last().or(last_block)?;
+        let prose = self.source.get(previous.range.end..step.range.start)?;
+        let is_data = regex!(r"^(?i:json|ya?ml)").is_match(&step.language);
+        let is_file = regex!(r"\w\.(json|ya?ml|cfg|conf)\b").is_match(prose);
+        (previous.kind != Kind::Manual && is_data && !is_file).then_some(prose)
+    }
+
+    fn push_inline_commands(&mut self) {
+        for step in mem::take(&mut self.section.inline_commands) {
+            self.push_classified(step);
+        }
     }
 
     fn push_classified(&mut self, mut step: Step) {
@@ -360,16 +424,13 @@ impl Reader<'_> {
         step.line = self.line_of(step.range.start)
             + usize::from(step.form == Form::Fenced && !starts_on_same_line);
         step.repeats = lead.starts_with("Repeat ");
-        step.is_on_request |= prose::is_on_request(lead);
         step.prose_answers = prose::answers(lead);
-        step.has_manual_change = step.kind == Kind::Manual
+        step.has_manual_change |= step.kind == Kind::Manual
             || self
                 .paragraphs
                 .iter()
                 .any(|text| prose::asks_for_more_than(text, &step.code));
         self.section.has_block = true;
-        // A command that the prose mentions before a block usually introduces that block.
-        self.section.inline_commands.clear();
         self.push_step(step);
     }
 
@@ -387,15 +448,14 @@ impl Reader<'_> {
             place: self.cues.place,
             is_on_request: step.is_on_request || self.cues.is_on_request,
             section: self.section.range.start,
+            suggestions: mem::take(&mut self.suggestions),
             ..step
         });
         self.end_label();
     }
 
     fn start_section(&mut self, next: Section) {
-        for step in mem::take(&mut self.section.inline_commands) {
-            self.push_block(step);
-        }
+        self.push_inline_commands();
         if !self.section.has_block && self.section.is_instruction {
             let Range { start, end } = self.section.range;
             let end = self

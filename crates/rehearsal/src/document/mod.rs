@@ -126,6 +126,10 @@ pub struct Step {
     pub(crate) commands: Vec<Command>,
     /// The lines that look like a command, or part of one, but aren't in `commands`.
     pub(crate) unread: Vec<UnreadLine>,
+    /// The line and text of each CloudHSM command that nearby prose suggests, which doesn't run.
+    pub(crate) suggestions: Vec<(usize, String)>,
+    /// The line and text of each command that the prose says to run just before this block.
+    introductions: Vec<(usize, String)>,
     /// Whether the prose asks for a change that a rehearsal can't make, such as in the console.
     pub(crate) has_manual_change: bool,
     /// Text that a "Passes if" paragraph requires in the output of this step's section.

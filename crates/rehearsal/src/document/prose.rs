@@ -94,12 +94,15 @@ pub(super) fn introduces_output(text: &str) -> bool {
 
 /// Returns `true` if inline code that follows `text` is a command to run.
 pub(super) fn introduces_command(text: &str) -> bool {
-    let is_conditional = text.starts_with("If ");
+    suggests_command(text) && !text.starts_with("If ") && !text.ends_with(", run ")
+}
+
+/// Like [`introduces_command`], but includes a command that might apply only in some cases.
+pub(super) fn suggests_command(text: &str) -> bool {
+    let cues = [". Run ", "then run ", "Then run ", ": run ", ", run "];
     text == "Run "
-        || !is_conditional
-            && [". Run ", "then run ", "Then run ", ": run "]
-                .iter()
-                .any(|cue| text.ends_with(cue))
+        || cues.iter().any(|cue| text.ends_with(cue))
+        || text.starts_with("If ") && text.ends_with(": ")
 }
 
 /// Returns the answers in a sentence such as "When prompted, enter `y`."

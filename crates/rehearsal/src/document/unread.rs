@@ -10,6 +10,8 @@ const IN_OUTPUT: &str = "This looks like a command, but it was read as output. M
                          `shell` block, or to an `output` block if it isn't one.";
 const IN_TEXT: &str = "This looks like a command, but it's mixed with other text. Move it to a \
                        `shell` block, or to a `manual` block to leave it out.";
+const BEFORE_BLOCK: &str = "This didn't run, because the block after it has other commands. Move it \
+                            to a `shell` block.";
 
 pub(super) fn is_capitalized(line: &str) -> bool {
     let mut rest = line.chars();
@@ -42,7 +44,14 @@ pub(super) fn lines(step: &Step) -> Vec<UnreadLine> {
     if block::is_declared_inert(&step.language) || step.kind == Kind::Output && !step.is_guess {
         return Vec::new();
     }
-    let mut unread = Vec::new();
+    let mut unread: Vec<_> = (step.introductions.iter())
+        .filter(|(_, text)| shape::is_cloudhsm(text) && !step.code.contains(text))
+        .map(|(line, text)| UnreadLine {
+            line: *line,
+            text: text.clone(),
+            reason: BEFORE_BLOCK,
+        })
+        .collect();
     let mut commands = step.commands.iter().peekable();
     let mut follows_command = false;
     let mut is_listing = false;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use dojo_world::{
     damage::Comparison,
-    review::{Review, status_label},
+    review::{new_findings, status_label},
 };
 use serde::Serialize;
 
@@ -12,10 +12,14 @@ use super::{Report, changes};
 use crate::{
     Status,
     run::{Problem, Subject},
+    secrets,
 };
 
 /// How many line numbers a sentence lists before it counts the rest.
 const LINES_MAX: usize = 8;
+
+const SUGGESTED: &str = "This command is part of a sentence and might not always apply, so it didn't \
+    run. To test it, move it to a `shell` block.";
 
 /// A titled list in a report. The field names are JSON keys.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -127,6 +131,12 @@ impl Report<'_> {
         let masked = |label, text: &str| item(label, self.rehearsal.mask(text));
         let changes = changes::between(before, after);
         let damage = Comparison::new(before, after).full();
+        let findings = new_findings(before, after).into_iter().map(|it| {
+            masked(
+                status_label(it.status),
+                &format!("{}. {}", it.title, it.fix),
+            )
+        });
         [
             problems("failed", "Failed"),
             problems("unread", "Not read"),
@@ -150,7 +160,7 @@ impl Report<'_> {
                     .collect(),
             ),
             ("irreversible", "Can't be undone", self.irreversible_steps()),
-            ("review", "New review findings", self.new_findings()),
+            ("review", "New review findings", findings.collect()),
             ("assumptions", "Assumptions", self.assumptions()),
         ]
         .into_iter()
@@ -193,27 +203,23 @@ impl Report<'_> {
 
     pub(super) fn warnings(&self) -> Vec<Item> {
         let warnings = self.rehearsal.records().flat_map(|record| &record.warnings);
-        merge(warnings.map(|(line, text)| (*line, text.as_str())))
+        let mut items = merge(warnings.map(|(line, text)| (*line, text.as_str())));
+        for step in self.rehearsal.steps() {
+            let passed_over = step
+                .suggestions
+                .iter()
+                .filter(|(_, code)| !step.code.contains(code));
+            items.extend(passed_over.map(|(line, code)| Item {
+                command: self.rehearsal.mask(&secrets::mask_written(code)),
+                ..item(format!("Line {line}"), SUGGESTED)
+            }));
+        }
+        items
     }
 
     fn irreversible_steps(&self) -> Vec<Item> {
         let records = self.rehearsal.records();
         merge(records.flat_map(|record| record.irreversible.iter().copied()))
-    }
-
-    fn new_findings(&self) -> Vec<Item> {
-        let before = Review::of(self.rehearsal.starting_world()).findings;
-        let mut after = self.review().findings;
-        after.retain(|(check, finding)| {
-            finding.is_problem()
-                && !before
-                    .iter()
-                    .any(|(other, old)| other == check && old.title == finding.title)
-        });
-        after
-            .iter()
-            .map(|(_, it)| item(status_label(it.status), format!("{}. {}", it.title, it.fix)))
-            .collect()
     }
 
     fn assumptions(&self) -> Vec<Item> {

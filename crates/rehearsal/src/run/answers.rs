@@ -151,7 +151,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 .clone()
                 .unwrap_or_else(|| "Rehearsal-passphrase".into());
         }
-        let named = needs::username(call);
+        let named = call.username();
         if !needs::sets_password(call) {
             let current = self.current_password(named.unwrap_or("admin"));
             // A wrong guess mustn't count against the runbook, but a missing user does.

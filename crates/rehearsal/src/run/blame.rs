@@ -26,7 +26,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         match tree[index].kind {
             Kind::Definition => self.define_function(tree, index),
             Kind::Simple | Kind::ToolLine => {
-                self.note_irreversible(site.line, call, site.tool.is_some());
+                if irreversible::took_effect(&tree[index])
+                    && let Some(reason) = irreversible::reason(call, site.tool.is_some())
+                {
+                    let record = &mut self.state.ledger.current;
+                    record.irreversible.insert((site.line, reason));
+                }
                 self.expect_wait(site, call, tree.has_failed(index));
             }
             _ => {}
@@ -59,16 +64,6 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let name = tree.calls[index].program().to_owned();
         let source = self.source_of(tree, index).cloned().unwrap_or_default();
         Rc::make_mut(&mut self.state.functions).insert(name, source);
-    }
-
-    pub(super) fn note_irreversible(&mut self, line: usize, call: &Invocation, is_in_tool: bool) {
-        if let Some(reason) = irreversible::reason(call, is_in_tool) {
-            self.state
-                .ledger
-                .current
-                .irreversible
-                .insert((line, reason));
-        }
     }
 
     /// Lists what could explain the failure of `index`, most specific first.

@@ -173,6 +173,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             Guess::Invented => has_store,
             guess => guess == Guess::Doubtful,
         };
+        // Looking up a store under a name that the rehearsal didn't guess gives no ID.
+        let is_not_found = failure.is_about(&[Reason::NotFound])
+            || matches!(call.option("--custom-key-store-id"), Some("" | "None"));
         let text = if needs_approvers && self.guess("quorum") != Guess::Certain {
             "The rehearsal doesn't have your quorum policy or the approvers' keys. To test this, \
              start from a state file."
@@ -182,7 +185,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         {
             "The runbook doesn't disconnect the key store. If it starts that way, add \
              `--assume key-store=disconnected`."
-        } else if lacks_store && call.has("kms") && failure.is_about(&[Reason::NotFound]) {
+        } else if lacks_store && call.has("kms") && is_not_found {
             "The rehearsal assumes at most one key store, with no KMS keys in it."
         } else {
             return None;

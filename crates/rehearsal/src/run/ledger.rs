@@ -8,7 +8,7 @@ use std::{
 use dojo_world::host::Flavour;
 
 use super::needs::{self, Need};
-use crate::{Finding, Status, Step, secrets::Secrets, syntax};
+use crate::{Finding, Kind, Status, Step, secrets, syntax};
 
 /// What a report needs to know about a step beyond its [`Outcome`](crate::Outcome).
 #[derive(Clone, Debug, Default)]
@@ -94,7 +94,13 @@ impl Ledger {
         }
         self.set_gaps(Some(step.line), needs::of_remarks(step));
         if step.has_manual_change {
-            let prose = format!("{}. {}", step.title, step.text);
+            // The title above sample output describes the commands that print it.
+            let title = if step.kind == Kind::Output {
+                ""
+            } else {
+                &step.title
+            };
+            let prose = format!("{title}. {}", step.text);
             self.set_gaps(Some(step.line), needs::of_prose(&prose));
         }
         for command in step.commands.iter().filter(|_| is_skipped) {
@@ -113,8 +119,6 @@ impl Ledger {
 
     /// Records a line that keeps the rehearsal from passing, but isn't known to be wrong.
     pub(super) fn add_unclear(&mut self, line: usize, text: &str, explanation: String) {
-        let mut secrets = Secrets::default();
-        secrets.add_written(text);
         self.current.problems.push(Problem {
             finding: Finding {
                 line,
@@ -122,7 +126,7 @@ impl Ledger {
                 explanation,
                 output: String::new(),
             },
-            command: secrets.mask(text),
+            command: secrets::mask_written(text),
             subject: Subject::UnreadLine,
             cause: None,
         });

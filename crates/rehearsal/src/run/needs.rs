@@ -5,12 +5,13 @@ use dojo_base::{
     event::{Clue, ToolEvent},
     reason::Reason,
 };
+use dojo_cluster::service::KMS_USER;
 
 use super::outside::OTHER_CLIENTS;
 use crate::{
     Step,
     document::Command,
-    invocation::{Invocation, USER_COMMANDS, file_name},
+    invocation::{Invocation, file_name},
     placeholders,
 };
 
@@ -127,22 +128,12 @@ pub(super) fn file(path: &str) -> Need {
     Need::File(file_name(path.trim_end_matches(['/', '\\'])).to_owned())
 }
 
-/// Returns the HSM user that a command logs in as or changes.
-pub(super) fn username(call: &Invocation) -> Option<&str> {
-    call.option("--username").or_else(|| {
-        let mut words = call.words.iter();
-        let index = words.position(|word| USER_COMMANDS.contains(&word.as_str()))?;
-        call.option("-s")
-            .or(call.words.get(index + 2).map(String::as_str))
-    })
-}
-
 /// Returns the HSM users that a failed command names or logged in as.
 pub(super) fn users<'a>(
     call: &'a Invocation,
     events: &'a [ToolEvent],
 ) -> impl Iterator<Item = &'a str> {
-    username(call)
+    call.username()
         .into_iter()
         .chain(events.iter().filter_map(|event| match event {
             ToolEvent::Clue(Clue::Login { user, .. }) => Some(user.as_str()),
@@ -268,10 +259,17 @@ pub(super) fn of_cloudhsm_command(call: &Invocation) -> Vec<Need> {
         needs.extend(
             (!starts(&["describe-", "list-", "get-", "tag-", "untag-"])).then_some(Need::Cluster),
         );
+        // Connecting logs this user in, and disconnecting logs it out.
+        needs.extend(
+            call.mentions("connect-custom-key-store")
+                .then(|| Need::User(KMS_USER.into())),
+        );
     } else if call.program().starts_with("configure") || call.has("mtls") {
         needs.extend((!OTHER_CLIENTS.contains(&call.program())).then_some(Need::Client));
     } else if sets_password(call) || call.has("deleteUser") || call.has_pair("user", "delete") {
-        needs.push(Need::User(username(call).unwrap_or("admin").to_lowercase()));
+        needs.push(Need::User(
+            call.username().unwrap_or("admin").to_lowercase(),
+        ));
         needs.extend((call.has("activate") || call.has("PRECO")).then_some(Need::Cluster));
     } else if starts(&[
         "quorum",

@@ -57,9 +57,6 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             // Any other program might take these words for something else, such as an image name.
             site.is_certain = tree.calls[index].program() == "ssh";
             site.is_cloudhsm = true;
-            for call in &wrapped {
-                self.note_irreversible(site.line, call, false);
-            }
             site.calls.extend(wrapped);
         }
         let variables: Vec<_> = needs::variables(&tree[index].source)

@@ -75,11 +75,11 @@ impl Phase {
         if script.any(creates) && !has_another {
             Self::None
         } else if initializes || only_verifies || expects("UNINITIALIZED") {
-            let mut early = script
-                .before(activates)
-                .iter()
-                .take_while(|call| !call.is_api("delete-hsm"));
-            if early.any(|call| call.is_api("create-hsm")) {
+            // Any later HSM is a second one, or a replacement.
+            let early = script.before(|call| {
+                call.is_api("initialize-cluster") || call.is_api("delete-hsm") || activates(call)
+            });
+            if early.iter().any(|call| call.is_api("create-hsm")) {
                 Self::NoHsm
             } else {
                 Self::Uninitialized

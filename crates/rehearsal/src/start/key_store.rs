@@ -58,7 +58,8 @@ pub(super) fn assume(
     let name = script
         .calls
         .iter()
-        .find_map(|call| call.option("--custom-key-store-name"));
+        .find_map(|call| call.option("--custom-key-store-name"))
+        .filter(|name| !name.contains('$'));
     let password = passwords.get(KMS_USER).map_or(LAB_PASSWORD, String::as_str);
     if state != "none"
         && add(

@@ -7,6 +7,7 @@ mod certificates;
 mod dependencies;
 mod in_use;
 mod invariance;
+mod omissions;
 mod planted;
 mod reading;
 mod recorded;
