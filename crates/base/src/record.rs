@@ -30,7 +30,7 @@ pub enum Kind {
     Definition,
     /// A pipeline, a subshell, or a group with redirections.
     Compound,
-    /// The words after `for` or `case`, which have no exit status of their own.
+    /// The words after `for` or `case`, or an arithmetic command. None records an exit status.
     Header,
     /// One stage of a pipeline, or the inside of a subshell.
     Stage,

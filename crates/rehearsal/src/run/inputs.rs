@@ -4,10 +4,14 @@
 use std::rc::Rc;
 
 use dojo_base::{reason::Reason, record::Kind};
+use dojo_cluster::service::network::{REGION, is_region};
 use dojo_lab::lab::ReplayRunner;
 
 use super::{StepRun, tree::Tree};
-use crate::placeholders::Placeholders;
+use crate::{
+    invocation::Invocation,
+    placeholders::{self, Placeholders},
+};
 
 const ARGUMENTS: &str = "This depends on the script's arguments. Add them after `--`, or under \
     \"Arguments\" in the browser.";
@@ -41,7 +45,17 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             && !self.state.source.contains("set -- ")
     }
 
-    /// Returns `line` if the command at `index` certainly lacks an argument or root.
+    /// Returns the Region that a script looks for its cluster in, if its text didn't reveal it.
+    fn unassumed_region<'c>(&self, call: &'c Invocation) -> Option<&'c str> {
+        let state = &self.state;
+        let is_lookup = call.is_api("describe-clusters") && !state.overview.has_cluster;
+        let region = call
+            .option("--region")
+            .filter(|it| *it != REGION && is_region(it));
+        region.filter(|_| is_lookup && state.is_bash_file && state.is_inferred)
+    }
+
+    /// Returns `line` if the command at `index` certainly lacks an argument, root, or its Region.
     pub(super) fn note_missing_input(
         &mut self,
         tree: &Tree,
@@ -66,6 +80,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             ARGUMENTS
         } else if checks_user && !self.state.launch.is_root {
             ROOT
+        } else if let Some(region) = self.unassumed_region(call) {
+            &format!("The lab has no cluster in {region}. Add `--assume region={region}`.")
         } else {
             return None;
         };
@@ -99,7 +115,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             || reads_argument_after(state.launch.arguments.len(), source);
         let explanation = if !state.is_bash_file {
             return None;
-        } else if let Some(name) = crate::placeholders::variables(source).find(is_unsupplied) {
+        } else if let Some(name) = placeholders::variables(source).find(is_unsupplied) {
             format!("This depends on `{name}`, which isn't set. Add `--set {name}=VALUE`.")
         } else if is_argument && self.sees_arguments(tree, index) {
             ARGUMENTS.to_owned()

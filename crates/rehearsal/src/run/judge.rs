@@ -275,7 +275,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         };
         judgment.handled.remove(&cause);
         let follows_condition = cause != index || passes_on_failure(&tree.calls[index]);
-        let mut site = self.site(tree, cause);
+        let mut site = self.site(tree, self.caller_of_helper(tree, cause));
         let doubt = input_doubt
             .or(judgment.condition_doubt.filter(|_| follows_condition))
             .or_else(|| self.note_optional_input(tree, cause, site.line));
@@ -303,6 +303,14 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         }
         if index == ROOT && judgment.was_cut_short {
             return true;
+        }
+        // `(( count++ ))` has a nonzero status when the count was 0.
+        if index == ROOT
+            && tree.children[ROOT]
+                .last()
+                .is_some_and(|at| tree[*at].kind == Kind::Header)
+        {
+            return false;
         }
         // A pass condition replaces the exit status.
         if self.expected.is_some() && self.trace.output.is_empty() {

@@ -107,6 +107,17 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         }
     }
 
+    /// Returns the call to a short function such as `die` if `index` is its `exit`, or else `index`.
+    pub(super) fn caller_of_helper(&self, tree: &Tree, index: usize) -> usize {
+        const LINES_MAX: usize = 5;
+        let parent = tree[index].parent;
+        let is_short = |source: &Source| source.lines.len() <= LINES_MAX;
+        let is_helper = tree.calls[index].program() == "exit"
+            && tree[parent].kind == Kind::Call
+            && self.source_of(tree, index).is_some_and(is_short);
+        if is_helper { parent } else { index }
+    }
+
     pub(super) fn site(&self, tree: &Tree, index: usize) -> Site {
         // A PowerShell cmdlet's arguments aren't recorded.
         if index == ROOT || (tree[index].words == ["cmdlet"] && tree.has_failed(index)) {

@@ -19,6 +19,9 @@ use crate::{Stop, invocation::Invocation, secrets};
 const TURNS_MAX: usize = 1_000;
 const TURNS_MIN: usize = 30;
 
+/// Marks a script's commands in the transcript, although a script has no prompt.
+const SCRIPT_PROMPT: &str = "$ ";
+
 const UNFINISHED: &str = "The command didn't finish within a rehearsal's limit, which is 8 MB of output \
     and about 200 HSM operations or 1,000 waits. If it's a long loop, try it with fewer items.";
 
@@ -57,6 +60,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return false;
         }
         let mut prompt = prompt.map(|it| it.text).unwrap_or_default();
+        if self.state.is_bash_file {
+            prompt = SCRIPT_PROMPT.into();
+        }
         for line in shown {
             self.show(
                 Meaning::Prompt,
@@ -70,7 +76,14 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     /// Types `line`. The transcript gets `shown` instead.
     pub(super) async fn enter(&mut self, line: &str, shown: &str) -> Result<(), Stop> {
         if let Some(prompt) = self.state.lab.prompt(self.state.terminal) {
-            self.show(Meaning::Prompt, &self.mask(&prompt.text));
+            let starts_command =
+                self.state.is_bash_file && self.trace.text.trim_end() == line.trim_end();
+            let text = if starts_command {
+                SCRIPT_PROMPT
+            } else {
+                &prompt.text
+            };
+            self.show(Meaning::Prompt, &self.mask(text));
             if prompt.echoes() {
                 self.show(Meaning::Typed, &format!("{}\n", escape_control(shown)));
             } else {

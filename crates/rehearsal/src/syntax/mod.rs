@@ -211,6 +211,21 @@ impl Reader {
                 self.current.quote = Some(first);
             }
             (None, ' ' | '\t') => self.end_word(),
+            (None, '(') if let Some(arithmetic) = regex!(r"^\(\([^()]*\)\)").find(text) => {
+                self.push(":");
+                return arithmetic.end();
+            }
+            (None, '(')
+                if self
+                    .current
+                    .word
+                    .as_ref()
+                    .is_some_and(|it| it.ends_with('='))
+                    && let Some(array) = regex!(r"^\(([^()]*)\)").captures(text) =>
+            {
+                self.push(&array[1].replace(['"', '\''], ""));
+                return array[0].len();
+            }
             (None, '(') if text.starts_with("()") && self.end_function_name() => return 2,
             (None, '(') => self.enclosing.push(mem::take(&mut self.current)),
             (None, ')') => {

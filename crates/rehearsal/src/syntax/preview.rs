@@ -167,6 +167,12 @@ impl Preview {
 
     fn add(&mut self, written: &Invocation, scope: &mut Scope) {
         let mut call = self.expand(written, scope);
+        // `${NAME:=default}` is an assignment too.
+        for (word, value) in written.words.iter().zip(&call.words) {
+            if let Some(found) = regex!(r"^\$\{(\w+):?=[^{}]*\}$").captures(word) {
+                self.set(&found[1], value);
+            }
+        }
         call.assignments
             .extend(other_assignment(&call, scope.answer.as_deref()));
         // Without a prompt, `read` is probably going through a list.

@@ -258,3 +258,38 @@ fn an_older_plan_keeps_its_edits_and_skips_on_the_same_commands() {
     assert!(rehearsal.steps()[0].code.ends_with("echo new\n}"));
     assert_eq!(rehearsal.steps()[2].code, "echo skipped");
 }
+
+#[test]
+fn arithmetic_arrays_and_assigned_defaults_are_understood() {
+    let counted = "die() { echo \"$1\"; exit 1; }\n@cli user list\n(( $# == 1 )) || die Usage";
+    let retried = "set -e\nretry() { until \"$@\"; do (( ++n < 5 )) || return 1; done; }\n\
+        state=$(retry aws cloudhsmv2 describe-clusters --output text --query 'Clusters[0].State')\n\
+        [[ $state == AVAILABLE ]] || exit 1";
+    let regional = "set -e\ncommon=(--region us-east-1 --output text)\n\
+        id=$(aws cloudhsmv2 describe-clusters \"${common[@]}\" --query 'Clusters[0].ClusterId')\n\
+        aws cloudhsmv2 list-tags \"${common[@]}\" --resource-id \"$id\"";
+    let defaulted = ": \"${APP:=smoke}\"\n\
+        export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=$APP:Made-up-1\n@cli key list";
+    check(&[
+        (counted, &[], Inconclusive, "**Line 4**"),
+        (counted, &["x"], Succeeded, ""),
+        (
+            "@cli user list\n(( EUID == 0 )) || exit 1",
+            &[],
+            Inconclusive,
+            "--root",
+        ),
+        ("n=0\n(( n++ ))\n@cli user list", &[], Succeeded, ""),
+        (retried, &[], Failed, "**Line 5**"),
+        (regional, &[], Succeeded, "2 of 2"),
+        (
+            &regional
+                .replace("us-east-1", "$place")
+                .replace("set -e", "set -e; place=$(echo us-east-1)"),
+            &[],
+            Inconclusive,
+            "--assume region=us-east-1",
+        ),
+        (defaulted, &[], Succeeded, "1 of 1"),
+    ]);
+}

@@ -166,7 +166,7 @@ fn outline(step: &Step, frame: &Frame) -> Option<Command> {
             command.assignments.push((variable.clone(), String::new()));
             command
         }
-        Step::Case { word, .. } => new(Kind::Header, None, word.clone()),
+        Step::Case { word, .. } | Step::Arithmetic(word) => new(Kind::Header, None, word.clone()),
         Step::DefineFunction(name, _) => new(Kind::Definition, Some(name), String::new()),
         _ => return None,
     })
