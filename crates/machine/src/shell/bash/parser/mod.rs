@@ -52,6 +52,11 @@ pub fn parse(text: &str, version: Version) -> Program {
 
     let mut parser = Parser::new(&text, version);
     let mut statements = Vec::new();
+    // Each command of a fed script has a blank line for every line before it.
+    let mut start = parser.cursor.position();
+    start.offset = text.bytes().take_while(|byte| *byte == b'\n').count();
+    start.line += start.offset;
+    parser.cursor.rewind(start);
     parser.cursor.skip_continuations();
     let error = loop {
         match parser.statement() {
