@@ -234,13 +234,12 @@ impl Preview {
         let saves_script = self.follows_values && ["cat", "tee"].contains(&call.program());
         if let Some(tool) = call.started_tool() {
             let is_piped = call.document.is_empty();
-            for line in if is_piped {
+            let input: &str = if is_piped {
                 &scope.input
             } else {
-                &*call.document
-            }
-            .lines()
-            {
+                &call.document
+            };
+            for line in input.lines() {
                 self.add_tool_line(tool, line, scope);
             }
         } else if let Some(inner) = trailing_command(call).filter(|_| is_launcher) {

@@ -73,7 +73,7 @@ fn the_examples_get_the_verdict_that_bash_gives() {
     ] {
         let native = with_certificates();
         let path = root().join("examples/scripts").join(name);
-        native.write_file("script.sh", &std::fs::read_to_string(path).unwrap());
+        native.write_file("script.sh", std::fs::read_to_string(path).unwrap());
         assert_eq!(agreed_result(&native, init, arguments), succeeds, "{name}");
     }
 }
