@@ -6,7 +6,7 @@ use std::rc::Rc;
 use hsm_dojo::{
     course::{self, Achievement, Exercise, Fact, Goal},
     lab::{Input, Lab, Start},
-    results::{self, Claim, ResultFile, Verdict},
+    results::{self, Claim, ResultFile, Verdict, WarningKind},
 };
 
 use crate::support::{
@@ -118,4 +118,23 @@ fn a_claim_to_more_than_the_replay_earns_is_not_verified() {
         exaggerate(&mut result.attempts[0].claim);
         assert!(matches!(verdict_of(result), Verdict::OtherVersion(_)));
     }
+}
+
+#[test]
+fn an_earlier_attempt_from_before_an_upgrade_is_flagged_only_if_it_does_not_replay() {
+    let mut learner = Learner::start(TICKET, 1, None);
+    learner.play(&["^connect", "ls"]).send(Input::Reset);
+    learner.play(&["^connect", "pwd"]);
+    let mut result = learner.result("Ann");
+    result.attempts[0].version = "0.1.0+older".into();
+    let warnings = |result: &ResultFile| {
+        let parsed = ResultFile::read(&result.write()).unwrap();
+        let checked = results::check_blocking(String::new(), parsed, support::run_job);
+        assert!(checked.is_verified());
+        results::grades(&[checked])[0].warning_kinds()
+    };
+    assert_eq!(warnings(&result), []);
+
+    result.attempts[0].claim.commands += 1;
+    assert_eq!(warnings(&result), [WarningKind::UnverifiedAttempt]);
 }

@@ -49,7 +49,7 @@ pub(super) fn warnings_in(result: &ResultFile) -> Vec<Warning> {
         }
         let findings = [
             relation_to_exam(attempt, graded),
-            reason_unverified(result, attempt),
+            reason_unverified(result, index),
         ];
         for (kind, text) in findings.into_iter().flatten() {
             warnings.push(Warning::new(
@@ -82,7 +82,11 @@ pub(super) fn other_version_during(
 
 /// Explains why an ungraded attempt wasn't verified, if it wasn't. The text is written to follow a
 /// subject such as "Attempt 2".
-fn reason_unverified(result: &ResultFile, attempt: &AttemptEntry) -> Option<(WarningKind, String)> {
+fn reason_unverified(result: &ResultFile, index: usize) -> Option<(WarningKind, String)> {
+    if result.replayed.contains(&index) {
+        return None;
+    }
+    let attempt = &result.attempts[index];
     let text = match attempt.gap_reason() {
         Some(reason) => format!("wasn't replayed because it {reason}"),
         None if attempt.version != result.version => format!(
