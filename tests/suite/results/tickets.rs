@@ -127,3 +127,19 @@ fn a_stored_override_keeps_its_percentage() {
     let guided = submit(&Learner::start("users", 1, Some(10)).result("Ann"));
     assert_eq!(old.for_result(&guided.result).points, 1);
 }
+
+#[test]
+fn a_met_requirement_reads_as_a_success() {
+    let texts = |learner: &Learner| -> Vec<_> {
+        let goals = grade(learner).goals.into_iter();
+        goals.map(|goal| goal.text).collect()
+    };
+    let mut learner = Learner::start(USERS, 1, Some(60));
+    assert!(texts(&learner).contains(&"backup can't log in.".to_owned()));
+    let solved = texts(solve(&mut learner));
+    assert_contains(
+        &solved.join("\n"),
+        "Fixed the problem \"backup can't log in.\"",
+    );
+    assert_contains(&solved.join("\n"), "Avoided the problem \"");
+}

@@ -96,13 +96,14 @@ impl Ticket<'_> {
         let message = plain_sentence(&message);
         // A message states a problem, and then gives advice that's of no use in a grade.
         let problem = message.split_inclusive(". ").next().unwrap_or_default();
-        let prefix = match (met, safeguard) {
-            (false, _) => "",
-            (true, false) => "Resolved: ",
-            (true, true) => "Avoided: ",
+        let problem = problem.trim_end();
+        let text = match (met, safeguard) {
+            (false, _) => problem.to_owned(),
+            (true, false) => format!("Fixed the problem \"{problem}\""),
+            (true, true) => format!("Avoided the problem \"{problem}\""),
         };
         GoalResult {
-            text: format!("{prefix}{}", problem.trim_end()),
+            text,
             met,
             safeguard,
         }
