@@ -12,6 +12,7 @@ mod answers;
 mod author;
 mod class;
 mod overview;
+mod plans;
 mod runner;
 mod task_editor;
 mod task_list;

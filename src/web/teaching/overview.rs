@@ -2,11 +2,11 @@
 
 use yew::prelude::*;
 
-use super::{page_hash, task_list::TaskList};
+use super::{page_hash, plans, task_list::TaskList};
 use crate::{
     course::{self, drill},
     web::{
-        addresses::{self, LabAddress},
+        addresses::LabAddress,
         browser,
         elements::{link, page, page_header, select, status, text_field},
         lesson::{link_field, parse_time_limit},
@@ -72,41 +72,10 @@ pub fn Overview() -> Html {
             page_header("Teach with HSM Dojo", LEAD),
             tools,
             html! { <TaskList /> },
-            class_plan(),
+            plans::one_hour(),
+            plans::one_day(),
         ],
     )
-}
-
-fn class_plan() -> Html {
-    let lesson = |id: &str, title: &str| link(&addresses::lesson_hash(id), title);
-    html! {
-        <Card tag="section" heading="h2" title="A plan for a one-hour class">
-            <div class="prose">
-                <ol>
-                    <li>
-                        <strong>{ "Learn (30 minutes). " }</strong>
-                        { "Have everyone " }
-                        { lesson("activate-linux", "activate a cluster") }
-                        { ", and then " }
-                        { lesson("users", "create and manage users") }
-                        { "." }
-                    </li>
-                    <li>
-                        <strong>{ "Give an exam (20 minutes). " }</strong>
-                        { "Share the link to an easy drill, or to a task that you created before \
-                           class. When they finish, learners download a result file and send it \
-                           to you." }
-                    </li>
-                    <li>
-                        <strong>{ "Review (10 minutes). " }</strong>
-                        { "Open the files in " }
-                        { link(&page_hash("results"), "class results") }
-                        { ", go over the most missed goal together, and export the grades." }
-                    </li>
-                </ol>
-            </div>
-        </Card>
-    }
 }
 
 fn tool_card(title: &'static str, description: &'static str, href: String) -> Html {
