@@ -324,3 +324,23 @@ fn an_exam_option_that_cannot_apply_is_an_error() {
         assert!(errors.contains(message), "{errors}");
     }
 }
+
+#[test]
+fn one_version_warning_leaves_room_for_a_missing_exam() {
+    let older = [GUIDED, "users"].map(|id| {
+        let mut result = practice(id, 2);
+        result.version = "0.1.0+older".into();
+        result
+    });
+    let mut class = open(&[file(COURSE, "Cy", older)]);
+    assign(&mut class, UNAIDED);
+    let gradebook = results::course_gradebook_csv(&[report(&class)]);
+    assert_eq!(
+        rows(&gradebook)[0]["Warnings"],
+        "Saved by another version | Activate a cluster: Not taken as an exam"
+    );
+
+    let exercises = results::ExerciseSummary::all(&class.results);
+    assert_eq!(exercises[0].flagged(), 1);
+    assert_eq!(exercises[0].needing_review(), 0);
+}

@@ -111,6 +111,15 @@ impl Grade {
         GoalResult::count_broken(&self.goals)
     }
 
+    /// Returns `true` if a warning is about the learner's work. The version that saved the file
+    /// isn't: if that keeps the result from replaying, there's a second warning.
+    #[doc(hidden)]
+    pub fn needs_review(&self) -> bool {
+        self.warnings
+            .iter()
+            .any(|warning| warning.kind != WarningKind::OtherVersion)
+    }
+
     /// Returns the kinds of warnings that the grade has, without duplicates.
     pub fn warning_kinds(&self) -> Vec<WarningKind> {
         let mut kinds: Vec<_> = self.warnings.iter().map(|warning| warning.kind).collect();

@@ -91,6 +91,12 @@ impl ExerciseSummary {
         self.count(|grade| !grade.warnings.is_empty())
     }
 
+    /// Returns the number of results that [need review](Grade::needs_review).
+    #[doc(hidden)]
+    pub fn needing_review(&self) -> usize {
+        self.count(Grade::needs_review)
+    }
+
     /// Returns the goal that the most learners missed and how many missed it. A tie goes to the
     /// earlier goal. Returns `None` if no one missed a goal.
     pub fn most_missed_goal(&self) -> Option<(&str, usize)> {

@@ -1,7 +1,7 @@
 //! Exports course grades as CSV, with one row per learner and course.
 
 use super::{CourseReport, CourseRow, LessonGrade, original_lessons::is_original};
-use crate::results::{WarningKind, spreadsheet};
+use crate::results::spreadsheet;
 
 const FIRST_HEADERS: [&str; 7] = [
     "Learner",
@@ -126,15 +126,11 @@ fn lesson_columns(reports: &[CourseReport]) -> (Vec<Column<'_>>, Vec<Column<'_>>
 }
 
 fn warnings(report: &CourseReport, row: &CourseRow) -> String {
-    let mut warnings = Vec::new();
-    if row.has_namesake {
-        warnings.push(WarningKind::SameName.label().to_owned());
-    }
+    let mut warnings: Vec<_> = row.warnings().map(|kind| kind.label().to_owned()).collect();
     for (title, lesson) in report.lessons.iter().zip(&row.lessons) {
         warnings.extend(
             lesson
-                .warnings
-                .iter()
+                .own_warnings()
                 .map(|kind| format!("{title}: {}", kind.label())),
         );
     }

@@ -104,6 +104,14 @@ impl LessonGrade {
         self.achievement >= Some(Achievement::Completed)
     }
 
+    /// Iterates over the warnings that [`CourseRow::warnings`](super::CourseRow::warnings) doesn't
+    /// already cover.
+    #[doc(hidden)]
+    pub fn own_warnings(&self) -> impl Iterator<Item = WarningKind> {
+        let warnings = self.warnings.iter().copied();
+        warnings.filter(|kind| *kind != WarningKind::OtherVersion)
+    }
+
     /// Returns `true` if the deciding result is a copy or failed verification.
     pub(super) fn is_disputed(&self) -> bool {
         matches!(

@@ -9,7 +9,7 @@ use super::{
     exam_rules::ExamRules,
     submissions::{CourseFile, Source, lab_keys},
 };
-use crate::results::{CheckedResult, Grade};
+use crate::results::{CheckedResult, Grade, WarningKind};
 
 /// A class's grades for one course.
 #[derive(Clone, Debug, PartialEq)]
@@ -83,6 +83,15 @@ impl CourseRow {
             .filter_map(|lesson| lesson.percent)
             .sum();
         sum / self.total().max(1)
+    }
+
+    /// Iterates over the warnings that are about the learner's files instead of one lesson.
+    #[doc(hidden)]
+    pub fn warnings(&self) -> impl Iterator<Item = WarningKind> {
+        let mut in_lessons = self.lessons.iter().flat_map(|lesson| &lesson.warnings);
+        let other_version = in_lessons.find(|kind| **kind == WarningKind::OtherVersion);
+        let same_name = self.has_namesake.then_some(WarningKind::SameName);
+        same_name.into_iter().chain(other_version.copied())
     }
 }
 
