@@ -3,9 +3,9 @@
 use hsm_dojo::{
     assets::Certificates,
     authoring::{CLI_TEMPLATE, TEMPLATE},
-    course::{Achievement, Course},
+    course::{Achievement, Course, Entry, catalog},
     results::CourseResult,
-    web::browser,
+    web::{browser, storage},
 };
 use js_sys::{Object, Reflect};
 use wasm_bindgen::JsCast;
@@ -14,10 +14,14 @@ use web_sys::HtmlElement;
 
 use crate::support::{
     CMU, Override, TestPage, all_records, assert_contains, choose_files, download, download_result,
-    fill_field, run_js, wait_for_lab, wait_for_text, wait_until,
+    fail_writes_if, fill_field, local_storage, run_js, wait_for_lab, wait_for_text, wait_until,
+    write_from_other_tab,
 };
 
 const CONNECT: &str = "Connect to the client instance";
+const EXAM: &str = "input[value=activate-linux-unaided]";
+/// The first learner's grade for the lesson that [`EXAM`] belongs to.
+const CELL: &str = ".course-grades tbody td:nth-of-type(2)";
 
 pub fn certificates() -> Certificates {
     Certificates::new(include_str!("../../static/assets.pem").to_owned()).unwrap()
@@ -61,7 +65,7 @@ async fn course_results_fill_one_table_and_gradebook() {
     for text in [
         "Unaided (unverified)",
         &format!("<img src=x>0 of {total}"),
-        &format!("Ann1 of {total}"),
+        &format!("AnnSaved by another version1 of {total}"),
     ] {
         assert_contains(&page.text(".course-grades"), text);
     }
@@ -77,9 +81,7 @@ async fn course_results_fill_one_table_and_gradebook() {
 }
 
 #[wasm_bindgen_test]
-async fn an_assigned_exam_decides_the_score_until_the_results_are_cleared() {
-    const EXAM: &str = "input[value=activate-linux-unaided]";
-    const CELL: &str = ".course-grades tbody td:nth-of-type(2)";
+async fn an_assigned_exam_decides_the_score_and_its_color() {
     let files = [("a.json", include_str!("../samples/course_result_1.json"))];
     let mut page = TestPage::fresh("#/instructors/results").await;
     choose_files(&page, &files);
@@ -88,10 +90,12 @@ async fn an_assigned_exam_decides_the_score_until_the_results_are_cleared() {
 
     page.click_element(EXAM).await;
     assert_contains(&page.text(CELL), "Completed0%Assigned exam missing");
+    assert!(!is_green(&page));
     let gradebook = download(&page, "Export gradebook").await;
     assert_contains(&gradebook, r#""a.json","missing-exam","","""#);
     page.click_element(EXAM).await;
     assert_contains(&page.text(CELL), "100%");
+    assert!(is_green(&page));
 
     page.click_element(EXAM).await;
     page.click_element(&format!("{CELL} a")).await;
@@ -102,14 +106,105 @@ async fn an_assigned_exam_decides_the_score_until_the_results_are_cleared() {
     page.click("All learners").await;
     wait_for_text(&page, "Assigned exam missing (overridden)").await;
     assert!(page.find(&format!("{EXAM}:checked")).is_some());
+    assert!(!is_green(&page));
 
+    page.click_element(&format!("{CELL} a")).await;
+    wait_for_text(&page, "All learners").await;
+    let label = page.text(".override-form");
+    let total = label
+        .split(|c: char| !c.is_ascii_digit())
+        .rfind(|it| !it.is_empty());
+    fill_field(&page, "Points", total.unwrap()).await;
+    page.click("Apply override").await;
+    page.click("All learners").await;
+    wait_for_text(&page, "100%Assigned exam missing (overridden)").await;
+    assert!(is_green(&page));
+
+    clear_results(&page).await;
+    page.close().await;
+}
+
+fn is_green(page: &TestPage) -> bool {
+    page.find(&format!("{CELL}.is-earned")).is_some()
+}
+
+async fn clear_results(page: &TestPage) {
     page.click("Clear all").await;
     page.click("Clear results").await;
-    wait_for_text(&page, "Explore a sample class").await;
+    wait_for_text(page, "Explore a sample class").await;
+}
+
+#[wasm_bindgen_test]
+async fn assigned_exams_are_stored_exported_and_erased_like_overrides() {
+    const ASSIGNED: &str = "0%Assigned exam missing";
+    const UNASSIGNED: &str = "100%Guided practice on Linux";
+    let files = [("a.json", include_str!("../samples/course_result_1.json"))];
+    let mut page = TestPage::fresh("#/instructors/results").await;
+    page.provide_certificates(certificates()).await;
+    // Clearing the results drops everything that a reload would.
+    let reopen = async |expected| {
+        clear_results(&page).await;
+        choose_files(&page, &files);
+        wait_for_text(&page, expected).await;
+    };
     choose_files(&page, &files);
-    wait_for_text(&page, "Guided practice on Linux (overridden)").await;
-    page.click("Clear all").await;
-    page.click("Clear results").await;
+    wait_for_text(&page, UNASSIGNED).await;
+    let table = page.text(".course-grades");
+    assert_eq!(table.matches("Saved by another version").count(), 1);
+    assert_contains(&page.text(".course-grades tbody th"), "another version");
+    assert_contains(&page.text(".class-statistics"), "Need a closer look0");
+
+    page.click_element(EXAM).await;
+    reopen(ASSIGNED).await;
+    let (key, record) = all_records().remove(0);
+    let export = storage::export_everything(Vec::new());
+
+    page.click_element(EXAM).await;
+    reopen(UNASSIGNED).await;
+    write_from_other_tab(&key, &record);
+    wait_for_text(&page, ASSIGNED).await;
+
+    local_storage().clear().unwrap();
+    reopen(UNASSIGNED).await;
+    storage::import(&storage::read_file(&export).unwrap()).unwrap();
+    reopen(ASSIGNED).await;
+
+    let full_storage = fail_writes_if("true");
+    page.click_element(EXAM).await;
+    reopen(UNASSIGNED).await;
+    drop(full_storage);
+
+    clear_results(&page).await;
+    page.close().await;
+}
+
+#[wasm_bindgen_test]
+async fn the_one_day_plan_lists_real_lessons_that_fit_in_a_day() {
+    let page = TestPage::fresh("#/instructors").await;
+    wait_for_text(&page, "A plan for a one-day class").await;
+    let plan = page.text(".day-plan");
+    let lessons: Vec<_> = catalog()
+        .iter()
+        .flat_map(Entry::with_unaided)
+        .filter(|it| plan.contains(&format!("{} ({} min)", it.title, it.minutes)))
+        .collect();
+    assert_eq!(lessons.len(), 20, "{plan}");
+    let total: u32 = lessons.iter().map(|it| it.minutes).sum();
+    assert_contains(&plan, &format!("about {total} minutes"));
+    assert!(total <= 6 * 60);
+
+    let courses = lessons.iter().map(|it| Course::of(it).unwrap().id);
+    let mut courses: Vec<_> = courses.collect();
+    courses.dedup();
+    assert_eq!(
+        courses,
+        [
+            "build-a-cluster",
+            "run-a-cluster",
+            "manage-users",
+            "work-with-keys"
+        ]
+    );
     page.close().await;
 }
 
@@ -334,7 +429,7 @@ async fn override_needs_a_reason_and_is_exported_and_remembered() {
 
     let (key, record) = all_records().remove(0);
     for points in [3, 4] {
-        crate::support::write_from_other_tab(&key, &record.replace(":4", &format!(":{points}")));
+        write_from_other_tab(&key, &record.replace(":4", &format!(":{points}")));
         wait_until("the other tab's override", || {
             page.text("tbody .number").starts_with(&points.to_string())
         })

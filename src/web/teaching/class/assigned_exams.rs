@@ -1,16 +1,65 @@
-//! Lets the instructor say which of a course's exercises were exams.
+//! Lets the instructor say which of a course's exercises were exams, and remembers the choices.
 
+use dojo_base::saved;
+use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 
 use super::files;
 use crate::{
+    course::{COURSES, Course},
     results::{CourseReport, LessonVersion, Submissions},
-    web::elements::{group, text_element},
+    web::{
+        elements::{group, text_element},
+        storage::{self, BrowserStorage, OVERRIDE_PREFIX},
+    },
 };
 
 const HELP: &str = "Select the exercises that you assigned as exams. A learner who didn't submit \
-    a selected version gets 0% for that lesson. Your choices last until you clear the results or \
-    reload the page.";
+    a selected version gets 0% for that lesson. Your browser remembers these choices, so review \
+    them when you grade a new class.";
+
+const FORMAT: u32 = 1;
+
+/// The saved state of one checkbox. A cleared one is saved too, so that an import can clear it.
+#[derive(Serialize, Deserialize)]
+struct Choice {
+    format: u32,
+    is_assigned: bool,
+}
+
+/// Shares the overrides' prefix, so that imports, recovery copies, and other tabs treat both alike.
+fn key(version: LessonVersion) -> String {
+    format!("{OVERRIDE_PREFIX}exam.{}", version.id())
+}
+
+pub fn save(version: LessonVersion, is_assigned: bool) {
+    let choice = Choice {
+        format: FORMAT,
+        is_assigned,
+    };
+    storage::write_text(&key(version), saved::write(&choice));
+}
+
+/// Replaces the class's assigned exams with the saved ones.
+pub fn load(class: &mut Submissions) {
+    let lessons = COURSES.iter().flat_map(Course::lessons);
+    for version in lessons.flat_map(LessonVersion::all) {
+        class.set_assigned_exam(
+            version,
+            read(&key(version)).is_some_and(|it| it.is_assigned),
+        );
+    }
+}
+
+fn read(key: &str) -> Option<Choice> {
+    let unsaved = storage::in_memory().into_iter().find(|(it, _)| it == key);
+    let text = match unsaved {
+        Some((_, text)) => text,
+        None => BrowserStorage::open().ok()?.read(key).ok()??,
+    };
+    let choice: Choice = saved::from_value(&saved::parse(&text).ok()?).ok()?;
+    (choice.format == FORMAT).then_some(choice)
+}
 
 pub fn chooser(class: &Submissions, report: &CourseReport) -> Html {
     let lessons = report.course.lessons();

@@ -76,9 +76,7 @@ fn row(class: &Class, learner: &CourseRow) -> Html {
         <tr>
             <th scope="row">
                 <div>{ text_node(&escape_control(&learner.name)) }</div>
-                if learner.has_namesake {
-                    { warning(WarningKind::SameName) }
-                }
+                { for learner.warnings().map(warning) }
             </th>
             <td>
                 <div>{ format!("{} of {}", learner.completed(), learner.total()) }</div>
@@ -116,15 +114,12 @@ fn cell(class: &Class, lesson: &LessonGrade) -> Html {
         WarningKind::NotAnExam => is_missing,
         _ => false,
     };
-    let warnings = lesson.warnings.iter().copied();
+    let warnings = lesson.own_warnings();
     children.extend(warnings.filter(|kind| !is_labeled(*kind)).map(warning));
+    let has_full_score = lesson.percent == Some(100);
     group(
         "td",
-        if lesson.is_completed() {
-            "is-earned"
-        } else {
-            ""
-        },
+        if has_full_score { "is-earned" } else { "" },
         children,
     )
 }

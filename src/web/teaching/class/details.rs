@@ -78,10 +78,12 @@ pub fn LearnerDetails(props: &LearnerDetailsProps) -> Html {
                 </p>
             }
             { text_element("p", "muted", &file) }
-            if !warnings.is_empty() {
+            if props.grade.needs_review() {
                 <Callout tone={Tone::Warning} title="Needs a closer look">
                     { bullet_list(warnings.iter().map(|warning| warning.message.clone())) }
                 </Callout>
+            } else {
+                { for warnings.iter().map(|warning| text_element("p", "muted", &warning.message)) }
             }
             <OverrideForm
                 {index}

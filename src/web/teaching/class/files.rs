@@ -11,6 +11,7 @@ use wasm_bindgen::JsCast;
 use web_sys::StorageEvent;
 use yew::{platform::spawn_local, prelude::*};
 
+use super::assigned_exams;
 use crate::{
     course::{Exercise, Lesson},
     results::{
@@ -186,15 +187,18 @@ pub fn set_override(index: usize, grade: Option<GradeOverride>) {
 
 /// Records whether the instructor assigned `version` as an exam, and grades the class again.
 pub fn set_assigned_exam(version: LessonVersion, is_assigned: bool) {
+    let class = STORE.with_borrow(|store| Rc::clone(&store.class));
+    let mut files = class.files.clone();
+    if !class.is_sample {
+        assigned_exams::save(version, is_assigned);
+    }
+    files.set_assigned_exam(version, is_assigned);
     update(|store| {
-        let class = &store.class;
-        let mut files = class.files.clone();
-        files.set_assigned_exam(version, is_assigned);
         store.class = Rc::new(Class::new(files, class.errors.clone(), class.is_sample));
     });
 }
 
-/// Picks up an override that the instructor changed in another tab.
+/// Picks up an override or an assigned exam that the instructor changed in another tab.
 fn reload_overrides(event: &Event) {
     let key = event.dyn_ref::<StorageEvent>().and_then(StorageEvent::key);
     if key.is_some_and(|key| key.starts_with(storage::OVERRIDE_PREFIX)) {
@@ -203,6 +207,7 @@ fn reload_overrides(event: &Event) {
             for checked in &mut files.results {
                 checked.grade_override = storage::grade_override(&checked.result);
             }
+            assigned_exams::load(&mut files);
             store.class = Rc::new(Class::new(files, store.class.errors.clone(), false));
         });
     }
@@ -293,6 +298,9 @@ fn finish_batch(outcomes: Vec<Result<Submissions, String>>, is_sample: bool) {
             }
         }
         files.remove_repeats();
+        if !is_sample {
+            assigned_exams::load(&mut files);
+        }
         store.class = Rc::new(Class::new(files, errors, is_sample));
     });
 }

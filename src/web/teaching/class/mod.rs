@@ -96,7 +96,7 @@ fn toolbar(class: &Rc<Class>, is_busy: bool) -> Html {
                     label="Clear all"
                     variant={Variant::Quiet}
                     question="Clear all results from this page?"
-                    consequence="The files on your computer won't be affected."
+                    consequence="Your files, overrides, and assigned exams won't be affected."
                     confirm_label="Clear results"
                     on_confirm={on_clear}
                 />
@@ -282,7 +282,7 @@ fn exercise_header(class: &Rc<Class>, selected: usize, set_id: UseStateSetter<St
         .enumerate()
         .map(|(index, exercise)| {
             let mut count = view::pluralize(exercise.grades.len(), "result");
-            if let flagged @ 1.. = exercise.flagged() {
+            if let flagged @ 1.. = exercise.needing_review() {
                 count += &format!(", {flagged} flagged");
             }
             let label = format!("{} ({count})", title(exercise));

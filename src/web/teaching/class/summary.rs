@@ -33,7 +33,7 @@ pub fn statistics(exercise: &ExerciseSummary) -> Html {
                 }
             </Card>
             <Card title="Need a closer look">
-                <p class="statistic">{ exercise.flagged() }</p>
+                <p class="statistic">{ exercise.needing_review() }</p>
             </Card>
             if let Some((goal, misses)) = exercise.most_missed_goal() {
                 <Card class="most-missed" title="Most missed goal">
