@@ -67,6 +67,7 @@ pub(super) fn describe_record(key: &str, stored_at: &str) -> String {
         }
         "progress" => "Lesson progress".to_owned(),
         "attempt" => "Recorded attempt".to_owned(),
+        "override" if name.starts_with("exam.") => "Assigned exam".to_owned(),
         "override" => "Grade override".to_owned(),
         _ => format!("Other data ({key})"),
     }

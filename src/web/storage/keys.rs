@@ -20,6 +20,7 @@
 //! | `draft.<name>.task-<number>.*` | The same, for each additional draft | |
 //! | `open-draft` | The number of the draft that the task editor opens | A number or `null` |
 //! | `override.<digest>` | An instructor's grade for one result | `GradeOverride` |
+//! | `override.exam.<id>` | Whether a lesson's exam is assigned | `Choice` |
 //! | `dates` | When records were written | `Dates` in `dates.rs` |
 //! | `runbook.<id>` | A runbook's values and check marks | `RunbookRecord` in `runbook.rs` |
 //! | `runbook.rehearsal` | The user's own runbook | `RehearsalRecord` in `rehearsal.rs` |

@@ -367,3 +367,21 @@ fn watching_is_not_counted_as_completing() {
     let summary = ExerciseSummary::all(&class.results).remove(0);
     assert_eq!((summary.verified(), summary.completed()), (1, 0));
 }
+
+#[test]
+fn verify_mentions_another_version_once_for_a_file_and_once_for_its_learner() {
+    let course = Course::find("operate-with-cmu").unwrap();
+    let mut file = CourseResult::new("Ann", DATE, course);
+    for id in ["activate-linux", "users"] {
+        let mut result = solved(id, 1);
+        result.version = "0.1.0+older".into();
+        file.add_result(result);
+    }
+    let (_, text, _) = verify(&[file.to_json().unwrap()], &[]);
+    assert_eq!(text.matches("saved with HSM Dojo").count(), 1, "{text}");
+    assert_eq!(
+        text.matches("Saved by another version").count(),
+        1,
+        "{text}"
+    );
+}

@@ -1,6 +1,6 @@
 //! Formats the course section of `hsm-dojo verify`'s output.
 
-use dojo_classroom::results::{CourseReport, WarningKind};
+use dojo_classroom::results::CourseReport;
 
 /// Lists each learner's lessons, and then the missed questions. The caller escapes the lines.
 pub(super) fn lines(report: &CourseReport) -> Vec<String> {
@@ -16,14 +16,14 @@ pub(super) fn lines(report: &CourseReport) -> Vec<String> {
             row.percent(),
             row.files.join(", ")
         ));
-        if row.has_namesake {
-            lines.push(format!("    warning: {}", WarningKind::SameName.label()));
+        for kind in row.warnings() {
+            lines.push(format!("    warning: {}", kind.label()));
         }
         for (title, lesson) in report.lessons.iter().zip(&row.lessons) {
             let mut parts = vec![lesson.label()];
             parts.extend(lesson.score_label());
             parts.extend(lesson.source_label());
-            parts.extend(lesson.warnings.iter().map(|kind| kind.label().to_owned()));
+            parts.extend(lesson.own_warnings().map(|kind| kind.label().to_owned()));
             lines.push(format!("    {title:width$}  {}", parts.join("; ")));
         }
     }

@@ -1,7 +1,10 @@
 //! `hsm-dojo verify`: reruns the input recorded in each result file to confirm the outcome that the
 //! file reports.
 
-use std::{collections::BTreeMap, path::Path};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 
 use dojo_base::{
     saved,
@@ -9,6 +12,7 @@ use dojo_base::{
 };
 use dojo_classroom::results::{
     self, CheckedResult, ClassReport, CourseReport, ExamEnd, Grade, LessonVersion, Submissions,
+    WarningKind,
 };
 use dojo_view::view;
 use serde_json::{Value, json};
@@ -105,8 +109,18 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         print_file_problems(&submissions);
         results::course_gradebook_csv(&courses)
     } else {
+        // A course result holds many results, but one version saved them all.
+        let mut files = BTreeSet::new();
         graded_reports
-            .flat_map(|(report, grade)| report_lines(report, grade))
+            .flat_map(|(report, grade)| {
+                let mut grade = grade.cloned();
+                if let Some(Grade { warnings, .. }) = &mut grade {
+                    warnings.retain(|warning| {
+                        warning.kind != WarningKind::OtherVersion || files.insert(&report.file)
+                    });
+                }
+                report_lines(report, grade.as_ref())
+            })
             .chain(courses.iter().flat_map(course_report::lines))
             .chain(class_lines(&submissions))
             .map(|line| escape(&line) + "\n")
