@@ -18,6 +18,7 @@ const COMPATIBLE: &[(&str, &str)] = &[
     ("aaae7053", "9118d1f9"), // review-cluster
     ("3c90915e", "a8bc49a2"), // sign-a-release
     ("c276c4d7", "5574dad2"), // upgrade-client
+    ("3c96e344", "75f1f04c"), // who-may-use-a-key
     ("93d43a26", "bcc57de8"), // back-up-and-restore-unaided
     ("c7de6692", "16dd8a0a"), // hsm-failure-unaided
     ("b3b6abf2", "f8c79656"), // mutual-tls-unaided
