@@ -8,7 +8,7 @@ use hsm_dojo::{
     view,
 };
 
-use crate::support::Terminal;
+use crate::support::{Terminal, learner::Learner};
 
 #[test]
 fn broken_commands_work_when_typed_as_displayed() {
@@ -91,6 +91,19 @@ fn every_troubleshooting_scenario_shows_its_symptom() {
             _ => false,
         });
         assert!(is_shown, "{}: {symptom}", entry.id);
+    }
+}
+
+#[test]
+fn exams_hide_the_inside_of_the_cluster_but_practice_does_not() {
+    for id in ["users-cloudhsm-cli-unaided", "hsm-failure-unaided", "users"] {
+        for exam in [None, Some(30)] {
+            let lab = &Learner::start(id, 1, exam).lab;
+            for view in ["picture", "users", "keys"] {
+                assert_eq!(lab.conceals(view), exam.is_some(), "{id}: {view}");
+            }
+            assert!(!lab.conceals("audit"), "{id}");
+        }
     }
 }
 

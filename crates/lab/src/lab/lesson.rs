@@ -184,14 +184,15 @@ impl Lab {
     /// Returns `true` if the front end should hide `view` (`users`, `keys`, `audit`, `picture`, or
     /// the cluster's `state`) because it would give away the answer to the current step.
     ///
-    /// A drill hides the simulator's inside views of the cluster until it's solved. It keeps the
-    /// audit log unless the step hides it, because operators can read that on a real cluster too.
+    /// A drill or an exam hides the simulator's inside views of the cluster until it's solved. It
+    /// keeps the audit log unless the step hides it, because operators can read that on a real
+    /// cluster too.
     pub fn conceals(&self, view: &str) -> bool {
-        let is_unsolved_drill = self
+        let is_unsolved_test = self
             .lesson()
-            .is_some_and(|lesson| !lesson.findings.is_empty())
+            .is_some_and(|lesson| self.is_exam() || !lesson.findings.is_empty())
             && !self.is_complete();
-        if is_unsolved_drill && ["users", "keys", "picture"].contains(&view) {
+        if is_unsolved_test && ["users", "keys", "picture"].contains(&view) {
             return true;
         }
         self.current_step()
