@@ -155,12 +155,12 @@ pub fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
 
 fn progress_label(handle: &LabHandle) -> String {
     let lab = handle.model().lab();
-    let prefix = if lab.is_complete() && !lab.is_runbook_practice() {
-        "Lesson complete. "
+    let position = step_position(handle);
+    if lab.is_complete() && !lab.is_runbook_practice() {
+        format!("{}. {position}", view::completion_heading(lab))
     } else {
-        ""
-    };
-    prefix.to_owned() + &step_position(handle)
+        position
+    }
 }
 
 /// Returns the current step's position, such as "Step 2 of 6".

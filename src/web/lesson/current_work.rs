@@ -106,10 +106,15 @@ fn offer(step: &Step, on_accept: Callback<MouseEvent>) -> Html {
 
 fn result(handle: &LabHandle, offer: Option<Html>) -> Html {
     let lab = handle.model().lab();
+    let (icon, tone) = if lab.announced_damage().is_empty() {
+        (Icon::CheckCircle, None)
+    } else {
+        (Icon::Warning, Some("damaged"))
+    };
     html! {
         <section class="lesson-summary">
-            <h2 id="lesson-result-title" class="spoken" tabindex="-1">
-                { Icon::CheckCircle.render() }{ view::completion_heading(lab) }
+            <h2 id="lesson-result-title" class={classes!("spoken", tone)} tabindex="-1">
+                { icon.render() }{ view::completion_heading(lab) }
             </h2>
             { offer }
             // An exam's takeaways could give away answers to others who are still taking it.

@@ -465,7 +465,12 @@ fn optional_suffix(step: &Step) -> &'static str {
 
 /// Announces that the lesson is complete, with its result and any damage.
 fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
-    let mut lines = vec![format!("Lesson complete: {}", lesson.title)];
+    let heading = if lab.announced_damage().is_empty() {
+        "Lesson complete"
+    } else {
+        view::completion_heading(lab)
+    };
+    let mut lines = vec![format!("{heading}: {}", lesson.title)];
     if let Some(label) = view::result_label(lab) {
         let reason = view::achievement_reason(lab).unwrap_or_default();
         lines.extend(prose::wrap(

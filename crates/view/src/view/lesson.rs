@@ -62,6 +62,8 @@ pub fn completion_heading(lab: &Lab) -> &'static str {
         "Task complete"
     } else if lab.is_runbook_practice() {
         "Practice ended"
+    } else if !lab.announced_damage().is_empty() {
+        "Finished with damage"
     } else {
         "Lesson complete"
     }
