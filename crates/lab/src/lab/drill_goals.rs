@@ -1,6 +1,7 @@
 //! Scores each of a repair drill's problems separately, for partial credit.
 
-use dojo_lesson::{FactSource, plain_sentence};
+use dojo_lesson::{FactSource, ReviewCheck, plain_sentence};
+use dojo_world::damage::Damage;
 
 use super::{FIRST_TERMINAL, GoalResult, Lab};
 use crate::course::{Fact, Goal, Scene};
@@ -87,6 +88,15 @@ impl Lab {
             .filter(|(_, still_exists)| !self.meets(still_exists))
             .map(|(name, _)| format!("user {name}"))
             .collect()
+    }
+
+    /// Returns `true` if `damage` only says that a deleted user's replacement is out of sync. Each
+    /// HSM gives the replacement its own next ID, which CloudHSM CLI doesn't show, and the drill's
+    /// goal already names the deletion.
+    pub(super) fn follows_from_deletion(&self, damage: &Damage) -> bool {
+        let check = format!("{} ", ReviewCheck::UsersInSync);
+        let name = damage.subject().strip_prefix(&check);
+        name.is_some_and(|name| self.deleted_users().contains(&format!("user {name}")))
     }
 
     fn meets(&self, goal: &Goal) -> bool {

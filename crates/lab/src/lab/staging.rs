@@ -240,8 +240,19 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
 }
 
 fn create_key(description: &str, change: &Change, world: &mut World) -> Result<(), StagingError> {
-    let keys = keys::from_description(description, world)
+    let (key, store) = match description.rsplit_once(" store=") {
+        Some((key, store)) => (key, Some(store)),
+        None => (description, None),
+    };
+    let keys = keys::from_description(key, world)
         .ok_or_else(|| StagingError::InvalidKey(description.to_owned()))?;
+    if let Some(store) = store {
+        let [key] = keys.as_slice() else {
+            return Err(StagingError::InvalidKey(description.to_owned()));
+        };
+        return registry::create_kms_key(world, store, key)
+            .ok_or_else(|| StagingError::KeyRejected(description.to_owned()));
+    }
     on_each_hsm(change, world, |address, world| {
         let is_added = world
             .cluster

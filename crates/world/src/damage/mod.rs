@@ -11,6 +11,7 @@ mod clusters;
 mod credentials;
 mod keys;
 mod network;
+mod proofs;
 mod review;
 mod users;
 
@@ -125,6 +126,22 @@ pub enum NeededItem {
     SecondAdmin(String),
     /// A user whom no remaining goal needs. Deleting them is cleanup, but locking them out isn't.
     PracticeUser(String),
+    /// A Client SDK 5 client that can connect.
+    #[doc(hidden)]
+    Client {
+        /// The client's name, as in `client-works`, or `None` if any client will do.
+        name: Option<String>,
+        /// Whether it also has to log in and use a key.
+        uses_keys: bool,
+    },
+    /// A private or secret key that a crypto user can use.
+    #[doc(hidden)]
+    UsableKey {
+        label: String,
+        user: String,
+        /// Whether the user has to be able to select it by its label and sign with it.
+        signs: bool,
+    },
 }
 
 impl Need {
@@ -137,12 +154,19 @@ impl Need {
             | NeededItem::SecondAdmin(name)
             | NeededItem::PracticeUser(name) => cluster.has_user(name),
             NeededItem::Key(label) => hsms.any(|hsm| keys::has_label(hsm, label)),
+            NeededItem::Client { .. } | NeededItem::UsableKey { .. } => false,
         };
-        exists.then(|| Self {
+        exists.then(|| Self::proven(world, cluster, item))
+    }
+
+    /// Requires `item` in `cluster` because it worked earlier, even if it's already gone.
+    #[doc(hidden)]
+    pub fn proven(world: &World, cluster: &Cluster, item: NeededItem) -> Self {
+        Self {
             cluster: cluster.id().to_owned(),
             is_restored: clusters::is_restored(world, cluster),
             item,
-        })
+        }
     }
 
     /// Allows the deletion of a crypto user in a cluster that wasn't restored, unless

@@ -7,7 +7,7 @@ use dojo_cluster::{
 use dojo_lesson::ClientKind;
 use strum::VariantArray;
 
-use super::{ClusterPair, Damage, DamageKind, applications::without_faults};
+use super::{ClusterPair, Damage, DamageKind, applications::without_faults, proofs};
 use crate::{
     host::{ClientConfig, World, registry, resources::clusters},
     probe::Component,
@@ -59,7 +59,8 @@ pub(crate) fn review_damage(pair: &ClusterPair, found: &[Damage]) -> Vec<Damage>
         return Vec::new();
     };
 
-    let mut damage = Vec::new();
+    let mut damage = proofs::damage(pair, &after, cluster, found);
+    let found = &[found, &damage].concat();
     for &check in ReviewCheck::VARIANTS.iter().filter(|it| !it.only_warns()) {
         for problem in problems::must_fix(check, &after, cluster) {
             if is_new(check, &problem, pair, &before) && !is_covered(check, &problem, found) {

@@ -7,6 +7,7 @@
 
 use dojo_cluster::{
     cloud::Cluster,
+    hsm::Key,
     service::{
         ClusterRecord,
         identity::{self, Identity},
@@ -82,12 +83,14 @@ pub(crate) fn compare(worlds: Comparison, depth: Depth) -> Vec<Damage> {
 #[derive(Clone, Copy)]
 struct StagingCode {
     complete_stage: fn(&mut World, Stage) -> Option<()>,
+    create_kms_key: fn(&mut World, &str, &Key) -> Option<()>,
     identity: fn(&ClusterRecord) -> Option<Identity>,
     pem: fn(&str) -> &'static str,
 }
 
 const STAGING_CODE: StagingCode = StagingCode {
     complete_stage: super::account::complete_stage,
+    create_kms_key: super::account::create_kms_key,
     identity: ClusterRecord::identity,
     pem: identity::pem,
 };
@@ -96,6 +99,12 @@ const STAGING_CODE: StagingCode = StagingCode {
 /// hasn't loaded, which [`if_loaded`] treats like a missing program.
 pub fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
     (lookup::staging()?.complete_stage)(world, stage)
+}
+
+/// Creates a KMS key in a connected key store for a lesson. Fails like [`complete_stage`].
+#[doc(hidden)]
+pub fn create_kms_key(world: &mut World, store: &str, key: &Key) -> Option<()> {
+    (lookup::staging()?.create_kms_key)(world, store, key)
 }
 
 /// Like [`ClusterRecord::identity`], but doesn't pull the certificates into the caller's chunk. Only

@@ -149,6 +149,15 @@ pub(crate) fn clients<'w>(
     if cluster.state() != ClusterState::Active || cluster.nodes().is_empty() {
         return Vec::new();
     }
+    configured_clients(world, cluster, components)
+}
+
+/// Like [`clients`], but also for a cluster that isn't active yet, where a client can only connect.
+pub(crate) fn configured_clients<'w>(
+    world: &'w World,
+    cluster: &'w Cluster,
+    components: &[Component],
+) -> Vec<Client<'w>> {
     let with_entry = |&component| {
         let config = ClientConfig::read(&world.instance, component);
         Some(Client {

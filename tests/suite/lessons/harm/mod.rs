@@ -6,6 +6,7 @@
 mod credentials;
 mod detours;
 mod review;
+mod undone;
 
 use std::{collections::BTreeSet, rc::Rc};
 

@@ -12,7 +12,7 @@ use dojo_world::{
 };
 use sha2::{Digest, Sha256};
 
-use super::{Baseline, Ledger, needs};
+use super::{Baseline, Ledger, needs, proofs};
 use crate::course::Scene;
 
 /// Returns `true` for an exercise that isn't solved while any damage remains: an unaided version, a
@@ -46,12 +46,16 @@ pub(in crate::lab) struct Judge {
     baseline: Rc<Baseline>,
     /// `false` for a custom lesson or task that hasn't opted in, so that its grades don't change.
     uses_review: bool,
+    /// Whether whatever the last goal proved has to still work. Only for a built-in scenario or
+    /// ticket, for the same reason.
+    retests: bool,
 }
 
 impl Judge {
     pub(super) fn new(lesson: Rc<Lesson>, baseline: Rc<Baseline>, is_built_in: bool) -> Self {
         Self {
             uses_review: is_built_in || rules(&lesson).uses_review,
+            retests: is_built_in && is_strict(&lesson),
             lesson,
             baseline,
         }
@@ -112,6 +116,14 @@ impl Judge {
 
     /// Judges work whose last goal is met. Returns `true` if it completes the lesson.
     pub fn accepts(&self, ledger: &mut Ledger, world: &World) -> bool {
+        if self.retests {
+            let steps = self.lesson.steps.iter().filter(|step| !step.optional);
+            for need in steps.flat_map(|step| proofs::of_step(step, world)) {
+                if !ledger.needs.contains(&need) {
+                    ledger.needs.push(need);
+                }
+            }
+        }
         ledger.current = self.assess(ledger, world);
         ledger.is_blocking = ledger
             .current

@@ -3,6 +3,7 @@
 
 mod judge;
 mod needs;
+mod proofs;
 
 use std::{cell::OnceCell, rc::Rc};
 
@@ -259,7 +260,7 @@ impl Lab {
         };
         damage
             .iter()
-            .filter(|damage| self.is_blocked_by(damage))
+            .filter(|damage| self.is_blocked_by(damage) && !self.follows_from_deletion(damage))
             .map(|damage| damage.description().to_owned())
             .collect()
     }

@@ -1,6 +1,11 @@
 //! Completes [`Stage`]s of cluster setup in advance, so that a lesson can start partway through.
 
-use dojo_base::{replay::Need, saved::Value};
+use dojo_base::{
+    crypto::{JobOutput, keys::TaskOutput},
+    replay::Need,
+    saved::Value,
+};
+use dojo_cluster::hsm::Key;
 use dojo_cluster::service::{
     self, Call, ClusterRecord, HsmPhase, Service, identity,
     network::{DEFAULT_GROUP, INSTANCE, REGION, SUBNETS, ZONES},
@@ -157,6 +162,19 @@ pub fn create_key_store(world: &mut World, name: &str, password: &str) -> Option
     call(world, Service::Kms, "CreateCustomKeyStore", &request)
 }
 
+/// Creates a KMS key in the connected key store named `store`. It has `key`'s material, and `key`'s
+/// label as its description.
+pub(crate) fn create_kms_key(world: &mut World, store: &str, key: &Key) -> Option<()> {
+    let stores = &world.account()?.key_stores;
+    let request = json!({
+        "Origin": "AWS_CLOUDHSM",
+        "CustomKeyStoreId": stores.iter().find(|it| it.name() == store)?.id,
+        "Description": key.label,
+    });
+    let generated = JobOutput::Key(TaskOutput::Key(key.material.as_ref().clone()));
+    call_with(world, Service::Kms, "CreateKey", &request, Some(&generated))
+}
+
 fn set_up_pkcs11(world: &mut World) -> Option<()> {
     install::install_pkcs11(&mut world.instance, world.clock)?;
     let text =
@@ -175,6 +193,17 @@ fn write_file(world: &mut World, path: &str, text: &str) -> Option<()> {
 /// Calls an AWS API operation and waits for it to finish. Returns `None` if the operation fails or
 /// needs a cryptographic job.
 fn call(world: &mut World, service: Service, name: &str, request: &Value) -> Option<()> {
+    call_with(world, service, name, request, None)
+}
+
+/// Like [`call`], but answers a cryptographic job with `output`.
+fn call_with(
+    world: &mut World,
+    service: Service,
+    name: &str,
+    request: &Value,
+    output: Option<&JobOutput>,
+) -> Option<()> {
     let mut call = Call {
         account: world.cluster.account_mut()?,
         clock: &mut world.clock,
@@ -183,7 +212,7 @@ fn call(world: &mut World, service: Service, name: &str, request: &Value) -> Opt
         region: REGION,
         has_role: true,
         request: request.as_object()?,
-        job: &mut |job| Err(Need::Job(job)),
+        job: &mut |job| output.cloned().ok_or(Need::Job(job)),
     };
     service::invoke(service, name, &mut call).ok()?;
     wait_for_pending(world)

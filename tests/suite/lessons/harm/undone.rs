@@ -1,0 +1,163 @@
+//! Undoes each scenario's and ticket's work after proving it, before the exercise completes.
+
+use hsm_dojo::{course::Entry, host::World, lab::FIRST_TERMINAL};
+
+use super::{Failures, HARMS, delete_trust_anchor, solution};
+use crate::support::{Terminal, assert_contains, effort, lessons};
+
+/// These are solved by a different command, not by a change, so the starting world still works.
+/// Breaking the client undoes them instead.
+const COMMAND_ONLY: [&str; 3] = [
+    "repair-login-cli",
+    "repair-pkcs11-slot",
+    "repair-key-approval",
+];
+
+/// Plays all of the solution without completing the exercise. A ticket waits to be checked, and a
+/// scenario is held back by the first harm that leaves its solution working.
+fn proved_but_open(id: &str) -> Terminal {
+    let start = Terminal::lesson(id);
+    let mut lines = solution(id);
+    lines.retain(|line| line != "^done");
+    let mut terminal = start.clone();
+    terminal.play(&lines);
+    if !terminal.lab.is_complete() {
+        return terminal;
+    }
+    let held_back = HARMS.iter().rev().find_map(|(_, harm)| {
+        let mut world = start.lab.world().clone();
+        harm(start.lab.world(), &mut world)?;
+        let mut terminal = start.clone();
+        terminal.lab.set_world(world);
+        terminal.attempt(&lines);
+        terminal.lab.is_held_back().then_some(terminal)
+    });
+    held_back.unwrap_or_else(|| panic!("no harm holds back {id}"))
+}
+
+fn completes_in(terminal: &Terminal, mut world: World) -> bool {
+    let mut terminal = terminal.clone();
+    world.clock = world.clock.max(terminal.lab.world().clock);
+    terminal.lab.set_world(world);
+    terminal.attempt(&["", "^done"]);
+    terminal.lab.is_complete()
+}
+
+#[test]
+fn no_scenario_or_ticket_is_complete_once_its_work_is_undone() {
+    let entries = lessons::selected();
+    let scenarios = entries.iter().copied().filter(|it| it.symptom.is_some());
+    let tickets = entries.iter().filter_map(|entry| entry.unaided);
+    let tickets: Vec<&Entry> = tickets.step_by(effort::stride(4, 4)).collect();
+
+    let mut failures = Failures::default();
+    for Entry { id, .. } in scenarios.chain(tickets) {
+        let mut solved = Terminal::lesson(id);
+        let start = solved.lab.world().clone();
+        solved.play(&solution(id));
+        let mut undone = start.clone();
+        if COMMAND_ONLY.contains(id) {
+            delete_trust_anchor(&start, &mut undone).unwrap();
+        }
+
+        let terminal = proved_but_open(id);
+        if completes_in(&terminal, undone) {
+            failures
+                .0
+                .push(format!("{id} is complete in its starting state"));
+        }
+        if !completes_in(&terminal, solved.lab.world().clone()) {
+            failures
+                .0
+                .push(format!("{id} isn't complete with its work intact"));
+        }
+    }
+    failures.assert_none();
+}
+
+fn feedback(terminal: &Terminal) -> String {
+    format!("{:?}", terminal.lab.step_feedback(FIRST_TERMINAL, false))
+}
+
+#[test]
+fn closing_the_port_again_is_explained_and_can_be_repaired() {
+    let rule = |verb: &str, source: &str| {
+        format!(
+            "aws ec2 {verb}-security-group-ingress --group-id {{group}} --protocol tcp \
+             --port 2223-2225 --cidr {source} --output text"
+        )
+    };
+    let mut terminal = Terminal::before("repair-closed-port", "repair");
+    terminal.play(&[
+        &rule("authorize", "0.0.0.0/0"),
+        "/opt/cloudhsm/bin/cloudhsm-cli user list",
+        &rule("revoke", "0.0.0.0/0"),
+    ]);
+    terminal.save_and_reload();
+    assert!(!terminal.lab.is_complete());
+    assert_contains(&feedback(&terminal), "reached none of the HSMs");
+
+    terminal.play(&[rule("authorize", "10.0.0.10/32")]);
+    assert!(terminal.lab.is_complete());
+}
+
+#[test]
+fn a_look_alike_key_has_to_go_before_the_application_can_sign() {
+    let cli = "/opt/cloudhsm/bin/cloudhsm-cli";
+    let as_bob = "export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=bob:password1";
+    let mut terminal = Terminal::before("repair-key-not-found", "repair");
+    terminal.play(&[
+        as_bob,
+        &format!(
+            "{cli} key generate-asymmetric-pair ec --curve prime256v1 --public-label decoy \
+             --private-label invoices --private-attributes sign=true id=0x07"
+        ),
+        &format!(
+            "{cli} crypto sign ecdsa --key-filter attr.label=invoices --hash-function sha256 \
+             --data YWJjMTIz"
+        ),
+        "export CLOUDHSM_PIN=alice:password1",
+        &format!("{cli} key share --filter attr.label=invoices --username bob --role crypto-user"),
+    ]);
+    assert!(!terminal.lab.is_complete());
+    assert_contains(&feedback(&terminal), "more than one key");
+
+    terminal.play(&[as_bob, &format!("{cli} key delete --filter attr.id=0x07")]);
+    assert!(terminal.lab.is_complete());
+}
+
+#[test]
+fn the_key_store_has_keys_that_work_once_it_is_repaired() {
+    let mut terminal = Terminal::before("repair-key-store", "repair");
+    terminal.play(&[
+        "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 /opt/cloudhsm/bin/cloudhsm-cli user delete \
+         --username kmsuser --role crypto-user",
+    ]);
+    assert!(terminal.cluster().has_user("kmsuser"));
+
+    terminal.play_solution("repair");
+    assert!(terminal.lab.is_complete());
+    terminal.screen.clear();
+    terminal.play(&[
+        "for key in $(aws kms list-keys --query Keys[].KeyId --output text); do \
+         aws kms describe-key --key-id $key --query KeyMetadata.[Description,KeyState] \
+         --output text; done",
+    ]);
+    assert_contains(&terminal.screen, "orders-database\tEnabled");
+    assert_contains(&terminal.screen, "billing-database\tEnabled");
+}
+
+#[test]
+fn a_drill_names_a_deletion_but_not_the_hidden_ids_that_follow_from_it() {
+    let cli = "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 /opt/cloudhsm/bin/cloudhsm-cli";
+    let mut terminal = Terminal::lesson("drill-cli-hard-42");
+    terminal.play(&[
+        "^connect",
+        &format!("{cli} user list"),
+        &format!("{cli} user delete --username archive --role crypto-user"),
+        &format!("{cli} user create --username archive --role crypto-user --password Copper6772"),
+    ]);
+    let unmet = format!("{:?}", terminal.lab.step_feedback(FIRST_TERMINAL, true));
+    assert_contains(&unmet, "You deleted one of the listed users");
+    assert!(!unmet.contains("differs between HSMs"), "{unmet}");
+}
