@@ -18,6 +18,7 @@ mod course;
 mod credentials;
 mod damage;
 mod damage_and_care;
+mod decisions;
 mod drills;
 mod each_command;
 mod evidence;

@@ -1,7 +1,8 @@
 //! Tests the questions that come between a step and its explanation.
 
 use hsm_dojo::{
-    authoring, course,
+    authoring,
+    course::{self, Inline},
     host::Flavour,
     lab::FIRST_TERMINAL,
     view::quiz::{self, QuestionKind},
@@ -65,7 +66,7 @@ fn answers_are_in_the_output_but_not_in_the_guidance() {
 /// Some of these questions ask for a decision, so their answers aren't in the output.
 #[test]
 fn a_build_question_has_an_answer_that_its_step_does_not_give_away() {
-    const DECISIONS: [&str; 6] = ["yes", "no", "HSM", "certificate", "test", "customerCA.crt"];
+    const DECISIONS: [&str; 1] = ["customerCA.crt"];
     let lessons = [Flavour::Linux, Flavour::Windows]
         .map(guided_lessons)
         .concat();
@@ -83,6 +84,14 @@ fn a_build_question_has_an_answer_that_its_step_does_not_give_away() {
                 panic!("{} isn't a short answer", step.id);
             };
             let answer = answers[0].as_str();
+            assert!(!["yes", "no", "OK"].contains(&answer), "{}", step.id);
+            for pair in question.text.windows(2) {
+                if let [Inline::Text(lead), Inline::Code(command)] = pair
+                    && lead.ends_with("Run ")
+                {
+                    terminal.play(&[command]);
+                }
+            }
             assert!(!quiz::check(&question, "maybe").unwrap().correct);
             let is_count = answer.parse::<u16>().is_ok();
             if !is_count && !DECISIONS.contains(&answer) {
@@ -96,12 +105,7 @@ fn a_build_question_has_an_answer_that_its_step_does_not_give_away() {
 #[test]
 fn an_answer_can_be_worded_naturally_but_cannot_hedge() {
     for (id, step, right, wrong) in [
-        (
-            "verify-identity",
-            "compare",
-            "Yes, the keys match",
-            "No, yes",
-        ),
+        ("verify-identity", "compare", "9 lines", "9 or 10"),
         ("review-cluster", "admins", "2 admins", "2 or 3"),
         (
             "second-admin-and-hsm",
