@@ -9,24 +9,25 @@ use der::{
     oid::AssociatedOid,
 };
 use dojo_base::{
-    bytes::Bytes,
+    bytes::{Bytes, from_hex},
     crypto::{
         KeyKind,
         x509::{
-            ATTRIBUTES, CERTIFICATES_MAX, Certificate, Extension, Issuance, Kind, Name, Template,
+            ATTRIBUTES, CERTIFICATES_MAX, Certificate, ENCODED_VALUE, Extension, Issuance, Kind,
+            Name, Template,
         },
     },
 };
 use rsa::sha2::Digest;
 use sha1::Sha1;
 use x509_cert::{
-    attr::AttributeTypeAndValue,
+    attr::{Attribute, AttributeTypeAndValue},
     ext::{
         self,
         pkix::{AuthorityKeyIdentifier, BasicConstraints, KeyUsage, SubjectKeyIdentifier},
     },
     name::{RdnSequence, RelativeDistinguishedName},
-    request::CertReqInfo,
+    request::{CertReqInfo, ExtensionReq},
     spki::{AlgorithmIdentifierOwned, SubjectPublicKeyInfoOwned},
     time::Time,
 };
@@ -76,12 +77,18 @@ struct BodyFields {
 impl BodyFields {
     fn from_request(der: &[u8]) -> Option<Self> {
         let request = CertReqInfo::from_der(der).ok()?;
+        let requested = request
+            .attributes
+            .iter()
+            .find(|attribute| attribute.oid == ExtensionReq::OID)
+            .and_then(|attribute| attribute.values.iter().next()?.decode_as::<Vec<_>>().ok());
         Some(Self {
             version: 1,
             subject: decode_name(request.subject.as_ref())?,
             public_key: request.public_key,
             issuance: None,
-            extensions: Vec::new(),
+            // A CA can sign a CSR without understanding the extensions that it requests.
+            extensions: decode_extensions(requested.as_ref()).unwrap_or_default(),
         })
     }
 
@@ -93,12 +100,7 @@ impl BodyFields {
             not_before: tbs.validity().not_before.to_unix_duration().as_secs(),
             not_after: tbs.validity().not_after.to_unix_duration().as_secs(),
         };
-        let extensions = tbs
-            .extensions()
-            .into_iter()
-            .flatten()
-            .map(|extension| Some((extension.critical, decode_extension(extension)?)))
-            .collect::<Option<_>>()?;
+        let extensions = decode_extensions(tbs.extensions())?;
         Some(Self {
             version: tbs.version() as u8 + 1,
             subject: decode_name(tbs.subject().as_ref())?,
@@ -241,6 +243,14 @@ fn canonicalize(attribute: &AttributeTypeAndValue) -> Option<AttributeTypeAndVal
     })
 }
 
+fn decode_extensions(extensions: Option<&Vec<ext::Extension>>) -> Option<Vec<(bool, Extension)>> {
+    extensions
+        .into_iter()
+        .flatten()
+        .map(|extension| Some((extension.critical, decode_extension(extension)?)))
+        .collect()
+}
+
 fn decode_extension(extension: &ext::Extension) -> Option<Extension> {
     let der = extension.extn_value.as_bytes();
     let bytes = |id: OctetString| Bytes(id.as_bytes().to_vec());
@@ -289,23 +299,27 @@ pub(super) fn sign(template: &Template) -> Option<Certificate> {
     let algorithm_id = algorithm.identifier()?;
 
     let subject = encode_name(&template.subject)?;
+    let extensions = template
+        .extensions
+        .iter()
+        .map(|extension| encode_extension(extension, &public_key, &signer_key))
+        .collect::<Option<Vec<_>>>()?;
+    let has_extensions = !extensions.is_empty();
     let (kind, body) = match &template.issuance {
         None => {
+            let mut attributes = Vec::new();
+            if has_extensions {
+                attributes.push(Attribute::try_from(ExtensionReq(extensions)).ok()?);
+            }
             let request = CertReqInfo {
                 version: Default::default(),
                 subject: subject.decode_as().ok()?,
                 public_key,
-                attributes: Default::default(),
+                attributes: attributes.try_into().ok()?,
             };
             (Kind::Request, request.to_der().ok()?)
         }
         Some(issuance) => {
-            let extensions = template
-                .extensions
-                .iter()
-                .map(|extension| encode_extension(extension, &public_key, &signer_key))
-                .collect::<Option<Vec<_>>>()?;
-            let has_extensions = !extensions.is_empty();
             let body = Body {
                 version: has_extensions.then_some(VERSION_3),
                 serial: encode_serial(&issuance.serial.0)?,
@@ -405,7 +419,10 @@ fn encode_extension(
             path_len_constraint: *path_length,
         }),
         Extension::KeyUsage(bits) => oid_and_der(&KeyUsage(FlagSet::new_truncated(*bits))),
-        Extension::Other(_) => None,
+        Extension::Other(text) => {
+            let (oid, hex) = text.split_once(ENCODED_VALUE)?;
+            Some((oid.parse().ok()?, from_hex(hex)?))
+        }
     }?;
     Some(ext::Extension {
         extn_id,

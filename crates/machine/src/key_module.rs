@@ -51,6 +51,18 @@ pub trait KeyModule: Sync {
     /// Returns the version that `openssl list` displays.
     fn version(&self) -> &'static str;
 
+    /// Returns the directory that `-provider-path` can name, without a trailing slash.
+    #[doc(hidden)]
+    fn directory(&self) -> Option<&'static str> {
+        None
+    }
+
+    /// Returns the algorithms that `openssl engine -c` lists.
+    #[doc(hidden)]
+    fn engine_algorithms(&self) -> &'static [&'static str] {
+        &[]
+    }
+
     /// Returns `true` if the module could be installed on `machine`.
     fn is_simulated_on(&self, machine: &Machine) -> bool;
 

@@ -100,8 +100,8 @@ pub(super) fn sequence(der: &[u8]) -> Vec<Element<'_>> {
     }
 }
 
-/// Returns consecutive elements, up to the first malformed one.
-fn elements(der: &[u8]) -> Vec<Element<'_>> {
+/// Returns consecutive elements, up to the first malformed one, as `(tag, contents)` pairs.
+pub fn elements(der: &[u8]) -> Vec<(u8, &[u8])> {
     iter::successors(split_element(der), |(_, rest)| split_element(rest))
         .map(|(element, _)| element)
         .collect()

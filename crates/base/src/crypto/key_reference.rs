@@ -9,12 +9,16 @@ use super::{
 /// The DER encoding of the `rsaEncryption` object identifier.
 const RSA_OID: &[u8] = b"\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x01\x01";
 
+/// The DER encoding of the `id-ecPublicKey` object identifier.
+const EC_OID: &[u8] = b"\x06\x07\x2a\x86\x48\xce\x3d\x02\x01";
+
 /// The contents of a [reference key file](super::keys::KeyFile::Reference).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyReference {
     handle: u32,
     public_key: Fingerprint,
     is_rsa: bool,
+    is_ec: bool,
 }
 
 impl KeyReference {
@@ -44,6 +48,7 @@ impl KeyReference {
             handle: read_handle(secret)?,
             public_key: Fingerprint::of_private_key(der)?,
             is_rsa: algorithm.starts_with(RSA_OID),
+            is_ec: algorithm.starts_with(EC_OID),
         })
     }
 
@@ -57,6 +62,7 @@ impl KeyReference {
             handle: read_handle(handle)?,
             public_key: Fingerprint::of_public_key(public_key)?,
             is_rsa: algorithm.starts_with(RSA_OID),
+            is_ec: algorithm.starts_with(EC_OID),
         })
     }
 
@@ -68,6 +74,12 @@ impl KeyReference {
     /// Returns `true` if the key is an RSA key.
     pub fn is_rsa(&self) -> bool {
         self.is_rsa
+    }
+
+    /// Returns `true` for an RSA or ECDSA key. Ed25519 and ML-DSA keys sign the message itself.
+    #[doc(hidden)]
+    pub fn signs_digests(&self) -> bool {
+        self.is_rsa || self.is_ec
     }
 
     /// Returns `true` if this refers to the private half of the DER-encoded `public_key`.

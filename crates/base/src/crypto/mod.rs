@@ -17,6 +17,8 @@ pub mod x509;
 
 pub use digest::Hasher;
 pub use fingerprint::Fingerprint;
+#[doc(hidden)]
+pub use fingerprint::elements as der_elements;
 pub use job::{Encryption, Job, JobError, JobOutput, KeyFormat, KeyKind};
 #[doc(hidden)]
 pub use key_reference::KeyReference;

@@ -162,6 +162,10 @@ pub const KEY_USAGES: [(&str, &str); 9] = [
 /// The `keyCertSign` bit of [`Extension::KeyUsage`].
 pub const KEY_CERT_SIGN: u16 = 1 << 5;
 
+/// Separates the OID from the value in a template's [`Extension::Other`].
+#[doc(hidden)]
+pub const ENCODED_VALUE: &str = "=DER:";
+
 /// An X.509 v3 certificate extension.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -179,7 +183,8 @@ pub enum Extension {
     },
     /// The key usage extension. Holds a bit mask in which bit `n` is entry `n` of [`KEY_USAGES`].
     KeyUsage(u16),
-    /// An unrecognized extension, which can be parsed but not written. Holds its OID.
+    /// Any other extension. Holds its OID. In a [`Template`], follow the OID with `=DER:` and the
+    /// extension's value in hex.
     Other(String),
 }
 
@@ -269,8 +274,8 @@ pub struct Template {
     pub public_key: Option<Bytes>,
     /// The issuer, serial number, and validity period, or `None` to create a CSR.
     pub issuance: Option<Issuance>,
-    /// The certificate's extensions, as `(is_critical, extension)` pairs. An empty list produces a
-    /// version 1 certificate.
+    /// The certificate's extensions, or the ones that a CSR requests, as `(is_critical, extension)`
+    /// pairs. An empty list produces a version 1 certificate.
     pub extensions: Vec<(bool, Extension)>,
 }
 

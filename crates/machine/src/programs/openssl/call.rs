@@ -150,8 +150,10 @@ impl<'a, 'b> Call<'a, 'b> {
             }
             ParseError::MissingValue => self.usage_error(spec.usage),
         })?;
-        if options.has("provider") && !self.is_v3() {
-            return Err(self.unknown_argument(spec, "-provider"));
+        if !self.is_v3()
+            && let Some(name) = options.names().find(|name| name.starts_with("provider"))
+        {
+            return Err(self.unknown_argument(spec, &format!("-{name}")));
         }
         Ok(options)
     }

@@ -18,8 +18,10 @@ use dojo_base::{
 };
 
 use super::{
+    alt_names::{self, NameError},
     base64::LINE_WIDTH,
     call::{Call, Stop},
+    config::Config,
     messages::{self, error_lines},
     options::{Options, is_pem},
     version_3,
@@ -270,18 +272,29 @@ impl Call<'_, '_> {
 
     /// Parses each line as an X.509 extension, such as `basicConstraints=CA:TRUE`, and adds it to
     /// `extensions` as an `(is_critical, extension)` pair. A new extension replaces any existing
-    /// extension of the same type.
+    /// extension of the same type. `summary` is the first line of the error for an invalid value.
     pub fn add_extensions<'t>(
         &mut self,
         extensions: &mut Vec<(bool, Extension)>,
         lines: impl Iterator<Item = &'t str>,
+        config: Option<&Config>,
+        summary: &str,
     ) -> Result<(), Stop> {
         for line in lines {
-            let Some((is_critical, extension)) = parse_extension(line) else {
-                return Err(self.report_unsupported(&format!("with {line}")));
+            let (name, is_critical, items) = split_extension(line);
+            let parsed = if name == alt_names::NAME {
+                alt_names::parse(&items, config)
+            } else {
+                parse_extension(name, &items).ok_or(NameError::Unsupported)
             };
-            extensions.retain(|(_, old)| discriminant(old) != discriminant(&extension));
-            extensions.push((is_critical, extension));
+            let extension = parsed.map_err(|error| match error {
+                NameError::Invalid(error) if self.is_v3() => {
+                    self.fail(&format!("{summary}\n{}", version_3::error_lines(&[error])))
+                }
+                NameError::Invalid(_) => self.fail(summary),
+                NameError::Unsupported => self.report_unsupported(&format!("with {line}")),
+            })?;
+            set_extension(extensions, (is_critical, extension));
         }
         Ok(())
     }
@@ -309,17 +322,24 @@ pub(super) fn digest_bits(options: &Options) -> u16 {
         .unwrap_or(256)
 }
 
-/// Parses an extension such as `keyUsage=critical,keyCertSign` into `(is_critical, extension)`.
-/// Returns `None` if it's invalid or not simulated.
-fn parse_extension(line: &str) -> Option<(bool, Extension)> {
-    let (name, value) = line.split_once('=')?;
-    let items: Vec<&str> = value.split(',').map(str::trim).collect();
-    let (is_critical, items) = match items.as_slice() {
-        ["critical", rest @ ..] => (true, rest),
-        items => (false, items),
-    };
+/// Appends `new`, and removes any extension of the same type. The only [`Extension::Other`] that a
+/// command can add is the subject alternative name.
+pub(super) fn set_extension(extensions: &mut Vec<(bool, Extension)>, new: (bool, Extension)) {
+    extensions.retain(|(_, old)| discriminant(old) != discriminant(&new.1));
+    extensions.push(new);
+}
 
-    let extension = match (name.trim(), items) {
+/// Splits a line such as `keyUsage=critical,keyCertSign` into `(name, is_critical, items)`.
+pub(super) fn split_extension(line: &str) -> (&str, bool, Vec<&str>) {
+    let (name, value) = line.split_once('=').unwrap_or((line, ""));
+    let mut items = value.split(',').map(str::trim).peekable();
+    let is_critical = items.next_if_eq(&"critical").is_some();
+    (name.trim(), is_critical, items.collect())
+}
+
+/// Returns `None` if the extension is invalid or not simulated.
+fn parse_extension(name: &str, items: &[&str]) -> Option<Extension> {
+    Some(match (name, items) {
         ("subjectKeyIdentifier", ["hash"]) => Extension::SubjectKey(Bytes::default()),
         (
             "authorityKeyIdentifier",
@@ -341,6 +361,5 @@ fn parse_extension(line: &str) -> Option<(bool, Extension)> {
             Extension::KeyUsage(bits)
         }
         _ => return None,
-    };
-    Some((is_critical, extension))
+    })
 }

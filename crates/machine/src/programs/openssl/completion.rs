@@ -2,7 +2,7 @@
 
 use dojo_base::completion::Completions;
 
-use super::{COMMANDS, find_command, help, keygen, options::OptionSpec};
+use super::{COMMANDS, alt_names, find_command, help, keygen, options::OptionSpec};
 
 /// The options that can appear more than once in a command.
 const REPEATABLE: [&str; 3] = ["addext", "pkeyopt", "provider"];
@@ -54,6 +54,8 @@ fn values(option: &str, word: &str) -> Completions {
     match option {
         "algorithm" => Completions::words(["EC", "RSA"]),
         "name" => Completions::words(keygen::CURVES.map(|(name, _)| name)),
+        "copy_extensions" => Completions::words(["copy", "copyall", "none"]),
+        "ext" => Completions::words([alt_names::NAME]),
         _ if option.ends_with("form") => Completions::words(["DER", "PEM"]),
         "pass" | "passin" | "passout" if word.starts_with("file:") => {
             Completions::Files { scheme: "file:" }

@@ -70,21 +70,27 @@ impl Config {
         call: &mut Call,
         section: &str,
     ) -> Result<Vec<(bool, Extension)>, Stop> {
-        let Some(settings) = self.sections.get(section) else {
-            let action = match (call.is_v3(), call.name) {
-                (true, "req") => "checking x509",
-                (true, _) => "checking",
-                (false, _) => "Loading",
-            };
-            return Err(call.fail(&format!("Error {action} extension section {section}")));
+        let action = match (call.is_v3(), call.name) {
+            (true, "req") => "checking x509",
+            (true, _) => "checking",
+            (false, _) => "Loading",
+        };
+        let summary = format!("Error {action} extension section {section}");
+        let Some(settings) = self.section(section) else {
+            return Err(call.fail(&summary));
         };
         let lines: Vec<_> = settings
             .iter()
             .map(|(name, value)| format!("{name}={value}"))
             .collect();
         let mut extensions = Vec::new();
-        call.add_extensions(&mut extensions, lines.iter().map(String::as_str))?;
+        let lines = lines.iter().map(String::as_str);
+        call.add_extensions(&mut extensions, lines, Some(self), &summary)?;
         Ok(extensions)
+    }
+
+    pub fn section(&self, name: &str) -> Option<&Settings> {
+        self.sections.get(name)
     }
 
     /// Returns the subject fields for `req` as `(attribute, prompt)` pairs. Any other setting that

@@ -11,6 +11,8 @@ use dojo_base::{
 };
 use time::OffsetDateTime;
 
+use super::alt_names;
+
 /// The number of bytes on each line of a modulus or EC point in `-text` output.
 const KEY_BYTES_PER_LINE: usize = 15;
 /// The number of spaces before each line of a modulus or EC point.
@@ -136,21 +138,24 @@ pub(super) fn text(certificate: &Certificate, is_v3: bool) -> String {
         ),
     };
 
-    let extensions = match (&certificate.issuance, &certificate.extensions[..]) {
-        (None, _) if is_v3 => {
-            "        Attributes:\n            (none)\n            Requested Extensions:\n"
-                .to_owned()
-        }
-        (None, _) => "        Attributes:\n            a0:00\n".to_owned(),
-        (Some(_), []) => String::new(),
-        (Some(_), extensions) => {
-            let mut text = "        X509v3 extensions:\n".to_owned();
-            for (is_critical, extension) in extensions {
-                text += &format_extension(extension, *is_critical, is_v3);
-            }
-            text
-        }
+    let (title, indent) = match (&certificate.issuance, &certificate.extensions[..]) {
+        (None, []) if is_v3 => (
+            "        Attributes:\n            (none)\n            Requested Extensions:\n",
+            0,
+        ),
+        (None, []) => ("        Attributes:\n            a0:00\n", 0),
+        (None, _) if is_v3 => (
+            "        Attributes:\n            Requested Extensions:\n",
+            16,
+        ),
+        (None, _) => ("        Attributes:\n        Requested Extensions:\n", 12),
+        (Some(_), []) => ("", 0),
+        (Some(_), _) => ("        X509v3 extensions:\n", 12),
     };
+    let mut extensions = title.to_owned();
+    for extension in &certificate.extensions {
+        extensions += &format_extension(certificate, extension, indent, is_v3);
+    }
 
     let (signature_title, signature_indent) = if is_v3 {
         ("    Signature Value:\n", 8)
@@ -232,7 +237,19 @@ fn public_key(certificate: &Certificate, is_v3: bool) -> String {
     format!("            Public Key Algorithm: {key}")
 }
 
-fn format_extension(extension: &Extension, is_critical: bool, is_v3: bool) -> String {
+/// Returns the output of `x509 -ext subjectAltName`, or `None` if there's no such extension.
+pub(super) fn alt_names_extension(certificate: &Certificate) -> Option<String> {
+    let extension = (certificate.extensions.iter())
+        .find(|(_, it)| matches!(it, Extension::Other(oid) if oid == alt_names::OID))?;
+    Some(format_extension(certificate, extension, 0, true))
+}
+
+fn format_extension(
+    certificate: &Certificate,
+    (is_critical, extension): &(bool, Extension),
+    indent: usize,
+    is_v3: bool,
+) -> String {
     let key_id = |id: &[u8]| colon_hex(id).to_uppercase();
     let (name, value) = match extension {
         Extension::SubjectKey(id) => ("X509v3 Subject Key Identifier", key_id(&id.0)),
@@ -259,8 +276,13 @@ fn format_extension(extension: &Extension, is_critical: bool, is_v3: bool) -> St
                 .collect();
             ("X509v3 Key Usage", usages.join(", "))
         }
+        Extension::Other(oid) if oid == alt_names::OID => (
+            "X509v3 Subject Alternative Name",
+            alt_names::format(certificate),
+        ),
         Extension::Other(oid) => (oid.as_str(), String::new()),
     };
-    let critical = if is_critical { "critical" } else { "" };
-    format!("            {name}: {critical}\n                {value}\n")
+    let critical = if *is_critical { "critical" } else { "" };
+    let indent = " ".repeat(indent);
+    format!("{indent}{name}: {critical}\n{indent}    {value}\n")
 }

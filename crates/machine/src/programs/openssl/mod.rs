@@ -10,6 +10,7 @@
 //!
 //! If the session is saved mid-command, all of `Progress` is saved, including any passphrase.
 
+mod alt_names;
 mod base64;
 mod call;
 mod certificates;

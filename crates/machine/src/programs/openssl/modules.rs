@@ -5,7 +5,7 @@ use dojo_base::{event::ToolEvent, reason::Reason};
 
 use super::{
     call::{Call, Stop},
-    options::{OptionSpec, Options},
+    options::{OptionSpec, Options, ParseError},
     version_3::{self, error_lines},
 };
 use crate::key_module::{KeyModule, ModuleError, ModuleKind};
@@ -18,8 +18,8 @@ pub(super) const CONFIG_VARIABLE: &str = "OPENSSL_CONF";
 
 pub(super) const ENGINE: OptionSpec = OptionSpec {
     with_value: "",
-    flags: "t",
-    unsupported: "c post pre tt v vv vvv vvvv",
+    flags: "c t",
+    unsupported: "post pre tt v vv vvv vvvv",
     operands_are_files: false,
     options_after_operands: true,
     unknown_message: "",
@@ -27,7 +27,7 @@ pub(super) const ENGINE: OptionSpec = OptionSpec {
 };
 
 pub(super) const LIST: OptionSpec = OptionSpec {
-    with_value: "provider",
+    with_value: "provider provider-path",
     flags: "providers",
     ..ENGINE
 };
@@ -37,6 +37,8 @@ pub(super) const LIST: OptionSpec = OptionSpec {
 pub(super) struct Module {
     pub kind: ModuleKind,
     pub code: &'static dyn KeyModule,
+    /// The value of `-provider-path`.
+    path: Option<&'static str>,
 }
 
 impl Call<'_, '_> {
@@ -72,13 +74,24 @@ impl Call<'_, '_> {
             };
             selected = Some(module);
         }
+        if let Some(module) = &mut selected
+            && let Some(path) = options.get("provider-path")
+        {
+            module.path = module.code.directory();
+            if module.path != Some(path.trim_end_matches('/')) {
+                return Err(self.report_unsupported(&format!("-provider-path {path}")));
+            }
+        }
         Ok(selected)
     }
 
     fn find_module(&self, kind: ModuleKind, name: &str) -> Option<Module> {
         let code = self.context.world.key_module()?;
-        (code.id() == name && code.is_simulated_on(self.context.machine()))
-            .then_some(Module { kind, code })
+        (code.id() == name && code.is_simulated_on(self.context.machine())).then_some(Module {
+            kind,
+            code,
+            path: None,
+        })
     }
 
     fn fail_to_load(&mut self, module: Module, error: ModuleError) -> Stop {
@@ -93,7 +106,8 @@ impl Call<'_, '_> {
 
     fn explain_load_error(&mut self, module: Module, error: ModuleError) -> Stop {
         let is_missing = error == ModuleError::NotInstalled;
-        let errors = version_3::module_errors(module.kind, module.code.id(), is_missing);
+        let errors =
+            version_3::module_errors(module.kind, module.code.id(), module.path, is_missing);
         let stop = self.fail(&error_lines(&errors));
         if is_missing {
             let event = ToolEvent::failed("openssl", module.kind.name(), Reason::ModuleMissing);
@@ -103,7 +117,7 @@ impl Call<'_, '_> {
     }
 }
 
-/// Runs `openssl engine [-t] NAME`.
+/// Runs `openssl engine -t [-c] NAME`.
 pub(super) fn engine(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&ENGINE)?;
     let module = match &options.operands[..] {
@@ -128,7 +142,11 @@ pub(super) fn engine(call: &mut Call) -> Result<(), Stop> {
         "unavailable"
     };
     let (id, title) = (module.code.id(), module.code.title(module.kind));
-    call.print_stdout(&format!("({id}) {title}\n     [ {state} ]\n"));
+    let mut text = format!("({id}) {title}\n");
+    if options.has("c") {
+        text += &format!(" [{}]\n", module.code.engine_algorithms().join(", "));
+    }
+    call.print_stdout(&format!("{text}     [ {state} ]\n"));
     Ok(())
 }
 
@@ -136,6 +154,11 @@ pub(super) fn engine(call: &mut Call) -> Result<(), Stop> {
 pub(super) fn list(call: &mut Call) -> Result<(), Stop> {
     let options = match Options::parse(call.arguments, &LIST) {
         Ok(options) if options.has("providers") && options.operands.is_empty() => options,
+        Err(ParseError::Unknown(option) | ParseError::Unsupported(option))
+            if call.arguments.iter().any(|it| it == "-providers") =>
+        {
+            return Err(call.report_unsupported(&option));
+        }
         _ => return Err(call.report_unsupported("for anything but -providers")),
     };
     if call.context.variable(CONFIG_VARIABLE).is_some() {
@@ -146,7 +169,7 @@ pub(super) fn list(call: &mut Call) -> Result<(), Stop> {
         format!("  {id}\n    name: {title}\n    version: {version}\n    status: active\n")
     };
     let mut text = "Providers:\n".to_owned();
-    if let Some(module @ Module { kind, code }) = call.select_module(&options)? {
+    if let Some(module @ Module { kind, code, .. }) = call.select_module(&options)? {
         let started = code.start(kind, false, call.context);
         started.map_err(|error| call.fail_to_load(module, error))?;
         text += &describe(code.id(), code.title(kind), code.version());

@@ -10,8 +10,9 @@ use dojo_base::{
 };
 
 use super::{
+    alt_names,
     call::{Call, Stop},
-    certificates::{digest_bits, pem},
+    certificates::{digest_bits, pem, split_extension},
     config::Config,
     describe::{self, NameStyle},
     key_io::KeyFile,
@@ -24,7 +25,7 @@ use super::{
 
 pub(super) const REQ: OptionSpec = OptionSpec {
     with_value: "addext config days engine extensions in inform key keyform keyout newkey out \
-                 outform passin passout pkeyopt provider set_serial subj",
+                 outform passin passout pkeyopt provider provider-path set_serial subj",
     flags: "batch modulus new nodes noenc noout pubkey sha256 sha384 sha512 subject text utf8 \
             verify x509",
     unsupported: "CA CAkey md5 multivalue-rdn nameopt newhdr rand reqexts reqopt \
@@ -60,9 +61,7 @@ pub(super) fn req(call: &mut Call) -> Result<(), Stop> {
         .transpose()?;
     let extensions = collect_extensions(call, &options, config.as_ref())?;
 
-    let is_new =
-        options.has("new") || options.has("newkey") || (options.has("x509") && !options.has("in"));
-    let request = if is_new {
+    let request = if is_new(&options) {
         create(call, &options, module, fields.as_deref(), extensions)?
     } else if options.has("x509") {
         return Err(call.report_unsupported("-x509 -in"));
@@ -101,22 +100,35 @@ pub(super) fn req(call: &mut Call) -> Result<(), Stop> {
     Ok(())
 }
 
-/// Returns a self-signed certificate's extensions as `(is_critical, extension)` pairs.
+fn is_new(options: &Options) -> bool {
+    options.has("new") || options.has("newkey") || (options.has("x509") && !options.has("in"))
+}
+
+/// Returns the new CSR's or certificate's extensions as `(is_critical, extension)` pairs.
 fn collect_extensions(
     call: &mut Call,
     options: &Options,
     config: Option<&Config>,
 ) -> Result<Vec<(bool, Extension)>, Stop> {
-    for name in ["addext", "extensions"] {
-        if options.has(name) && !options.has("x509") {
-            return Err(call.report_unsupported(&format!("-{name} without -x509")));
-        }
+    let is_certificate = options.has("x509");
+    if options.has("extensions") && !is_certificate {
+        return Err(call.report_unsupported("-extensions without -x509"));
+    }
+    if options.has("addext") && !is_new(options) {
+        return Err(call.report_unsupported("-addext for an existing request"));
+    }
+    let is_alt_name = |line: &&str| split_extension(line).0 == alt_names::NAME;
+    if let Some(line) = options.all("addext").filter(is_alt_name).nth(1) {
+        return Err(call.usage_error(&format!(
+            "Duplicate extension: {line}\nreq: Use -help for summary."
+        )));
     }
 
     let subject_key = Extension::SubjectKey(Bytes::default());
     let mut extensions = match (config, options.get("extensions")) {
         (Some(config), Some(section)) => config.extensions(call, section)?,
         (Some(_), None) => Vec::new(),
+        (None, _) if !is_certificate => Vec::new(),
         // These come from the system's configuration file.
         (None, None | Some("v3_ca")) => vec![
             (false, subject_key.clone()),
@@ -133,8 +145,14 @@ fn collect_extensions(
             return Err(call.report_unsupported(&format!("-extensions {section} without -config")));
         }
     };
-    call.add_extensions(&mut extensions, options.all("addext"))?;
-    if call.is_v3() && extensions.iter().all(|(_, other)| *other != subject_key) {
+    let summary = "Error checking extensions defined using -addext";
+    call.add_extensions(&mut extensions, options.all("addext"), None, summary)?;
+    if !is_certificate {
+        let is_issuer = |(_, it): &(bool, Extension)| matches!(it, Extension::AuthorityKey(_));
+        if extensions.iter().any(is_issuer) {
+            return Err(call.report_unsupported("with authorityKeyIdentifier in a request"));
+        }
+    } else if call.is_v3() && extensions.iter().all(|(_, other)| *other != subject_key) {
         extensions.push((false, subject_key));
     }
     Ok(extensions)

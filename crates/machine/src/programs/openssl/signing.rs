@@ -33,7 +33,7 @@ const UNSUPPORTED_DIGESTS: [&str; 8] = [
 ];
 
 pub(super) const DGST: OptionSpec = OptionSpec {
-    with_value: "engine keyform out passin provider prverify rand sign signature verify",
+    with_value: "engine keyform out passin provider provider-path prverify rand sign signature verify",
     flags: "binary c hex md5 r sha224 sha256 sha384 sha512",
     unsupported: "d dss1 engine_impl fips-fingerprint hmac mac macopt md4 mdc2 \
                   non-fips-allow ripemd160 rmd160 sha sha1 sigopt whirlpool",

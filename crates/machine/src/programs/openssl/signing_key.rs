@@ -103,6 +103,8 @@ impl Call<'_, '_> {
             (Some(other), _) => {
                 return Err(self.stop_unsupported(&format!("-{other} with a reference key")));
             }
+            // These keys need no digest option. The module reports that they aren't simulated.
+            (None, _) if !reference.signs_digests() => Hash::Sha256,
             (None, ModuleKind::Provider) => {
                 let stop = self.fail_to_sign();
                 let event = ToolEvent::failed("openssl", module.kind.name(), Reason::ModuleDigest);

@@ -69,9 +69,15 @@ pub(super) fn provider_error(command: &str, id: &str) -> String {
 }
 
 /// Returns the library errors for a module that's missing, or else for one that failed to start.
-pub(super) fn module_errors(kind: ModuleKind, id: &str, is_missing: bool) -> Vec<String> {
+/// `provider_path` replaces the directory that OpenSSL looks for a provider in.
+pub(super) fn module_errors(
+    kind: ModuleKind,
+    id: &str,
+    provider_path: Option<&str>,
+    is_missing: bool,
+) -> Vec<String> {
     let not_found = |directory: &str| {
-        let path = format!("/usr/lib64/{directory}/{id}.so");
+        let path = format!("{directory}/{id}.so");
         vec![
             format!(
                 "12800067:DSO support routines:dlfcn_load:could not load the shared library:\
@@ -91,13 +97,13 @@ pub(super) fn module_errors(kind: ModuleKind, id: &str, is_missing: bool) -> Vec
     };
     match (kind, is_missing) {
         (ModuleKind::Provider, true) => [
-            not_found("ossl-modules"),
+            not_found(provider_path.unwrap_or("/usr/lib64/ossl-modules")),
             vec![provider_init("07880025", "reason(524325)")],
         ]
         .concat(),
         (ModuleKind::Provider, false) => vec![provider_init("078C0105", "init fail")],
         (ModuleKind::Engine, true) => [
-            not_found("engines-3"),
+            not_found("/usr/lib64/engines-3"),
             vec![
                 "13000084:engine routines:dynamic_load:dso not found:\
                  ../crypto/engine/eng_dyn.c:433:"

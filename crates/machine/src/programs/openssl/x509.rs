@@ -7,8 +7,9 @@ use dojo_base::{
 };
 
 use super::{
+    alt_names,
     call::{Call, Stop},
-    certificates::{digest_bits, pem},
+    certificates::{digest_bits, pem, set_extension},
     config::{Config, DEFAULT_SECTION},
     describe::{self, NameStyle},
     key_io::KeyFile,
@@ -19,11 +20,12 @@ use super::{
 };
 
 pub(super) const X509: OptionSpec = OptionSpec {
-    with_value: "CA CAkey CAkeyform CAserial checkend days engine extensions extfile in inform key \
-                 out outform passin provider set_serial signkey",
+    with_value: "CA CAkey CAkeyform CAserial checkend copy_extensions days engine ext extensions \
+                 extfile in inform key out outform passin provider provider-path \
+                 set_serial signkey",
     flags: "CAcreateserial dates enddate fingerprint hash issuer issuer_hash md5 modulus noout \
             pubkey req serial sha1 sha256 sha384 sha512 startdate subject subject_hash text",
-    unsupported: "CAform addtrust alias certopt clrext copy_extensions email ext \
+    unsupported: "CAform addtrust alias certopt clrext email \
                   force_pubkey keyform nameopt new ocsp_uri ocspid purpose sha224 subj trustout \
                   x509toreq",
     operands_are_files: false,
@@ -32,14 +34,26 @@ pub(super) const X509: OptionSpec = OptionSpec {
     usage: "usage: x509 args",
 };
 
+/// The `openssl x509` options that OpenSSL 3 accepts but 1.0.2 doesn't.
+const V3_OPTIONS: [&str; 2] = ["copy_extensions", "ext"];
+
 pub(super) fn x509(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&X509)?;
     if let Some(operand) = options.operands.first() {
         return Err(call.unknown_argument(&X509, operand));
     }
+    if !call.is_v3()
+        && let Some(name) = V3_OPTIONS.into_iter().find(|name| options.has(name))
+    {
+        return Err(call.unknown_argument(&X509, &format!("-{name}")));
+    }
+    if let Some(names) = options.get("ext").filter(|names| *names != alt_names::NAME) {
+        return Err(call.report_unsupported(&format!("-ext {names}")));
+    }
+    let should_copy = copies_extensions(call, &options)?;
     let module = call.load_module(&options)?;
     let certificate = if options.has("req") {
-        sign_request(call, &options, module)?
+        sign_request(call, &options, module, should_copy)?
     } else if options.has("extfile") || options.has("extensions") {
         return Err(call.report_unsupported("-extfile or -extensions without -req"));
     } else {
@@ -54,6 +68,9 @@ pub(super) fn x509(call: &mut Call) -> Result<(), Stop> {
     }
 
     call.open_out_option(&options)?;
+    if options.has("ext") && describe::alt_names_extension(&certificate).is_none() {
+        call.print_stderr("No extensions in certificate");
+    }
     let is_v3 = call.is_v3();
     let preamble: String = options
         .names()
@@ -109,6 +126,7 @@ fn format_field(
         ),
         "pubkey" => pem("PUBLIC KEY", &certificate.public_key.0),
         "text" => describe::text(certificate, is_v3),
+        "ext" => describe::alt_names_extension(certificate)?,
         "fingerprint" => format_fingerprint(certificate, options, is_v3),
         _ => return None,
     })
@@ -136,6 +154,7 @@ fn sign_request(
     call: &mut Call,
     options: &Options,
     module: Option<Module>,
+    should_copy: bool,
 ) -> Result<Certificate, Stop> {
     let days = call.days(options)?;
     let is_v3 = call.is_v3();
@@ -171,6 +190,10 @@ fn sign_request(
         return Err(call.fail(
             "We need a private key to sign with, use -key or -CAkey or -CA with private key",
         ));
+    }
+
+    if should_copy {
+        extensions = with_requested_extensions(call, &request, extensions)?;
     }
 
     let ca = options
@@ -223,6 +246,47 @@ fn sign_request(
         call.write_file(&file, contents.as_bytes())?;
     }
     Ok(certificate)
+}
+
+/// Returns `true` if `-copy_extensions` says to keep the extensions that the CSR requests.
+fn copies_extensions(call: &mut Call, options: &Options) -> Result<bool, Stop> {
+    let Some(value) = options.get("copy_extensions") else {
+        return Ok(false);
+    };
+    let should_copy = match value.to_ascii_lowercase().as_str() {
+        "copy" | "copyall" => true,
+        "none" => false,
+        _ => return Err(call.fail(&format!("Invalid extension copy option: {value}"))),
+    };
+    if !options.has("req") {
+        call.print_stderr(
+            "Warning: ignoring -copy_extensions since neither -x509toreq nor -req is given",
+        );
+    }
+    Ok(should_copy)
+}
+
+/// Returns the extensions that `request` asks for, followed by `configured`, which override them.
+fn with_requested_extensions(
+    call: &mut Call,
+    request: &Certificate,
+    configured: Vec<(bool, Extension)>,
+) -> Result<Vec<(bool, Extension)>, Stop> {
+    let mut extensions = Vec::new();
+    for (is_critical, extension) in &request.extensions {
+        let copy = match extension {
+            Extension::SubjectKey(_) | Extension::AuthorityKey(_) => continue,
+            Extension::Other(oid) => alt_names::copy(request)
+                .filter(|_| oid == alt_names::OID)
+                .ok_or_else(|| call.report_unsupported(&format!("with the extension {oid}")))?,
+            _ => extension.clone(),
+        };
+        set_extension(&mut extensions, (*is_critical, copy));
+    }
+    for extension in configured {
+        set_extension(&mut extensions, extension);
+    }
+    Ok(extensions)
 }
 
 /// Returns the extensions from `-extfile` as `(is_critical, extension)` pairs.

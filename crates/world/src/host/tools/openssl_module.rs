@@ -52,6 +52,14 @@ impl KeyModule for OpensslModule {
         super::configure_openssl::VERSION
     }
 
+    fn directory(&self) -> Option<&'static str> {
+        Some("/opt/cloudhsm/lib")
+    }
+
+    fn engine_algorithms(&self) -> &'static [&'static str] {
+        &["RSA", "EC"]
+    }
+
     fn is_simulated_on(&self, machine: &Machine) -> bool {
         openssl::is_simulated_on(machine)
     }
