@@ -446,6 +446,12 @@ impl Source<'_> {
             when: Goal::AllOf(Vec::new()),
             text: self.document(text, "steps.hints"),
         });
+        let goal = self.goal(
+            &raw.goal,
+            step_ids,
+            "steps.goal",
+            RawGoal::to_goal_with_messages,
+        );
         Step {
             id: self.required_text(&raw.id, "steps.id"),
             title: self.required_text(&raw.title, "steps.title"),
@@ -457,7 +463,8 @@ impl Source<'_> {
                 .question
                 .as_ref()
                 .map(|question| self.step_question(raw.id.get_ref(), question)),
-            earlier_goal: None,
+            earlier_goal: (raw.earlier.as_ref())
+                .map(|earlier| self.earlier_goal(earlier, &goal, step_ids, "steps")),
             expected_output: self.optional_text(raw.expect.as_ref(), "steps.expect"),
             on_failure: optional_document(raw.on_failure.as_ref(), "steps.on_failure"),
             stays_open: raw.optional && raw.stays_open,
@@ -477,12 +484,7 @@ impl Source<'_> {
                 .map(|checkpoint| self.checkpoint(checkpoint, step_ids))
                 .collect(),
             solution: raw.solution.get_ref().clone(),
-            goal: self.goal(
-                &raw.goal,
-                step_ids,
-                "steps.goal",
-                RawGoal::to_goal_with_messages,
-            ),
+            goal,
         }
     }
 

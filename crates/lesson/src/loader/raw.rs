@@ -9,7 +9,7 @@ use serde::Deserialize;
 
 use super::{
     questions::{RawQuestion, RawStepQuestion},
-    unaided::RawUnaided,
+    unaided::{RawEarlierGoal, RawUnaided},
 };
 
 /// A value with its position in the file. This wraps [`toml::Spanned`] so that this crate can
@@ -333,6 +333,8 @@ pub(super) struct RawStep {
     pub stays_open: bool,
     /// The revision of a built-in lesson that added the step. Labs started earlier skip it.
     pub since: Option<u32>,
+    /// For a built-in lesson, what replaces `goal` in attempts that began before a revision.
+    pub earlier: Option<RawEarlierGoal>,
     /// A warning that explains why the step can't be undone on a real cluster.
     pub irreversible: Option<Spanned<String>>,
     /// The instructions, in Markdown.

@@ -69,11 +69,11 @@ pub(super) struct RawUnaided {
     shortcuts: Vec<RawShortcut>,
 }
 
-/// The goal that a ticket had before a revision changed its starting state.
+/// The goal that a step or ticket had before a revision changed its starting state.
 #[derive(Deserialize)]
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-struct RawEarlierGoal {
+pub(super) struct RawEarlierGoal {
     /// The revision that replaced this goal.
     before: u32,
     /// The goal. It must have the same events as the current one, in the same order.
@@ -92,16 +92,42 @@ struct RawShortcut {
 }
 
 impl RawUnaided {
-    /// Combines `goal` with the listed steps' goals and the safeguards.
-    fn whole_goal(&self, goal: Option<&Spanned<RawGoal>>, guided: &[RawStep]) -> RawGoal {
-        let conditions = guided
-            .iter()
-            .filter(|step| {
-                self.steps
-                    .iter()
-                    .any(|id| id.get_ref() == step.id.get_ref())
+    fn listed_steps<'a>(&self, guided: &'a [RawStep]) -> impl Iterator<Item = &'a RawStep> {
+        guided.iter().filter(|step| {
+            self.steps
+                .iter()
+                .any(|id| id.get_ref() == step.id.get_ref())
+        })
+    }
+
+    /// Returns the whole goal from before the revision of the ticket or of a listed step.
+    fn earlier_whole_goal(&self, guided: &[RawStep]) -> Option<RawEarlierGoal> {
+        let own = self.earlier.as_ref();
+        let revised =
+            own.or_else(|| self.listed_steps(guided).find_map(|it| it.earlier.as_ref()))?;
+        let goal = own.map(|earlier| &earlier.goal).or(self.goal.as_ref());
+        Some(RawEarlierGoal {
+            before: revised.before,
+            goal: revised
+                .goal
+                .with(self.whole_goal(goal, guided, Some(revised.before))),
+        })
+    }
+
+    /// Combines `goal` with the safeguards and the listed steps' goals, as they were `before` a
+    /// revision or as they are now.
+    fn whole_goal(
+        &self,
+        goal: Option<&Spanned<RawGoal>>,
+        guided: &[RawStep],
+        before: Option<u32>,
+    ) -> RawGoal {
+        let conditions = self
+            .listed_steps(guided)
+            .map(|step| match &step.earlier {
+                Some(earlier) if before.is_some_and(|it| it <= earlier.before) => &earlier.goal,
+                _ => &step.goal,
             })
-            .map(|step| &step.goal)
             .chain(goal)
             .chain(&self.safeguards);
         RawGoal {
@@ -145,12 +171,7 @@ impl Source<'_> {
         guided.changes.append(&mut unaided.changes);
         guided.intends = unaided.intends.take().or(guided.intends);
         guided.credentials = std::mem::take(&mut unaided.credentials);
-        let earlier = unaided.earlier.take().map(|earlier| RawEarlierGoal {
-            goal: earlier
-                .goal
-                .with(unaided.whole_goal(Some(&earlier.goal), &guided.steps)),
-            ..earlier
-        });
+        let earlier = unaided.earlier_whole_goal(&guided.steps);
         let forbidden = self.damage_patterns(&unaided.forbids, "unaided.forbids");
 
         let lesson = RawLesson {
@@ -175,8 +196,11 @@ impl Source<'_> {
         let mut loaded = self.compile(&lesson, shared);
         loaded.lesson.unaided = true;
         if let Some((earlier, step)) = earlier.zip(loaded.lesson.steps.first_mut()) {
-            let goal = self.earlier_goal(&earlier.goal, &step.goal, &lesson);
-            step.earlier_goal = Some((earlier.before, goal));
+            let step_ids: StepIds = lesson
+                .progress_ids()
+                .map(|id| id.get_ref().as_str())
+                .collect();
+            step.earlier_goal = Some(self.earlier_goal(&earlier, &step.goal, &step_ids, "unaided"));
         }
         if !forbidden.is_empty() {
             loaded.lesson.damage.get_or_insert_default().forbidden = forbidden;
@@ -185,19 +209,22 @@ impl Source<'_> {
         Some(loaded)
     }
 
-    fn earlier_goal(&self, raw: &Spanned<RawGoal>, current: &Goal, lesson: &RawLesson) -> Goal {
-        let field = "unaided.earlier.goal";
-        let step_ids: StepIds = lesson
-            .progress_ids()
-            .map(|id| id.get_ref().as_str())
-            .collect();
-        let goal = self.goal(raw, &step_ids, field, RawGoal::to_goal_with_messages);
+    /// Compiles the `earlier` field of `table` into its revision and goal.
+    pub(super) fn earlier_goal(
+        &self,
+        raw: &RawEarlierGoal,
+        current: &Goal,
+        step_ids: &StepIds,
+        table: &str,
+    ) -> (u32, Goal) {
+        let field = format!("{table}.earlier.goal");
+        let goal = self.goal(&raw.goal, step_ids, &field, RawGoal::to_goal_with_messages);
         // Saved progress refers to events by index.
         if goal.event_patterns() != current.event_patterns() {
-            let message = format!("{field}: the events must be the same as in unaided.goal");
-            self.error(raw.span(), &message);
+            let message = format!("{field}: the events must be the same as in {table}.goal");
+            self.error(raw.goal.span(), &message);
         }
-        goal
+        (raw.before, goal)
     }
 
     fn ticket_step(&self, raw: RawUnaided, guided: &[RawStep]) -> Option<RawStep> {
@@ -229,7 +256,9 @@ impl Source<'_> {
         Some(RawStep {
             id: raw.text.with(STEP_ID.to_owned()),
             title: raw.text.with("Complete the ticket".to_owned()),
-            goal: raw.text.with(raw.whole_goal(raw.goal.as_ref(), guided)),
+            goal: raw
+                .text
+                .with(raw.whole_goal(raw.goal.as_ref(), guided, None)),
             text: raw.text,
             checkpoints: raw.checkpoints,
             conceals: raw.conceals,
@@ -243,6 +272,7 @@ impl Source<'_> {
             stays_open: false,
             lab_only: false,
             since: None,
+            earlier: None,
             irreversible: None,
             explanation: None,
             question: None,
