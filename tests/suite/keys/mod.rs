@@ -1,6 +1,7 @@
 //! Tests key management in CloudHSM CLI, CMU, and KMU. Some tests compare results with
 //! `docs/reference`.
 
+mod alt_names;
 mod availability;
 mod client_api;
 mod commands;

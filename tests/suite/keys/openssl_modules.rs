@@ -45,6 +45,39 @@ fn both_tests_print_what_aws_shows() {
 }
 
 #[test]
+fn longer_published_tests_run() {
+    let mut shell = shell();
+    assert_eq!(
+        shell.ok("openssl engine -t -c cloudhsm"),
+        "(cloudhsm) CloudHSM OpenSSL Engine\n [RSA, EC]\n     [ available ]\n"
+    );
+    let path = "-provider-path /opt/cloudhsm/lib";
+    assert_eq!(
+        shell.ok(&format!(
+            "openssl list -providers {path} -provider cloudhsm"
+        )),
+        shell.ok("openssl list -providers -provider cloudhsm")
+    );
+    assert_eq!(sign(&mut shell, "", &format!("{path}/ {PROVIDER}")).1, 0);
+}
+
+#[test]
+fn key_that_needs_no_digest_gets_a_notice_instead_of_an_error() {
+    let mut shell = Shell::new(Preset::NonFipsCluster, Flavour::Linux);
+    shell.ok(&format!(
+        "sudo yum install -y {PACKAGES}/cloudhsm-openssl-provider-latest.amzn2023.x86_64.rpm && \
+         sudo /opt/cloudhsm/bin/configure-openssl-provider -a 10.0.1.10 && \
+         export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1 && \
+         {CLI} key generate-asymmetric-pair ec --curve ed25519 --public-label a --private-label b \
+         --private-attributes sign=true && \
+         {CLI} key generate-file --encoding cloudhsm-reference-pem --path b.key --filter attr.label=b"
+    ));
+    let request = "openssl req -provider cloudhsm -new -subj /CN=x -key b.key";
+    assert_eq!(shell.run_with_status(request), (String::new(), 127));
+    assert_contains(&shell.0.notices.concat(), "doesn't simulate");
+}
+
+#[test]
 fn each_wrong_pin_counts_once_toward_a_lockout() {
     let mut shell = shell();
     let failures = |shell: &Shell| -> u32 {
@@ -184,6 +217,8 @@ fn anything_else_gets_a_notice_and_never_reveals_the_key() {
         "openssl dgst -engine cloudhsm -sha512 -sign big.key ca.crt",
         "OPENSSL_CONF=x.cnf openssl req -new -key web.key",
         "openssl list -digest-algorithms",
+        "openssl list -providers -verbose",
+        "openssl list -providers -provider-path /tmp -provider cloudhsm",
         "openssl engine",
     ] {
         shell.0.notices.clear();

@@ -287,3 +287,46 @@ fn check_unusable_keys(interop: &mut Interop) {
     interop.copy_to_lab(&["slow.key"]);
     assert!(!interop.run_emulated("rsa -noout -in slow.key -passin pass:kiyomizu"));
 }
+
+#[test]
+fn real_openssl_shows_the_names_in_a_certificate_for_an_hsm_key() {
+    let mut interop = Interop {
+        terminal: Terminal::before("get-a-certificate", "request"),
+        ..Interop::new()
+    };
+    interop.terminal.notices.clear();
+    let issue = "x509 -req -in web.csr -CA ca.crt -CAkey ca.key";
+    for line in [
+        "req -provider cloudhsm -sha256 -new -key web.key -subj /CN=x -out web.csr \
+         -addext subjectAltName=DNS:a.example,IP:10.0.0.1,IP:2001:db8::1",
+        &format!("{issue} -copy_extensions copy -out copied.crt"),
+        &format!("{issue} -extfile web.ext -out listed.crt"),
+    ] {
+        assert!(interop.run_emulated(line), "{line}");
+    }
+    interop.copy_from_lab(&["ca.crt", "web.csr", "copied.crt", "listed.crt"]);
+
+    let names = |text: &str| -> Vec<String> {
+        let lines = text
+            .lines()
+            .skip_while(|line| !line.contains("Alternative"));
+        lines.take(2).map(|line| line.trim().to_owned()).collect()
+    };
+    let requested = "DNS:a.example, IP Address:10.0.0.1, IP Address:2001:DB8:0:0:0:0:0:1";
+    for (command, file, expected) in [
+        ("req", "web.csr", requested),
+        ("x509", "copied.crt", requested),
+        ("x509", "listed.crt", "DNS:www.example.com"),
+    ] {
+        let args = [command, "-in", file, "-noout", "-text"];
+        let real = real_programs::openssl(interop.directory.path(), &args).stdout;
+        let real = names(&String::from_utf8(real).unwrap());
+        assert_eq!(real, ["X509v3 Subject Alternative Name:", expected]);
+        let line = format!("openssl {}", args.join(" "));
+        assert_eq!(names(&transcript(&mut interop.terminal, &[&line])), real);
+    }
+    assert!(interop.run_real(
+        "verify -no_check_time -CAfile ca.crt -verify_hostname a.example -verify_ip 10.0.0.1 \
+         copied.crt"
+    ));
+}
