@@ -73,7 +73,7 @@ fn StepQuestion(props: &StepQuestionProps) -> Html {
     });
     html! {
         <section class="quiz step-question" aria-labelledby={HEADING_ID}>
-            <h2 id={HEADING_ID} class="spoken" tabindex="-1">{ "What did you find?" }</h2>
+            <h2 id={HEADING_ID} class="spoken" tabindex="-1">{ "Before you continue" }</h2>
             <QuestionForm
                 question={(*question).clone()}
                 conclusion={props.conclusion.clone()}
@@ -81,7 +81,7 @@ fn StepQuestion(props: &StepQuestionProps) -> Html {
                 skip_label="Skip the question"
                 on_skip={close.reform(|()| false)}
             />
-            <p class="help">{ "Use what you see in the terminal. This isn't graded." }</p>
+            <p class="help">{ "Use the terminal and what you've learned. This isn't graded." }</p>
         </section>
     }
 }

@@ -107,6 +107,15 @@ fn an_answer_can_be_worded_naturally_but_cannot_hedge() {
     for (id, step, right, wrong) in [
         ("verify-identity", "compare", "9 lines", "9 or 10"),
         ("review-cluster", "admins", "2 admins", "2 or 3"),
+        ("review-cluster", "admins", "two admins", "2 or three"),
+        ("who-may-use-a-key", "log-in", "1 of the 4", "4 of 1"),
+        (
+            "who-may-use-a-key",
+            "log-in",
+            "just one, the public key",
+            "1 to 2",
+        ),
+        ("who-may-use-a-key", "share", "1 (sign)", "not one"),
         (
             "second-admin-and-hsm",
             "both-hsms",

@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// The valid values of a step's `conceals` field.
-const CONCEALABLE_VIEWS: [&str; 3] = ["users", "audit", "picture"];
+const CONCEALABLE_VIEWS: [&str; 4] = ["users", "keys", "audit", "picture"];
 
 /// The valid values of a credential's `role` field.
 const ROLES: [&str; 6] = ["CO", "PCO", "PRECO", "CU", "admin", "crypto-user"];

@@ -74,8 +74,8 @@ pub(super) struct RawLesson {
     pub changes: Vec<Spanned<RawChange>>,
     /// The introduction, in Markdown.
     pub text: Spanned<String>,
-    /// The tab that the cluster panel opens on: `audit` (the audit log), `picture` (the cluster
-    /// diagram), or `trust` (the chain of trust).
+    /// The tab that the cluster panel opens on: `audit` (the audit log), `picture` (the
+    /// cluster diagram), or `trust` (the chain of trust).
     pub shows: Option<Spanned<String>>,
     /// What was wrong with the cluster, one sentence per problem. Shown when the lesson is
     /// complete.
@@ -353,7 +353,7 @@ pub(super) struct RawStep {
     /// Extra instructions that appear only while a condition is true.
     #[serde(default)]
     pub asides: Vec<RawAside>,
-    /// What to hide during the step: `users`, `audit` (the audit log), or `picture` (the cluster
+    /// What to hide during the step: `users`, `keys`, `audit` (the audit log), or `picture` (the cluster
     /// diagram).
     #[serde(default)]
     pub conceals: Vec<Spanned<String>>,

@@ -92,7 +92,7 @@ fn shuffle(options: &mut [QuestionOption], seed: &str) {
 }
 
 /// Checks an answer to a prepared question, ignoring case and surrounding quotation marks. A short
-/// answer can also have a reason after yes or no, a unit after a number, or a field's name before
+/// answer can also have a reason after yes or no, words around a count, or a field's name before
 /// its value.
 /// For multiple choice, `answer` is the option's number, starting at 1.
 ///
@@ -121,20 +121,39 @@ pub fn check(question: &Question, answer: &str) -> Option<Feedback> {
 
 /// Iterates over the ways to read a normalized answer, such as `no` for `no, it expired`.
 fn readings(answer: &str) -> impl Iterator<Item = String> {
-    let is_words = |text: &str| text.chars().all(|it| it.is_alphabetic() || it == ' ');
     let before_reason = answer
         .split_once(", ")
         .filter(|(verdict, _)| ["yes", "no"].contains(verdict))
         .map(|(verdict, _)| verdict);
-    let before_unit = answer
-        .split_once(' ')
-        .filter(|(number, unit)| number.parse::<u32>().is_ok() && is_words(unit))
-        .map(|(number, _)| number);
     let after_name = answer.split_once(": ").map(|(_, value)| value);
-    [Some(answer), before_reason, before_unit, after_name]
+    [Some(answer), before_reason, after_name]
         .into_iter()
         .flatten()
         .map(normalize)
+        .chain(count(answer).map(|count| count.to_string()))
+}
+
+/// Reads the count in an answer such as `just one admin` or `1 of the 3`. Returns `None` if the
+/// answer hedges, as in `2 or 3`.
+fn count(answer: &str) -> Option<usize> {
+    const NUMBERS: [&str; 10] = [
+        "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine",
+    ];
+    let number =
+        |word: &str| (word.parse().ok()).or_else(|| NUMBERS.iter().position(|it| *it == word));
+    let words: Vec<_> = answer
+        .split([' ', ',', '(', ')'])
+        .filter(|word| !["", "just", "only", "the"].contains(word))
+        .collect();
+    let (count, rest) = match words.as_slice() {
+        [count, "of", total, rest @ ..] if number(total).is_some() => (count, rest),
+        [count, rest @ ..] => (count, rest),
+        [] => return None,
+    };
+    let is_plain = |word: &&str| {
+        word.chars().all(char::is_alphabetic) && *word != "or" && number(word).is_none()
+    };
+    number(count).filter(|_| rest.iter().all(is_plain))
 }
 
 /// Removes the punctuation and spacing that come with a value copied from JSON or a table.
