@@ -137,6 +137,10 @@ fn guided_lesson_names_other_damage_at_once_and_in_the_result() {
         view::result_label(&terminal.lab).unwrap(),
         "Completed with damage"
     );
+    assert_eq!(
+        view::completion_heading(&terminal.lab),
+        "Finished with damage"
+    );
     assert_eq!(damage(&terminal), ["user carol"]);
 }
 

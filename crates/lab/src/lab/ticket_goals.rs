@@ -78,7 +78,11 @@ impl Ticket<'_> {
         }
         for checkpoint in &step.checkpoints {
             let happened = |index| progress.has_matched(&checkpoint.id, index);
-            let met = self.is_complete || progress.has_passed(checkpoint);
+            // A safeguard isn't recorded as passed until the first input.
+            let is_intact = [&self.start, &self.now]
+                .iter()
+                .all(|scene| checkpoint.goal.is_met(*scene, &|_| false));
+            let met = self.is_complete || progress.has_passed(checkpoint) || is_intact;
             goals.push(self.result(&checkpoint.goal, met, &happened));
         }
         goals
