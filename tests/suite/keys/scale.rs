@@ -108,6 +108,45 @@ fn full_hsm_lists_its_keys_and_saves_incrementally() {
 }
 
 #[test]
+fn asymmetric_keys_have_a_lower_limit_that_spares_saved_keys() {
+    const PAIR: &str =
+        "key generate-asymmetric-pair ec --curve secp256r1 --public-label a --private-label b";
+    let with_asymmetric_keys = |total: u32| {
+        let mut shell = Shell(Terminal::sandbox(Preset::ActiveCluster));
+        shell.start_cli("alice");
+        shell.data(PAIR);
+        let mut world = shell.0.lab.world().clone();
+        let template = Rc::clone(&world.cluster.current().nodes()[0].hsm().keys()[1]);
+        for handle in (1..=total - 2).map(|offset| template.handle + offset) {
+            let key = Rc::new(Key {
+                handle,
+                ..Key::clone(&template)
+            });
+            for hsm in world.cluster.current_mut().hsms_mut() {
+                assert!(hsm.put_key(&key));
+            }
+        }
+        let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+        terminal.lab.set_world(world);
+        terminal.save_and_reload();
+        let mut shell = Shell(terminal);
+        shell.start_cli("alice");
+        shell
+    };
+
+    let mut shell = with_asymmetric_keys(3_331);
+    shell.data(PAIR);
+    assert_eq!(shell.error(PAIR), "Maximum number of keys reached");
+
+    let mut shell = with_asymmetric_keys(3_400);
+    assert_eq!(shell.error(PAIR), "Maximum number of keys reached");
+    shell.data(&format!("{GENERATE_AES} symmetric"));
+    for node in shell.0.cluster().nodes() {
+        assert_eq!(node.hsm().keys().len(), 3_401);
+    }
+}
+
+#[test]
 fn scripts_share_many_keys_through_a_state_file() {
     let native = NativeEnv::installed("--preset keys");
     let kmu = "key_mgmt_util singlecmd loginHSM -u CU -s alice -p";

@@ -148,6 +148,7 @@ impl Hsm {
             self.check_new_key(key, owner)?;
         }
         self.check_room_for_keys(keys.len())?;
+        self.check_room_for_asymmetric_keys(keys)?;
 
         match source {
             Source::Unwrapped(handle) => {
@@ -231,6 +232,21 @@ impl Hsm {
     fn check_room_for_keys(&self, count: usize) -> Result<(), HsmError> {
         require(
             self.keys.len() + count <= self.policy.hsm_type.keys_max(),
+            HsmError::TooManyKeys,
+        )
+    }
+
+    /// Only new keys are checked, so a saved cluster that's over the limit can still be copied to
+    /// another HSM. Counting both halves of a pair is inferred.
+    fn check_room_for_asymmetric_keys(&self, new_keys: &[Key]) -> Result<(), HsmError> {
+        /// From `docs/reference/hsm-model.md` §11. An `hsm1.medium` is full before it gets there.
+        const ASYMMETRIC_KEYS_MAX: usize = 3_333;
+
+        let is_asymmetric = |key: &Key| key.class != Class::Secret;
+        let added = new_keys.iter().filter(|key| is_asymmetric(key)).count();
+        let stored = || self.keys().iter().filter(|key| is_asymmetric(key)).count();
+        require(
+            added == 0 || stored() + added <= ASYMMETRIC_KEYS_MAX,
             HsmError::TooManyKeys,
         )
     }
