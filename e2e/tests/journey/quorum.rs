@@ -284,6 +284,7 @@ fn show_me_points_to_recovery_in_other_terminal() {
         page.run("loginHSM CO admin wrong-1", "aws-cloudhsm>");
     }
 
+    page.click("Skip the question");
     page.click("Show me");
     page.await_text("Log out in the other terminal first.");
     assert!(!page.text().contains("can't unlock anyone from here"));
