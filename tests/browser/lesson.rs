@@ -794,6 +794,7 @@ async fn step_completed_early_still_shows_instructions() {
         page.step_state("log-in") == "done"
     })
     .await;
+    page.click("Skip the question").await;
     assert_contains(&page.text(".completed-early"), "loginHSM CO admin");
 }
 
