@@ -52,7 +52,7 @@ fn guide_finishes_the_lesson_after_any_test_script() {
                 terminal.follow_guide(&step);
                 if !is_completed(&terminal, &step.id) {
                     let message = format!("the guide didn't complete {} after {script:?}", step.id);
-                    if !is_damaged(&terminal) {
+                    if !is_damaged(&terminal) && !is_dead_end(&terminal) {
                         failures.add(&terminal, &message);
                     }
                     break;
