@@ -335,3 +335,19 @@ fn truncated_lab_is_rejected() {
         );
     }
 }
+
+#[test]
+fn jq_continues_from_the_largest_saved_position() {
+    let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+    terminal.play(&["jq '. + 1'"]);
+    let mut saved: Value = serde_json::from_str(&terminal.lab.save()).unwrap();
+    let mut pointers = Vec::new();
+    collect_pointers(&saved, "", &mut pointers);
+    let position = pointers.iter().find(|it| it.ends_with("/jq/filter/place"));
+    *saved.pointer_mut(position.unwrap()).unwrap() = json!([u64::MAX, u64::MAX]);
+
+    let mut terminal = Terminal::from_lab(load_lab(&saved.to_string()).unwrap());
+    terminal.play(&["4711", "]"]);
+    assert!(terminal.screen.contains("4712"));
+    assert!(terminal.screen.contains("Unmatched ']'"));
+}

@@ -245,7 +245,8 @@ impl Jq {
                     values_on_last_line += usize::from(reader.rest.len() < last_line.len());
                 }
                 Ok(value) => {
-                    let line = reader.position.line + usize::from(reader.rest.contains('\n'));
+                    let unread_newline = usize::from(reader.rest.contains('\n'));
+                    let line = reader.position.line.saturating_add(unread_newline);
                     let location = format!("{}:{line}", self.file);
                     self.run(value, &location, context);
                     if self.status == EXIT_COMPILE_ERROR

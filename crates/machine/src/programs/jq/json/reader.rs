@@ -16,12 +16,13 @@ pub struct Position {
 }
 
 impl Position {
+    /// Saturates, because the position can come from a saved lab.
     fn advance(&mut self, character: char) {
         if character == '\n' {
-            self.line += 1;
+            self.line = self.line.saturating_add(1);
             self.column = 0;
         } else {
-            self.column += character.len_utf8();
+            self.column = self.column.saturating_add(character.len_utf8());
         }
     }
 }
@@ -38,7 +39,7 @@ impl ReadError {
     fn syntax(message: &str, position: Position) -> Self {
         Self::Syntax(format!(
             "{message} at line {}, column {}",
-            position.line + 1,
+            position.line.saturating_add(1),
             position.column
         ))
     }
