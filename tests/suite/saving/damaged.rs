@@ -31,6 +31,13 @@ fn replacements_for(value: &Value) -> Vec<Value> {
         json!({}),
     ];
     match value {
+        // A narrower field rejects `u64::MAX`, so it needs its own maximum to overflow.
+        Value::Number(_) => replacements.extend([
+            json!(u8::MAX),
+            json!(u16::MAX),
+            json!(u32::MAX),
+            json!(i64::MAX),
+        ]),
         Value::Array(items) => {
             replacements.push(items.iter().chain(items).cloned().collect());
             replacements.push(items.iter().rev().cloned().collect());

@@ -12,6 +12,9 @@ use crate::{shell::Shell, system::flavour::Flavour};
 /// Identifies a process within a session. A new process gets a higher ID than any running one.
 pub type ProcessId = u32;
 
+/// Far above any real ID, and low enough that the IDs of later processes can't overflow.
+const MAX_SAVED_ID: ProcessId = ProcessId::MAX / 2;
+
 /// A running program, along with its user, streams, and environment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Process {
@@ -372,8 +375,8 @@ impl Processes {
     /// Rebuilds the process tree from saved programs and their records.
     ///
     /// # Errors
-    /// Fails if there isn't one record per program, or if the records don't form a tree that's
-    /// sorted by ID.
+    /// Fails if there isn't one record per program, if an ID is implausibly large, or if the
+    /// records don't form a tree that's sorted by ID.
     pub fn from_saved(
         mut programs: Vec<Program>,
         mut records: Vec<SavedProcess>,
@@ -394,6 +397,7 @@ impl Processes {
         };
         let is_consistent = records.len() == programs.len()
             && records.is_sorted_by(|a, b| a.id < b.id)
+            && records.iter().all(|record| record.id <= MAX_SAVED_ID)
             && (0..records.len()).all(has_valid_parent);
         if !is_consistent {
             return Err("a terminal's saved processes are inconsistent");

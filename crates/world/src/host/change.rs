@@ -251,7 +251,7 @@ impl World {
 
         let hsm = source
             .restored(id, Card::next_free(&cards), self.clock)
-            .with_node_id(highest_node_id.map_or(0, |highest| highest + 1));
+            .with_node_id(highest_node_id.map_or(0, |highest| highest.saturating_add(1)));
         self.cluster[index].add(Node::new(&ip, zone, hsm));
         Some(ip)
     }
