@@ -6,7 +6,7 @@ use std::{
 };
 
 use super::Account;
-use crate::cloud::{Cluster, Fault};
+use crate::cloud::{Cluster, ClusterState, Fault};
 
 /// All of a lab's clusters.
 ///
@@ -84,6 +84,11 @@ impl Clusters {
     /// are no clusters. Call this once, where a request starts, and pass the result along.
     pub fn current(&self) -> &Cluster {
         &self[self.current_index()]
+    }
+
+    /// Returns the state of the [current](Self::current) cluster.
+    pub fn state(&self) -> ClusterState {
+        self.current().state()
     }
 
     /// Returns a mutable reference to the [current](Self::current) cluster.
