@@ -169,8 +169,7 @@ check: lint ## Same as `make lint`
 
 # Selecting packages would change their features, and Cargo would compile them again.
 RELEASED_NAMES = cargo test --quiet --locked --tests -- released_command_line released::output_fields released::routes
-check-compatibility: setup ## Check the Rust API, options, and output fields against the latest release
-	$(XTASK) api
+check-compatibility: setup ## Check the options, output fields, and URLs against the latest release
 	$(RELEASED_NAMES)
 
 # Without --package, this reuses what `cargo test` compiled.
@@ -318,11 +317,10 @@ picture: build ## Regenerate the README's animated demo and every screenshot in 
 raise-version: setup ## Give the next release its number, in Cargo's files and the changelog
 	$(XTASK) raise-version "$$(date -u +%F)"
 
-save-release: setup ## Record the last commit's API, names, and sample results and labs as released
+save-release: setup ## Record the last commit's names, and its sample results and labs, as released
 	@git diff --quiet HEAD || { echo 'Commit your changes first. The samples are named after the commit.' >&2; exit 1; }
 	@# This fails if the changelog has changes that don't have a version yet.
 	$(XTASK) notes >/dev/null
-	$(XTASK) api --save
 	HSM_DOJO_SAVE_RELEASE=1 $(RELEASED_NAMES)
 	cargo test --locked --test suite -- --ignored released::
 	for kind in results course-results partway-labs practice-labs; do \

@@ -1,4 +1,4 @@
-//! Packages the web app for release, as `docs/loading.md` describes, and guards the released API.
+//! Packages the web app for release, as `docs/loading.md` describes.
 //!
 //! Each task builds its output in memory and writes it only after every step has succeeded. The
 //! output depends only on the input files and the versions of the tools.
@@ -11,7 +11,6 @@
     reason = "build tools use real files and print warnings, unlike the simulator"
 )]
 
-pub mod api;
 mod compressed;
 mod digest;
 mod document;

@@ -17,8 +17,6 @@ fn main() -> anyhow::Result<()> {
         "seal" => xtask::seal::run(path("TRUNK_DIR"), path("DIST")),
         "offline" => xtask::offline::run(path("DIST")),
         "single" => xtask::single::run(path("DIST"), path("PAGE")),
-        "api" if args.get_flag("save") => xtask::api::save(),
-        "api" => xtask::api::check(),
         "manual" => xtask::release::manual::run(path("DIRECTORY")),
         "notes" => xtask::release::notes::run(text("tag"), text("link-base")),
         "record" if args.get_flag("save") => xtask::release::record::save(),
@@ -46,14 +44,6 @@ fn command() -> Command {
                 .about("Pack a release build into one HTML file")
                 .arg(path_arg("DIST", "The release build"))
                 .arg(path_arg("PAGE", "The file to create or replace")),
-            Command::new("api")
-                .about("Check that the Rust API is compatible with the latest release")
-                .arg(
-                    Arg::new("save")
-                        .long("save")
-                        .help("After checking, record the current API as released")
-                        .action(ArgAction::SetTrue),
-                ),
             Command::new("manual")
                 .about("Copy the documentation, and the files that it links to, for an archive")
                 .arg(path_arg("DIRECTORY", "The directory to add them to")),

@@ -10,7 +10,7 @@ use crate::digest;
 
 const RECORD: &str = "tests/released/release.txt";
 
-/// What determines the API, the names, and the saved formats that a release offers.
+/// What determines the names and the saved formats that a release offers.
 const SOURCES: [&str; 5] = ["Cargo.toml", "build.rs", "crates", "src", "static"];
 
 /// Records the last commit's version and source code as released.
