@@ -45,14 +45,9 @@ pub use dojo_cluster::{
 };
 pub use dojo_lab::{course, lab};
 pub use dojo_machine::files;
-#[doc(hidden)]
 pub use dojo_rehearsal as rehearsal;
 pub use dojo_view::{runbook, view};
 pub use dojo_world::{host, review};
-
-#[doc(hidden)]
-#[expect(deprecated, reason = "this keeps the old path working")]
-pub use dojo_classroom::handed;
 
 #[cfg(not(target_arch = "wasm32"))]
 pub use dojo_cli as tty;

@@ -30,9 +30,6 @@ use crate::{
     view::{Pulses, Term},
 };
 
-#[doc(hidden)]
-pub use crate::web::deprecated::deferred::*;
-
 /// A separately downloaded part of the web app. Chunks load in the order of these variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Chunk {
@@ -233,7 +230,6 @@ pub(super) fn instantiate(exercise: Exercise, lesson: Lesson) -> Option<Lesson> 
 }
 
 /// Makes the part of [`Chunk::Setup`] that the CloudHSM CLI activation needs available.
-#[doc(hidden)]
 pub fn register_first_cluster() {
     registry::register_first_stages();
     HAS_FIRST_CLUSTER.set(true);

@@ -18,9 +18,6 @@ use crate::{
     lab::{needs_cluster_setup, needs_only_first_stages},
 };
 
-#[doc(hidden)]
-pub use crate::web::deprecated::loading::*;
-
 /// How long to postpone a chunk's download while the first screen is still loading.
 const POSTPONE_MILLIS: u32 = 500;
 
@@ -75,7 +72,6 @@ static FIRST_CLUSTER_FETCHER: OnceLock<FetchFirstCluster> = OnceLock::new();
 
 /// Installs the function that downloads only the start of [`Chunk::Setup`]. Without one, the whole
 /// chunk is downloaded.
-#[doc(hidden)]
 pub fn set_first_cluster_fetcher(fetcher: FetchFirstCluster) {
     _ = FIRST_CLUSTER_FETCHER.set(fetcher);
 }

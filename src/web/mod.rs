@@ -26,8 +26,6 @@ pub mod addresses;
 pub mod app;
 pub mod browser;
 pub mod deferred;
-#[doc(hidden)]
-mod deprecated;
 pub mod effects;
 pub mod elements;
 mod guides;
@@ -48,9 +46,6 @@ pub mod storage;
 pub mod teaching;
 pub mod terminal;
 pub mod ui;
-
-#[doc(hidden)]
-pub use deprecated::root::*;
 
 /// Installs the crash page, connects to the learning platform if there is one, and mounts the app
 /// in the `#app` element.

@@ -60,17 +60,6 @@ async fn released_addresses_open_the_same_pages() {
 }
 
 #[wasm_bindgen_test]
-#[expect(deprecated, reason = "released programs call this function")]
-async fn next_chunk_has_nothing_to_fetch_in_a_build_without_chunks() {
-    let _page = TestPage::fresh(HOME).await;
-    for address in [HOME, SANDBOX, "#/instructors"] {
-        let route = Route::parse(address);
-        let needs_rest = loading::needs_rest_chunk(&route);
-        assert_eq!(loading::next_chunk(&route, needs_rest), None, "{address}");
-    }
-}
-
-#[wasm_bindgen_test]
 fn unrecognized_addresses_are_kept_unchanged() {
     let unrecognized = [
         "#/lesson/",

@@ -11,9 +11,6 @@ use crate::{
     text::{Meaning, Text, escape_control},
 };
 
-#[doc(hidden)]
-pub use crate::deprecated::console::*;
-
 /// How a notice about skipped time starts. A front end only needs to show the latest one.
 pub const TIME_SKIPPED: &str = "Skipped ahead";
 
@@ -173,13 +170,11 @@ pub struct Console {
 
 impl Console {
     /// Starts or stops adding to a record, and returns the previous one.
-    #[doc(hidden)]
     pub fn replace_record(&mut self, record: Option<Box<Record>>) -> Option<Box<Record>> {
         std::mem::replace(&mut self.record, record)
     }
 
     /// Returns the record of what's running, if anyone asked for one.
-    #[doc(hidden)]
     pub fn record(&mut self) -> Option<&mut Record> {
         self.record.as_deref_mut()
     }
@@ -290,7 +285,6 @@ impl Console {
     }
 
     /// Returns the queued standard output, without its first `skipped` bytes.
-    #[doc(hidden)]
     pub fn printed_since(&self, mut skipped: usize) -> String {
         let mut printed = String::new();
         for effect in &self.effects {

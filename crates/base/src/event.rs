@@ -161,7 +161,6 @@ const DIAGNOSTIC: &str = "diagnostic";
 
 /// Something that a tool knows about a failure, but that its error doesn't say.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 #[allow(missing_docs, reason = "each variant's comment explains its fields")]
 pub enum Clue {
     /// A scheduled fault made an HSM return the error.

@@ -20,18 +20,14 @@ pub mod completion;
 pub mod console;
 pub mod copying;
 pub mod crypto;
-#[doc(hidden)]
-mod deprecated;
 pub mod diagnosis;
 pub mod event;
 pub mod program;
 pub mod reason;
-#[doc(hidden)]
 pub mod record;
 pub mod replay;
 pub mod saved;
 pub mod text;
-#[doc(hidden)]
 pub mod text_file;
 pub mod versions;
 

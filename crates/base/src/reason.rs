@@ -11,7 +11,6 @@ use strum::{IntoStaticStr, VariantArray};
 /// ID must never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "kebab-case", const_into_str)]
-#[non_exhaustive]
 pub enum Reason {
     // Errors from an HSM
     LoginFailure,

@@ -17,7 +17,6 @@ const OUTPUT_BYTES_MAX: usize = 64 << 10;
 
 /// What sort of thing a [`Command`] is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Kind {
     /// Everything that was typed. It gets the events that belong to no other command.
     #[default]
@@ -42,7 +41,6 @@ pub enum Kind {
 
 /// How a script uses a command's exit status. The same goes for that command's descendants.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Check {
     /// Nothing tests it.
     #[default]
@@ -55,7 +53,6 @@ pub enum Check {
 
 /// One thing that ran.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Command {
     /// What sort of thing this is.
     pub kind: Kind,

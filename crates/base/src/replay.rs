@@ -20,9 +20,6 @@ use crate::{
     program::{FileRequest, Waiting},
 };
 
-#[doc(hidden)]
-pub use crate::deprecated::replay::*;
-
 /// A request that must be fulfilled before a command can continue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]

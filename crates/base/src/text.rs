@@ -141,18 +141,6 @@ fn is_whole_word(text: &str, range: Range<usize>) -> bool {
     !text[..range.start].ends_with(is_word_char) && !text[range.end..].starts_with(is_word_char)
 }
 
-/// Describes a text file's encoding problem: a byte-order mark or UTF-16. Both are common in files
-/// saved by Windows editors. Returns `None` if the file has neither problem.
-#[deprecated(note = "use `diagnosis::diagnose` with `Expected::Text`")]
-pub fn encoding_flaw(bytes: &[u8]) -> Option<&'static str> {
-    use crate::diagnosis::{Cause, Expected, diagnose};
-    match diagnose(bytes, Expected::Text)?.cause {
-        Cause::ByteOrderMark => Some("begins with a byte-order mark"),
-        Cause::Utf16 => Some("is in UTF-16"),
-        _ => None,
-    }
-}
-
 /// Returns `true` if `bytes` contains [`MASK`]. A longer run of asterisks, such as the border of
 /// CMU's CAUTION box, doesn't count.
 pub fn has_mask(bytes: &[u8]) -> bool {

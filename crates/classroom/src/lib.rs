@@ -4,11 +4,6 @@
 //! [`platform`] builds the reports for a learning platform.
 
 pub mod authoring;
-#[doc(hidden)]
-mod deprecated;
 pub mod exchange_file;
 pub mod platform;
 pub mod results;
-
-#[doc(hidden)]
-pub use crate::deprecated::root::*;

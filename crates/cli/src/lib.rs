@@ -60,9 +60,6 @@ use crate::{
     terminal::screen::{self, Screen},
 };
 
-#[doc(hidden)]
-pub use dojo_pkcs11_host as library;
-
 /// Runs `hsm-dojo` with this process's arguments, prints any error, and returns the exit status.
 pub fn run() -> ExitCode {
     let mut args = env::args_os();

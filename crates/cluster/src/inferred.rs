@@ -507,7 +507,6 @@ messages! {
     /// The CloudHSM API's error for `create-hsm` in an Availability Zone where the cluster has no
     /// subnet (`docs/reference/lifecycle.md` §10.3).
     API_NO_SUBNET = "Cluster {id} has no subnet in the Availability Zone {zone}.";
-    #[doc(hidden)]
     /// The CloudHSM API's error for `create-hsm` in an empty cluster whose backups are all deleted
     /// (`docs/reference/availability.md` §4).
     API_NO_BACKUP = "Cluster {id} has no backup to restore an HSM from.";

@@ -20,8 +20,6 @@ pub mod client;
 pub mod cloud;
 pub mod cloudhsm_cli;
 pub mod cmu;
-#[doc(hidden)]
-mod deprecated;
 pub mod hsm;
 pub mod hsm_text;
 pub mod inferred;

@@ -81,7 +81,6 @@ pub fn run_to_end(mut job: Job) -> JobOutput {
 
 /// Like [`run`], but only for the quick jobs that handle key and certificate files. Returns `None`
 /// for any other, so that key generation and the HSM's algorithms aren't linked into the caller.
-#[doc(hidden)]
 pub fn run_file_job(job: &Job) -> Option<JobOutput> {
     Some(match job {
         Job::X509(task) => JobOutput::X509(run_x509(task)),

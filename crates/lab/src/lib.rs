@@ -5,9 +5,6 @@
 //! the built-in lessons and tracks progress through one.
 
 pub mod course;
-#[doc(hidden)]
-mod deprecated;
 pub mod lab;
 
-#[doc(hidden)]
 pub use dojo_world::{host, review};

@@ -24,7 +24,6 @@ use crate::parse_value;
 )]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
-#[non_exhaustive]
 pub enum DamageKind {
     /// A cluster was deleted.
     Cluster,
@@ -115,7 +114,6 @@ impl FromStr for DamagePattern {
 
 /// How an exercise departs from the default, which is that any damage counts until it's repaired.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DamageRules {
     /// Changes that the exercise asks for or accepts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -12,7 +12,6 @@ use crate::{
 
 /// The lessons in `static/runbooks/index.toml`. The runbooks are compiled in a crate that depends on
 /// this one, so a test there keeps this list current.
-#[doc(hidden)]
 pub const LESSONS_WITH_RUNBOOKS: &[&str] = &[
     "activate-linux",
     "activate-windows",
@@ -118,7 +117,6 @@ pub struct Lesson {
 
 /// A login that a lesson gives the learner.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct LessonCredential {
     /// The username.
     pub name: String,
@@ -397,7 +395,6 @@ impl Lesson {
 
     /// Returns `true` for a built-in lesson that has a runbook, or a custom lesson that lists the
     /// prerequisites for one. Only built-in runbooks can be opened.
-    #[doc(hidden)]
     pub fn has_runbook(&self) -> bool {
         LESSONS_WITH_RUNBOOKS.contains(&self.id.as_str()) || !self.prerequisites.is_empty()
     }

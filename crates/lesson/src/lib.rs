@@ -12,8 +12,6 @@
 
 mod aws_facts;
 mod damage;
-#[doc(hidden)]
-mod deprecated;
 mod document;
 mod events;
 mod facts;
@@ -46,6 +44,3 @@ pub use values::{
     ClientKind, ClientSetting, CmuMode, Comparison, KeyPurpose, Place, PromptName, UserKind,
     parse_value,
 };
-
-#[doc(hidden)]
-pub use crate::deprecated::root::*;

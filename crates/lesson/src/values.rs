@@ -32,7 +32,6 @@ pub enum UserKind {
 )]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
-#[non_exhaustive]
 pub enum ClientKind {
     /// CloudHSM CLI.
     Cli,
@@ -96,7 +95,6 @@ pub enum KeyPurpose {
 )]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
-#[non_exhaustive]
 pub enum ClientSetting {
     /// Allows keys that exist on only one HSM.
     SkipAvailabilityCheck,

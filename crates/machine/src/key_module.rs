@@ -10,7 +10,6 @@ use crate::{Machine, ProgramContext};
 
 /// The two ways that OpenSSL loads outside code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ModuleKind {
     /// Selected with `-engine`.
     Engine,
@@ -30,7 +29,6 @@ impl ModuleKind {
 
 /// Why a module couldn't do what was asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ModuleError {
     /// The module's library isn't on the machine.
     NotInstalled,
@@ -52,13 +50,11 @@ pub trait KeyModule: Sync {
     fn version(&self) -> &'static str;
 
     /// Returns the directory that `-provider-path` can name, without a trailing slash.
-    #[doc(hidden)]
     fn directory(&self) -> Option<&'static str> {
         None
     }
 
     /// Returns the algorithms that `openssl engine -c` lists.
-    #[doc(hidden)]
     fn engine_algorithms(&self) -> &'static [&'static str] {
         &[]
     }

@@ -33,11 +33,8 @@
 //!
 //! `docs/reference/host.md` cites the sources that the emulated output is based on.
 
-#[doc(hidden)]
-mod deprecated;
 pub mod files;
 mod kernel;
-#[doc(hidden)]
 pub mod key_module;
 mod programs;
 mod shell;
@@ -54,7 +51,6 @@ pub use kernel::{
 };
 pub use programs::registry::{LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
 pub use shell::last_word;
-#[doc(hidden)]
 pub use shell::statement_lines;
 pub use support::{options, wording::linux_error};
 pub use system::{
@@ -65,9 +61,6 @@ pub use system::{
     services::{Daemon, Service},
 };
 pub use world::{Extension, Machines, Port, World};
-
-#[doc(hidden)]
-pub use crate::deprecated::root::*;
 
 #[cfg(test)]
 mod tests;

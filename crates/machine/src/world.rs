@@ -51,7 +51,6 @@ pub trait World: Any {
     }
 
     /// Returns the engine and provider that `openssl` can load, if the simulator has them.
-    #[doc(hidden)]
     fn key_module(&self) -> Option<&'static dyn crate::key_module::KeyModule> {
         None
     }
@@ -117,7 +116,6 @@ impl Extension {
     };
 
     /// Returns `true` if `name` is a simulated program or built-in on either operating system.
-    #[doc(hidden)]
     pub fn simulates(&self, name: &str) -> bool {
         Flavour::ALL.into_iter().any(|flavour| {
             installed::is_built_in(flavour, name)

@@ -56,7 +56,6 @@ mod slot;
 mod token;
 
 pub use error::{Code, Error, Result};
-#[doc(hidden)]
 pub use functions::StartError;
 pub use functions::{
     Capacity, Direction, GeneratedIv, LIBRARY_INFO, Library, LibraryInfo, Operation, Output,

@@ -68,7 +68,6 @@ impl Token {
     }
 
     /// Returns the client for the cluster at position `index` in the configuration file.
-    #[doc(hidden)]
     pub fn client<'a>(
         &'a mut self,
         index: usize,

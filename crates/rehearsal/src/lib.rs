@@ -29,7 +29,6 @@ mod start;
 mod syntax;
 
 pub use document::{Correction, Document, Kind, Place, Step, decode};
-#[doc(hidden)]
 pub use launch::Launch;
 pub use outcome::{Finding, Outcome, Status};
 pub use placeholders::Placeholder;

@@ -52,7 +52,6 @@ impl Plan {
     }
 
     /// Migrates a plan and its actions that were saved before rehearsals had a [`Launch`].
-    #[doc(hidden)]
     pub fn regroup(&mut self, actions: &mut BTreeMap<usize, Action>) {
         document::regroup(self, actions);
     }
@@ -178,7 +177,6 @@ impl Rehearsal {
     ///
     /// # Errors
     /// Returns a message for the user, and changes nothing, if a variable can't be set.
-    #[doc(hidden)]
     pub fn set_launch(&mut self, launch: Launch) -> Result<(), String> {
         launch.check()?;
         let mut plan = self.plan.clone();
@@ -196,19 +194,16 @@ impl Rehearsal {
     }
 
     /// Returns how the runbook is started.
-    #[doc(hidden)]
     pub fn launch(&self) -> &Launch {
         &self.launch
     }
 
     /// Returns `true` if the runbook is a script that can take arguments and run as root.
-    #[doc(hidden)]
     pub fn is_bash_file(&self) -> bool {
         self.document.is_bash_file()
     }
 
     /// Says why the environment variable `name` would have no effect, if it wouldn't.
-    #[doc(hidden)]
     pub fn why_unused(&self, name: &str) -> Option<String> {
         let source = &*self.document.source;
         let is_for_a_tool = regex!(r"^(AWS_|CLOUDHSM_(PIN|ROLE)$|n3fips_password$)").is_match(name);

@@ -3,9 +3,6 @@
 //! [`view`] has the models behind the terminal, the lesson, and the cluster panel, and [`runbook`]
 //! has the procedures that learners take to a real cluster.
 
-#[doc(hidden)]
-mod deprecated;
-#[doc(hidden)]
 pub mod guides;
 pub mod reference;
 pub mod runbook;

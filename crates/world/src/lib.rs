@@ -4,11 +4,7 @@
 //! [`host`] connects the machines to the clusters, and [`review`] judges whether a cluster is ready
 //! for production.
 
-#[doc(hidden)]
 pub mod damage;
-#[doc(hidden)]
-mod deprecated;
 pub mod host;
-#[doc(hidden)]
 pub mod probe;
 pub mod review;

@@ -55,6 +55,3 @@ pub(super) use summary::after_course;
 pub(super) use terms::with_terms;
 pub(super) use undo_controls::undo_controls;
 pub(super) use why::why;
-
-#[doc(hidden)]
-pub use crate::web::deprecated::lesson::*;

@@ -30,6 +30,3 @@ pub(crate) use pending::register_actions;
 pub(crate) use simulator_commands::Help;
 pub use snapshots::ScreenHistory;
 pub use terminal::{Fill, Terminal};
-
-#[doc(hidden)]
-pub use crate::web::deprecated::state::*;

@@ -2,9 +2,6 @@
 
 use crate::{course::SHELL_BASICS, host::MachineId, lab::Lab, web::ui::Feedback};
 
-#[doc(hidden)]
-pub use crate::web::deprecated::state_panel::*;
-
 /// A tab in the cluster panel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PanelTab {

@@ -85,6 +85,3 @@ pub(crate) use status::{SaveProblem, use_save_problem};
 pub use undo::save_undo;
 pub(crate) use unsaved::all_unsaved;
 pub use unsaved::drop_unsaved;
-
-#[doc(hidden)]
-pub use crate::web::deprecated::storage::*;

@@ -1,6 +1,5 @@
 //! Tests for the released API, random input, and the views that need fixtures from other suites.
 
-mod deprecated;
 mod diagram;
 mod hsm_sharing;
 mod random_input;

@@ -567,14 +567,17 @@ fn loader_explains_invalid_changes() {
 /// The web app shows a new lab before the emulated programs have downloaded, so starting a lesson
 /// must not run a program unless one of the lesson's changes has `typed` lines.
 #[test]
-#[expect(deprecated, reason = "the method is still part of the stable API")]
 fn lesson_without_typed_lines_starts_without_running_a_program() {
     let mut with_typed_lines = Vec::new();
     for entry in lessons::selected() {
         let lesson = Rc::new(course::built_in(entry.id).unwrap());
         let start = || Start::lesson(Exercise::find(&lesson.id).unwrap(), 1).unwrap();
         let with_prelude = Lab::new(start(), Some(Rc::clone(&lesson))).save();
-        let without_prelude = Lab::new_without_prelude(start(), Some(Rc::clone(&lesson))).save();
+        let mut untyped = (*lesson).clone();
+        untyped
+            .changes
+            .retain(|change| !matches!(change.action, course::WorldChange::RunLines(_)));
+        let without_prelude = Lab::new(start(), Some(Rc::new(untyped))).save();
         assert_eq!(
             with_prelude != without_prelude,
             lesson.has_typed_lines(),

@@ -11,6 +11,3 @@ mod parse;
 pub use build::BinName;
 pub use command::{CommandSpec, HelpLayout, Opt, Value, ValueValidator};
 pub use parse::{EarlyExit, Matches, parse};
-
-#[doc(hidden)]
-pub use crate::deprecated::arguments::*;

@@ -77,7 +77,6 @@ impl KeyReference {
     }
 
     /// Returns `true` for an RSA or ECDSA key. Ed25519 and ML-DSA keys sign the message itself.
-    #[doc(hidden)]
     pub fn signs_digests(&self) -> bool {
         self.is_rsa || self.is_ec
     }

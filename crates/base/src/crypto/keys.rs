@@ -5,9 +5,6 @@ use serde::{Deserialize, Serialize};
 use super::{Job, JobOutput};
 use crate::{bytes::Bytes, saved};
 
-#[doc(hidden)]
-pub use crate::deprecated::crypto_keys::*;
-
 /// A key's algorithm, including its curve or parameter set where applicable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -17,15 +17,10 @@ pub mod x509;
 
 pub use digest::Hasher;
 pub use fingerprint::Fingerprint;
-#[doc(hidden)]
 pub use fingerprint::elements as der_elements;
 pub use job::{Encryption, Job, JobError, JobOutput, KeyFormat, KeyKind};
-#[doc(hidden)]
 pub use key_reference::KeyReference;
 pub use search::RsaKeySearch;
-
-#[doc(hidden)]
-pub use crate::deprecated::crypto::*;
 
 /// Returns `true` if `file` contains a PEM private key that's encrypted with a passphrase.
 pub fn is_protected(file: &[u8]) -> bool {

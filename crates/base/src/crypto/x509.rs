@@ -6,9 +6,6 @@ use serde::{Deserialize, Serialize};
 use super::{Job, JobOutput, KeyKind};
 use crate::bytes::Bytes;
 
-#[doc(hidden)]
-pub use crate::deprecated::crypto_x509::*;
-
 /// The maximum number of certificates in one file. Each certificate requires a signature check, so
 /// this limit keeps parsing from taking too long.
 pub const CERTIFICATES_MAX: usize = 200;
@@ -163,7 +160,6 @@ pub const KEY_USAGES: [(&str, &str); 9] = [
 pub const KEY_CERT_SIGN: u16 = 1 << 5;
 
 /// Separates the OID from the value in a template's [`Extension::Other`].
-#[doc(hidden)]
 pub const ENCODED_VALUE: &str = "=DER:";
 
 /// An X.509 v3 certificate extension.

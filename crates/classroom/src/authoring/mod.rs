@@ -34,6 +34,3 @@ pub use lesson_tests::{LessonTests, RunJob, TestFailure};
 pub(crate) use safeguards::side_effects;
 pub use suggest::{new_passwords, suggest_criteria, ungraded_changes};
 pub use task::{Draft, HIDEABLE};
-
-#[doc(hidden)]
-pub use crate::deprecated::authoring::*;

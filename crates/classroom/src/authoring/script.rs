@@ -10,9 +10,6 @@ use dojo_lab::{
 };
 use dojo_world::host::Flavour;
 
-#[doc(hidden)]
-pub use crate::deprecated::authoring_script::*;
-
 /// The dummy password that scripts enter when a lesson asks the learner to choose one.
 pub const LEARNER_PASSWORD: &str = "Own-Passw0rd";
 

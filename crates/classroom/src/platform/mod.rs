@@ -22,6 +22,3 @@ pub use record::{Record, ResumeFrom, read, write};
 pub use report::Report;
 pub use scorm::Element;
 pub use standard::{Edition, Standard};
-
-#[doc(hidden)]
-pub use crate::deprecated::platform::*;

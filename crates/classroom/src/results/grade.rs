@@ -113,7 +113,6 @@ impl Grade {
 
     /// Returns `true` if a warning is about the learner's work. The version that saved the file
     /// isn't: if that keeps the result from replaying, there's a second warning.
-    #[doc(hidden)]
     pub fn needs_review(&self) -> bool {
         self.warnings
             .iter()

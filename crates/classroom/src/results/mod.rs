@@ -49,6 +49,3 @@ pub use verify::{VERIFICATION_DISCLAIMER, Verdict, check, verify};
 #[cfg(not(target_arch = "wasm32"))]
 pub use verify::{check_blocking, verify_blocking};
 pub use warning::{Warning, WarningKind};
-
-#[doc(hidden)]
-pub use crate::deprecated::results::*;

@@ -92,7 +92,6 @@ impl ExerciseSummary {
     }
 
     /// Returns the number of results that [need review](Grade::needs_review).
-    #[doc(hidden)]
     pub fn needing_review(&self) -> usize {
         self.count(Grade::needs_review)
     }

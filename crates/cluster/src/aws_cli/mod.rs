@@ -44,7 +44,6 @@ use dojo_base::{
     replay::{self, Need, RecordedResponse},
 };
 pub use home::{Home, VARIABLES, take_variables, variable_argument};
-#[doc(hidden)]
 pub use network_change::NetworkChange;
 use serde::{Deserialize, Serialize};
 pub use values::expand_home;
@@ -66,9 +65,6 @@ use crate::{
         table::{FILTER_LOG_EVENTS, Operation},
     },
 };
-
-#[doc(hidden)]
-pub use crate::deprecated::aws_cli::*;
 
 /// The program name that identifies the AWS CLI in tool events.
 pub const PROGRAM: &str = "aws";
@@ -188,7 +184,6 @@ impl AwsCli {
     }
 
     /// Returns what the finished command would have changed on AWS, if it wasn't simulated.
-    #[doc(hidden)]
     pub fn missed_change(&self) -> Option<NetworkChange> {
         self.missed_change
     }

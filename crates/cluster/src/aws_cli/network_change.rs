@@ -37,7 +37,6 @@ const FIREWALL_COMMANDS: [&str; 11] = [
 /// The part of the network that a command changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum NetworkChange {
     /// The settings that make a subnet public or private.
     Routing,

@@ -20,7 +20,6 @@ mod keys;
 pub mod log;
 mod mutual_tls;
 mod network;
-#[doc(hidden)]
 pub mod probe;
 mod quorum;
 mod responses;
@@ -42,9 +41,6 @@ pub use responses::{Responses, all_succeeded, succeeded_or_already_applied};
 pub use server::{CMU_PORT, SDK_PORT, Server, is_valid_host};
 pub(crate) use session::login_clue;
 pub use session::{ClientOptions, ClusterClient, ConnectError, Login, LoginError, SecondFactors};
-
-#[doc(hidden)]
-pub use crate::deprecated::client::*;
 
 /// The simulated round-trip time to a server, in microseconds
 /// (`docs/reference/README.md`, "Data").

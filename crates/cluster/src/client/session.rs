@@ -67,7 +67,6 @@ impl ConnectError {
     }
 
     /// Returns the error that `event` reports, if it's CloudHSM CLI's failure to connect.
-    #[doc(hidden)]
     pub fn from_event(event: &ToolEvent) -> Option<Self> {
         let ToolEvent::CommandRejected(rejection) = event else {
             return None;

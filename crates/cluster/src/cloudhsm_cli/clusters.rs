@@ -32,7 +32,6 @@ pub const CLIENT_FILE_KEYS: [&str; 2] = ["client_cert_hsm_tls_path", "client_key
 
 /// A cluster's settings from the configuration file, other than its list of servers.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ClusterConfig {
     /// The `cluster_id` setting or, if there isn't one, the ID of the cluster found at the
     /// configured addresses.
@@ -72,7 +71,6 @@ impl ClusterConfig {
 
 impl CloudhsmCli {
     /// Returns the client for the selected cluster.
-    #[doc(hidden)]
     pub fn client<'a>(&'a mut self, context: &'a mut Context) -> ClusterClient<'a> {
         ClusterClient {
             connections: &mut self.connections,

@@ -233,7 +233,6 @@ pub fn password_ranges(line: &str) -> Vec<Range<usize>> {
 }
 
 /// Returns `true` if `option`, which includes its dashes, takes a password.
-#[doc(hidden)]
 pub fn is_password_option(option: &str) -> bool {
     option
         .strip_prefix("--")

@@ -35,7 +35,6 @@ mod token_sign;
 mod user_list;
 mod user_replicate;
 
-#[doc(hidden)]
 pub use clusters::ClusterConfig;
 pub use clusters::{CLIENT_FILE_KEYS, MULTIPLE_CLUSTERS_ERROR};
 pub use config::{ADDRESS_PLACEHOLDER, Config, configured_hosts};

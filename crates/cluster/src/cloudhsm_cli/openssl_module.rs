@@ -24,7 +24,6 @@ use crate::{
 const PROGRAM: &str = "openssl";
 
 /// The methods that fail print the error and report a rejection, as a command would.
-#[doc(hidden)]
 impl CloudhsmCli {
     /// Logs in as the crypto user in `CLOUDHSM_PIN`. Returns `None` on failure.
     pub fn log_in_as_module(&mut self, context: &mut Context) -> Option<()> {

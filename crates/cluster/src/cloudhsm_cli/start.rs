@@ -60,7 +60,6 @@ struct TlsCredentials<'a> {
 impl CloudhsmCli {
     /// Returns the process that `interactive --config PATH [--cluster-id ID]` starts, once it has
     /// parsed those arguments.
-    #[doc(hidden)]
     pub fn interactive(path: &str, cluster_id: Option<&str>) -> Self {
         Self {
             state: State::ReadingConfig {

@@ -207,7 +207,6 @@ pub fn passwords(line: &str, cluster: &Cluster) -> Vec<Range<usize>> {
 
 /// Returns the password if `words` starts with a command that takes one. Unlike [`passwords`], this
 /// doesn't guess, so it's safe to use on words that might not be meant for CMU.
-#[doc(hidden)]
 pub fn password_argument(words: &[String]) -> Option<&str> {
     let (name, arguments) = words.split_first()?;
     let params = table::find(table::find_name_ignoring_case(name)?)?.params;

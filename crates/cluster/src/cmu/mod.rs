@@ -24,7 +24,6 @@ mod table;
 mod task;
 mod wording;
 
-#[doc(hidden)]
 pub use config::parse as parse_config;
 pub use config::{config_error, configured_hosts, configured_trust_anchors};
 use dojo_base::{
@@ -34,7 +33,6 @@ use dojo_base::{
     crypto::Job,
     program::{Event, FileRequest, InputKind, Outcome, Waiting},
 };
-#[doc(hidden)]
 pub use line::password_argument;
 pub use line::{Request, passwords};
 use serde::{Deserialize, Serialize};

@@ -58,9 +58,6 @@ pub use users::user_pages;
 
 use crate::secret::Secret;
 
-#[doc(hidden)]
-pub use crate::deprecated::hsm::*;
-
 /// Identifies a session on one HSM. It's displayed in hexadecimal, as in the audit log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct SessionHandle(u32);

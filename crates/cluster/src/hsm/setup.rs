@@ -71,7 +71,6 @@ impl Hsm {
     }
 
     /// Sets a service's M value without checking that there are enough approvers.
-    #[doc(hidden)]
     pub fn require_approvals(&mut self, service: Service, count: u32) {
         self.m_values.set(service, count);
     }

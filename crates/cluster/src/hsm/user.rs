@@ -241,7 +241,6 @@ impl User {
     }
 
     /// Returns the password's length in characters, or `None` for the appliance user.
-    #[doc(hidden)]
     pub fn password_length(&self) -> Option<usize> {
         self.password.as_ref().map(Secret::length)
     }

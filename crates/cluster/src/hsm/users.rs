@@ -26,7 +26,6 @@ impl Hsm {
 
     /// Returns `false` only if it's certain that no user named `name` has ever been on this HSM.
     /// That can't be known if a deletion is missing from the part of the audit log that's in memory.
-    #[doc(hidden)]
     pub fn may_have_had_user(&self, name: &str) -> bool {
         let deleted: Vec<_> = self
             .log

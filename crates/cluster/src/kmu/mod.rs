@@ -46,9 +46,6 @@ use crate::{
     secret::{Salt, Secret},
 };
 
-#[doc(hidden)]
-pub use crate::deprecated::kmu::*;
-
 /// The program name that identifies KMU in events.
 pub const PROGRAM: &str = "key_mgmt_util";
 

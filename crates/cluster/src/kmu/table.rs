@@ -593,7 +593,6 @@ pub fn passwords(line: &str) -> Vec<Range<usize>> {
 
 /// Returns the passwords of the login commands among `words`. Unlike [`passwords`], this doesn't
 /// guess, so it leaves out the command that follows the login in `singlecmd` mode.
-#[doc(hidden)]
 pub fn password_arguments(words: &[String]) -> impl Iterator<Item = &str> {
     words
         .windows(2)

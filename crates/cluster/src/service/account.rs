@@ -391,7 +391,6 @@ impl Account {
 
     /// Makes new clusters, HSMs, and backups get the same IDs in every lab that passes this `salt`.
     /// Call it before creating any.
-    #[doc(hidden)]
     pub fn derive_ids_from(&mut self, salt: Salt) {
         self.id_salt = Some(salt);
     }
@@ -408,7 +407,6 @@ impl Account {
 
     /// Returns `true` if `id` is or could have been the ID of one of the account's clusters,
     /// backups, or security groups. IDs are derived from a counter, so this covers deleted ones.
-    #[doc(hidden)]
     pub fn may_have_had(&self, id: &str, salt: &Salt) -> bool {
         const SEARCHED_IDS_MAX: u32 = 100_000;
 

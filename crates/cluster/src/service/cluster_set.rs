@@ -68,7 +68,6 @@ impl IndexMut<ClusterIndex> for Clusters {
 
 impl Clusters {
     /// Counts the operations that scheduled faults have yet to reject, on all HSMs.
-    #[doc(hidden)]
     pub fn scheduled_failures(&self) -> u64 {
         self.all()
             .flat_map(Cluster::nodes)

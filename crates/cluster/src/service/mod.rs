@@ -53,6 +53,3 @@ pub use image::ClusterImage;
 pub use kms::{KMS_USER, KeyStore};
 pub use operation::{Service, invoke};
 pub use progress::{POLL_STEP_MICROS, PendingChange};
-
-#[doc(hidden)]
-pub use crate::deprecated::service::*;

@@ -29,21 +29,6 @@ const fn required(name: &'static str, shape: Shape) -> Member {
     Member::required(name, shape)
 }
 
-/// Converts a command or option name, such as `create-cluster`, to its API name (`CreateCluster`).
-#[deprecated = "operations and members have their API names; `kebab_case` converts the other way"]
-pub fn title(name: &str) -> String {
-    let capitalized = |word: &str| {
-        let mut characters = word.chars();
-        characters
-            .next()
-            .map(|first| first.to_ascii_uppercase())
-            .into_iter()
-            .chain(characters)
-            .collect::<String>()
-    };
-    name.split('-').map(capitalized).collect()
-}
-
 type Handler = fn(&mut Call) -> ApiResult;
 
 const fn hsm(name: &'static str, members: &'static [Member], run: Handler) -> Operation {
@@ -79,12 +64,6 @@ const fn logs(name: &'static str, members: &'static [Member], run: Handler) -> O
 }
 
 impl Operation {
-    /// Returns the operation's API name, such as `CreateCluster`.
-    #[deprecated = "use the `name` field"]
-    pub fn title(&self) -> String {
-        self.name.to_owned()
-    }
-
     const fn added_after_2023(self) -> Self {
         Self {
             since: Era::Y2026,
@@ -640,7 +619,6 @@ pub(crate) const FILTER_LOG_EVENTS: Operation = logs(
 .paginated("events", "/eventId", Some(10_000));
 
 // These three have names so that the web app can build a cluster without downloading the others.
-#[doc(hidden)]
 pub const CREATE_CLUSTER: Operation = hsm(
     "CreateCluster",
     &[
@@ -655,7 +633,6 @@ pub const CREATE_CLUSTER: Operation = hsm(
     clusters::create,
 );
 
-#[doc(hidden)]
 pub const CREATE_HSM: Operation = hsm(
     "CreateHsm",
     &[
@@ -666,7 +643,6 @@ pub const CREATE_HSM: Operation = hsm(
     hsms::create,
 );
 
-#[doc(hidden)]
 pub const MODIFY_INSTANCE_ATTRIBUTE: Operation = ec2(
     "ModifyInstanceAttribute",
     &[

@@ -20,7 +20,6 @@ use super::{
 pub const SHELL_BASICS: &str = "shell-basics";
 
 /// The TOML source of the coach notes and situations that any lesson can include.
-#[doc(hidden)]
 pub const SHARED_SOURCE: &str = include_str!(concat!(env!("OUT_DIR"), "/shared.toml"));
 
 /// A built-in lesson's metadata, which is available without loading the lesson.
@@ -212,7 +211,6 @@ impl Exercise {
     }
 
     /// Returns the number in the ID, if this is a practice lab that may hide a problem.
-    #[doc(hidden)]
     pub fn surprise(self) -> Option<u32> {
         self.surprise
     }

@@ -21,7 +21,6 @@ mod goal;
 mod guide;
 mod hint;
 mod placeholders;
-#[doc(hidden)]
 pub mod practice;
 mod progress;
 mod revised_goals;
@@ -46,6 +45,3 @@ pub use placeholders::{
 };
 pub use progress::{InputSource, Observation, Progress, StepState};
 pub use tally::{Counter, Tally};
-
-#[doc(hidden)]
-pub use crate::deprecated::course::*;

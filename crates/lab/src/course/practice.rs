@@ -13,13 +13,11 @@ pub fn id(runbook: &str) -> String {
 }
 
 /// Returns `true` if `static/runbooks/surprises.toml` lists the runbook.
-#[doc(hidden)]
 pub fn has_surprises(runbook: &str) -> bool {
     runbook.starts_with("activate-") || matches!(runbook, "build-a-cluster" | "tear-down")
 }
 
 /// Returns the ID of one of a runbook's surprises, deriving its number from `random`.
-#[doc(hidden)]
 pub fn surprise_id(runbook: &str, random: u64) -> String {
     format!("{ID_PREFIX}{runbook}-{}", drill::short_number(random))
 }

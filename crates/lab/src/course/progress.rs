@@ -142,19 +142,16 @@ impl Progress {
     }
 
     /// Returns `true` if the checkpoint's goal has been met, even if it no longer is.
-    #[doc(hidden)]
     pub fn has_passed(&self, checkpoint: &Checkpoint) -> bool {
         self.checkpoints.contains(&checkpoint.id)
     }
 
     /// Returns `true` if the learner has marked the runbook step with this ID as failed.
-    #[doc(hidden)]
     pub fn is_marked_failed(&self, step: &str) -> bool {
         self.marked_failed.contains(step)
     }
 
     /// Returns `true` if the most recent line was entered while `step` was the current step.
-    #[doc(hidden)]
     pub fn last_typed_in(&self, step: &str) -> bool {
         self.last_input_step.as_deref() == Some(step)
     }
@@ -175,7 +172,6 @@ impl Progress {
 
     /// Returns `true` if the lab was started before the revision `since`. Its world may lack
     /// what a newer step needs, and work that was complete has to stay complete.
-    #[doc(hidden)]
     pub fn predates(&self, since: Option<u32>) -> bool {
         self.revision < since
     }

@@ -8,20 +8,17 @@ use super::{Lab, TerminalId};
 impl Lab {
     /// Starts a new record, and returns the previous one. All of a record's input must go to the
     /// same terminal. While there's a record, the lab waits for AWS between a script's commands.
-    #[doc(hidden)]
     pub fn restart_record(&mut self) -> Record {
         *self.record.replace(Box::default()).unwrap_or_default()
     }
 
     /// Returns what has run since [`Self::restart_record`].
-    #[doc(hidden)]
     pub fn command_record(&self) -> Option<&Record> {
         self.record.as_deref()
     }
 
     /// Enters the first `lines` of a Bash command all at once. Returns `false`, and does nothing,
     /// unless the terminal is at Bash's prompt.
-    #[doc(hidden)]
     pub fn type_ahead(&mut self, terminal: TerminalId, lines: &str) -> bool {
         let session = self.state.sessions.get_mut(&terminal);
         session.is_some_and(|session| session.type_ahead(lines))
@@ -29,7 +26,6 @@ impl Lab {
 
     /// Makes the Bash in `terminal` treat the commands that it gets as the script `name`, which ends
     /// at [`Input::EndOfInput`](super::Input::EndOfInput).
-    #[doc(hidden)]
     pub fn feed_script(&mut self, terminal: TerminalId, name: &str, arguments: &[String]) {
         if let Some(session) = self.state.sessions.get_mut(&terminal) {
             session.feed_script(name, arguments);
@@ -37,7 +33,6 @@ impl Lab {
     }
 
     /// Advances the clock until AWS has finished what it's doing.
-    #[doc(hidden)]
     pub fn wait_for_aws(&mut self) {
         // Finishing one change can start another, such as the backup of a deleted HSM.
         for _ in 0..3 {

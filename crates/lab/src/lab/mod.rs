@@ -71,10 +71,7 @@ use self::{damage::DamageCache, failure::FailureLog, state::State, undo::UndoHis
 pub use dojo_world::host::NodeChange;
 use dojo_world::host::World;
 
-use crate::course::{Counter, Lesson, Tally, WorldChange};
-
-#[doc(hidden)]
-pub use crate::deprecated::lab::*;
+use crate::course::{Counter, Lesson, Tally};
 
 /// Identifies a terminal within a lab. IDs count up from [`FIRST_TERMINAL`].
 pub type TerminalId = u32;
@@ -127,23 +124,6 @@ impl Lab {
     pub fn new(start: Start, lesson: Option<Rc<Lesson>>) -> Self {
         start.assert_lesson_matches(lesson.as_deref());
         let state = start.initial_state(lesson.as_deref());
-        Self::with_state(start, lesson, state).with_baseline()
-    }
-
-    /// Like [`Lab::new`], but skips any commands that the lesson runs to set up its world.
-    ///
-    /// # Panics
-    /// Panics if `lesson` isn't the lesson that `start` names.
-    #[deprecated(note = "use `Lab::new`")]
-    pub fn new_without_prelude(start: Start, lesson: Option<Rc<Lesson>>) -> Self {
-        start.assert_lesson_matches(lesson.as_deref());
-        let mut without_commands = lesson.as_deref().cloned();
-        if let Some(lesson) = &mut without_commands {
-            lesson
-                .changes
-                .retain(|change| !matches!(change.action, WorldChange::RunLines(_)));
-        }
-        let state = start.initial_state(without_commands.as_ref());
         Self::with_state(start, lesson, state).with_baseline()
     }
 

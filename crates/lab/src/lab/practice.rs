@@ -23,14 +23,12 @@ impl Lab {
     /// Returns the surprise's number, if this practice lab may hide a problem. In a surprise,
     /// [`Input::Hint`](super::Input::Hint) marks the current step as failed, and
     /// [`Input::Skip`](super::Input::Skip) with a required current step stops the runbook there.
-    #[doc(hidden)]
     pub fn surprise(&self) -> Option<u32> {
         Exercise::find_practice(self.start.lesson.as_deref()?)?.surprise()
     }
 
     /// Returns the first line of each command entered during the current step. Returns `None` if
     /// the undo history doesn't go back that far.
-    #[doc(hidden)]
     pub fn commands_in_step(&self) -> Option<Vec<&str>> {
         let step = &self.current_step()?.id;
         let snapshots: Vec<_> = (self.history.undoable())
@@ -43,7 +41,6 @@ impl Lab {
     }
 
     /// Returns how many undos lead back to the moment before the learner left `step`.
-    #[doc(hidden)]
     pub fn undos_to(&self, step: &str) -> Option<usize> {
         let mut snapshots = self.history.undoable();
         Some(snapshots.position(|it| self.is_at(&it.state, step))? + 1)

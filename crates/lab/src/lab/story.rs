@@ -107,13 +107,11 @@ impl Chapter {
 }
 
 /// Returns `true` if a new lab for `lesson` needs the code that completes stages of cluster setup.
-#[doc(hidden)]
 pub fn needs_cluster_setup(lesson: &Lesson) -> bool {
     lesson.stages_setup() || (Chapter::of(lesson).is_some() && has_own_cluster(lesson))
 }
 
 /// Returns `true` if that code is needed only for the stages before a cluster's activation.
-#[doc(hidden)]
 pub fn needs_only_first_stages(lesson: &Lesson) -> bool {
     needs_cluster_setup(lesson) && !lesson.stages_setup()
 }

@@ -108,13 +108,11 @@ impl Lab {
         self.task_start().is_some()
     }
 
-    #[doc(hidden)]
     pub fn task_start(&self) -> Option<Scene<'_>> {
         let state = self.custom_lesson.as_ref()?.state.as_ref()?;
         Some(state.scene(FIRST_TERMINAL))
     }
 
-    #[doc(hidden)]
     pub fn task_goal(&self) -> Option<&Goal> {
         match self.lesson()?.steps.as_slice() {
             [step] if self.is_task() => Some(&step.goal),

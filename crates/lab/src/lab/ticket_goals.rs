@@ -14,7 +14,6 @@ impl Lab {
     ///
     /// A condition that was true at the start is a safeguard. If the attempt `is_complete`, later
     /// changes don't count against it.
-    #[doc(hidden)]
     pub fn ticket_goals(&self, is_complete: bool) -> Vec<GoalResult> {
         let lesson = self.lesson().filter(|lesson| lesson.unaided);
         let Some(([step], progress)) = lesson.map(|it| &it.steps[..]).zip(self.progress()) else {

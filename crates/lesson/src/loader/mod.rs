@@ -9,7 +9,6 @@ mod compile;
 mod convert;
 mod fields;
 mod hosts;
-#[doc(hidden)]
 pub mod library;
 pub mod markdown;
 mod missing;
@@ -39,9 +38,6 @@ pub use self::{
 };
 use self::{raw::RawLesson, source::Source};
 use crate::{Goal, Lesson};
-
-#[doc(hidden)]
-pub use crate::deprecated::loader::*;
 
 /// The newest version of the lesson format. Version 2 added per-host overrides.
 const FORMAT: u32 = 2;
@@ -189,7 +185,6 @@ pub fn check(file: &str, text: &str, shared: (&str, &str)) -> Report {
 ///
 /// # Errors
 /// Fails if `goal` has an unknown fact, event, or field.
-#[doc(hidden)]
 pub fn compile_goal(goal: &str) -> Result<Goal, String> {
     let raw = ValueDeserializer::parse(goal)
         .and_then(raw::RawGoal::deserialize)

@@ -25,7 +25,6 @@ pub(super) type EncryptedKeys = Rc<Vec<(Fingerprint, Fingerprint)>>;
 
 /// A private key in a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StoredKey {
     /// The file, which may have other keys too.
     pub path: Path,
@@ -69,7 +68,6 @@ impl Files {
 
 /// Records on both machines that `file` is an encrypted form of the private key in `original`. Does
 /// nothing if `file` isn't encrypted.
-#[doc(hidden)]
 pub fn record_encrypted_key(world: &mut dyn World, file: &[u8], original: &[u8]) {
     let (file, original) = (find_keys(file, 1), find_keys(original, 1));
     let ([Found::Ciphertext(ciphertext)], [Found::Key(key)]) = (&file[..], &original[..]) else {

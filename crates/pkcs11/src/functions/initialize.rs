@@ -15,7 +15,6 @@ use crate::{
 
 /// Why the library couldn't be initialized. An application sees only `CKR_GENERAL_ERROR`.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum StartError {
     /// The configuration refers to this path, which is missing or can't be read.
     UnreadableFile(String),
@@ -51,7 +50,6 @@ impl<H: Host> Library<H> {
     }
 
     /// Like [`Self::initialize`], but returns the cause of a failure.
-    #[doc(hidden)]
     pub fn start(
         &mut self,
         config: &Config,

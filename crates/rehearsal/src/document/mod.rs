@@ -284,7 +284,6 @@ impl Document {
     }
 
     /// Returns `true` if the runbook is a script that Bash runs as a file.
-    #[doc(hidden)]
     pub fn is_bash_file(&self) -> bool {
         self.steps.iter().any(|step| step.form == Form::BashFile)
     }

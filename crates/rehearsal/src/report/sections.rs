@@ -23,7 +23,6 @@ const SUGGESTED: &str = "This command is part of a sentence and might not always
 
 /// A titled list in a report. The field names are JSON keys.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Section {
     /// A stable name, such as `failed` or `changes`.
     pub id: &'static str,
@@ -35,7 +34,6 @@ pub struct Section {
 
 /// An entry in a [`Section`]. The field names are JSON keys, and any but `text` can be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Item {
     /// A short lead-in, such as `Line 12` or `+`.
     pub label: String,

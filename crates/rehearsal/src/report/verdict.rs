@@ -9,7 +9,6 @@ use crate::{Status, run::Subject};
 /// How many of the CloudHSM commands that the rehearsal reached had each result. The field names
 /// are JSON keys.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Tally {
     /// The commands that succeeded.
     pub ran: usize,

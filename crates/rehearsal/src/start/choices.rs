@@ -128,7 +128,6 @@ fn is_fixed_by_preset(name: &str) -> bool {
 
 /// Something that's taken to be true before the runbook's first step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Assumption {
     /// The name for [`Choices::set`], such as `cluster` or `user:payments`.
     pub name: String,

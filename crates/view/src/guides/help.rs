@@ -3,7 +3,6 @@
 /// What a page of the web app is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(test, derive(strum::EnumIter))]
-#[non_exhaustive]
 #[allow(missing_docs, reason = "each variant is named after its pages")]
 pub enum HelpTopic {
     Home,

@@ -4,7 +4,6 @@ use super::{Guide, GuideSection};
 
 /// The destination of a link in a guide.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LinkTarget {
     /// A section of this guide or another one.
     Section(&'static GuideSection),

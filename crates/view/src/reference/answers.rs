@@ -10,7 +10,6 @@ use super::Article;
 /// An answer to a question that newcomers ask about CloudHSM. Text marks code with backticks.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Answer {
     /// A stable name, which appears in the entry's link.
     pub id: String,

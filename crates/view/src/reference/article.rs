@@ -20,7 +20,6 @@ use crate::{
 
 /// One entry in the reference.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Article {
     /// A stable name that's unique among entries of the same kind.
     pub id: String,
@@ -37,7 +36,6 @@ pub struct Article {
 
 /// The subject of an [`Article`].
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub enum Body {
     /// An error and its causes.
     Error(&'static ErrorEntry),

@@ -12,7 +12,6 @@ pub const UNTESTED_ADVICE: &str = "This advice wasn't tested on AWS. Check it ag
 /// One error as a person meets it, which can have several causes. Text marks code with backticks.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct ErrorEntry {
     /// A stable name, which appears in the entry's link.
     pub id: String,
@@ -36,7 +35,6 @@ pub struct ErrorEntry {
 /// How one tool or library words an error.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Wording {
     /// The tool's display name, such as `CMU` or `JCE`.
     pub tool: String,
@@ -52,7 +50,6 @@ pub struct Wording {
 /// One explanation for an error.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Cause {
     /// A name that's unique within the entry.
     pub id: String,

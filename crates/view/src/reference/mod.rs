@@ -10,7 +10,6 @@ mod lessons;
 mod manual;
 mod search;
 
-#[doc(hidden)]
 pub use self::search::matching_sentences;
 pub use self::{
     answers::{Answer, answers},

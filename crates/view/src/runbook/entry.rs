@@ -45,7 +45,6 @@ impl Entry {
     }
 
     /// Like [`Entry::instruction`], but doesn't mention a default that the reader has replaced.
-    #[doc(hidden)]
     pub fn instruction_with(&self, values: &Values) -> Option<String> {
         match self {
             Self::Variables(variables) => Some(introduce(variables, values)),

@@ -11,7 +11,6 @@ use super::{Entry, Runbook, RunbookStep, Values, library};
 const LATER_TARGETS: [&str; 4] = ["TEST_CLUSTER_ID", "TEST_BACKUP_ID", "COPY_ID", "STANDBY_ID"];
 
 /// Explains a check mark on a step that [has changed](RunbookStep::has_changed_since).
-#[doc(hidden)]
 pub const CHANGED_STEP: &str = "This step may have changed since you checked it, so make sure that \
     what you did still meets it.";
 

@@ -8,7 +8,6 @@ mod entry;
 mod library;
 mod markdown;
 mod marks;
-#[doc(hidden)]
 pub mod practice;
 mod resume;
 mod secrets;
@@ -30,7 +29,6 @@ pub const NOTICE: &str = "This runbook was tested on HSM Dojo's simulator, not o
     or any other vendor. Never write a password on this runbook.";
 
 /// Introduces [`Runbook::iam_policy`].
-#[doc(hidden)]
 pub const IAM_POLICY_NOTICE: &str = "This IAM policy wasn't tested on AWS. It has the actions in the \
     AWS CloudHSM User Guide's power user policy, plus two that attach a security group to the \
     instance. It allows them on every resource, so keep only cloudhsm:DescribeClusters when you \
@@ -124,7 +122,6 @@ impl Runbook {
     }
 
     /// Returns the runbook for `course`, which has no steps if the course doesn't have one.
-    #[doc(hidden)]
     pub fn of_course(course: &Course, _lessons: &[Lesson]) -> Self {
         Self::find(course.id).unwrap_or_else(|| Self {
             id: course.id.to_owned(),
@@ -178,7 +175,6 @@ impl Runbook {
     }
 
     /// Suggests practicing the runbook before following it on a real cluster.
-    #[doc(hidden)]
     pub fn practice_advice(&self) -> &'static str {
         if has_surprises(&self.id) {
             "The day before, practice this runbook in HSM Dojo's lab: once as it is, and once with \

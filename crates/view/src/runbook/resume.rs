@@ -3,11 +3,9 @@
 use super::{Entry, Runbook, RunbookStep, library};
 
 /// The title of the section that restores a reader's values.
-#[doc(hidden)]
 pub const RESUME_TITLE: &str = "Resume in a new shell";
 
 /// Introduces [`Runbook::resume_block`].
-#[doc(hidden)]
 pub const RESUME_INTRODUCTION: &str = "After a break or a dropped connection, check that this block \
     has every value that you've set so far. The others can stay as placeholders. Then run this block \
     in each new terminal. If you need the client instance, connect as in step 1, and run the block \
@@ -15,7 +13,6 @@ pub const RESUME_INTRODUCTION: &str = "After a break or a dropped connection, ch
 
 impl Runbook {
     /// Returns the entry that sets every shell variable in the runbook.
-    #[doc(hidden)]
     pub fn resume_block(&self) -> Entry {
         let mut variables = self.variables();
         variables.retain(|variable| variable.default_value().is_none());
@@ -24,7 +21,6 @@ impl Runbook {
 
     /// Returns the earlier steps to repeat in a new shell before `step`, because it needs the tool
     /// or login that they start.
-    #[doc(hidden)]
     pub fn steps_to_repeat(&self, step: &RunbookStep) -> Vec<&RunbookStep> {
         let is_needed = |earlier: &&RunbookStep| {
             let last = library::lasts_through(&earlier.id);
@@ -35,7 +31,6 @@ impl Runbook {
     }
 
     /// Says where to continue after the [resume block](Self::resume_block), one sentence per case.
-    #[doc(hidden)]
     pub fn resume_instructions(&self) -> Vec<String> {
         let repeats: Vec<(usize, Vec<usize>)> = self
             .steps()

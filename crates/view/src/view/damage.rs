@@ -11,7 +11,6 @@ use dojo_world::{
 
 /// The damage that a learner has done, and how to take it back.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct DamageReport {
     /// The most serious consequence, with no final period.
     pub heading: &'static str,

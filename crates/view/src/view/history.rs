@@ -39,7 +39,6 @@ impl History {
     }
 
     /// Returns to editing a new line.
-    #[doc(hidden)]
     pub fn stop_browsing(&mut self) {
         self.offset = 0;
         self.draft.clear();
@@ -76,7 +75,6 @@ impl History {
 }
 
 /// A command that goes into the history once its last line has been entered.
-#[doc(hidden)]
 pub struct PendingEntry(String);
 
 impl PendingEntry {

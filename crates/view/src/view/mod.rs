@@ -23,7 +23,6 @@ mod hsm_card;
 mod keys;
 mod lesson;
 mod listing;
-#[doc(hidden)]
 pub mod paste;
 mod pulse;
 pub mod quiz;
@@ -32,7 +31,6 @@ mod roles;
 mod scenario;
 mod screen;
 mod settings;
-#[doc(hidden)]
 pub mod simulator_lines;
 mod spoken;
 mod summary;
@@ -72,6 +70,3 @@ pub use summary::{Summary, mistakes, summary};
 pub use trust_chain::{LinkState, TrustLink, trust_chain};
 pub use users::{UserCell, UserRow, users};
 pub use why::{Explainer, WHY_IS_A_HINT, no_explanation, why};
-
-#[doc(hidden)]
-pub use crate::deprecated::view::*;

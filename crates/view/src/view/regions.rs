@@ -29,7 +29,6 @@ const CLIENTS: [(Component, &str); 3] = [
 
 /// A Region in the diagram.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RegionCard {
     /// The Region's name, such as `us-west-2`.
     pub name: String,
@@ -41,7 +40,6 @@ pub struct RegionCard {
 
 /// A cluster, its contents, and its relationship with the client instance.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ClusterSummary {
     /// The cluster's Availability Zones and HSMs.
     pub card: ClusterCard,
@@ -62,7 +60,6 @@ pub struct ClusterSummary {
 
 /// The differences between a cluster's HSMs and the ones that its clients list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ClientGaps {
     /// The IP address of each HSM that a client doesn't list, with a label that names the client.
     pub unlisted: Vec<(String, String)>,

@@ -199,7 +199,6 @@ impl Screen {
 
     /// Adds a message from the simulator on a line of its own, marked so that it can't be mistaken
     /// for a program's output.
-    #[doc(hidden)]
     pub fn add_notice(&mut self, message: &str) {
         let block = self.current_block();
         let command = block.lines.first().into_iter().flat_map(|line| &line.0);

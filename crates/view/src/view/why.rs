@@ -14,11 +14,9 @@ pub fn why(lab: &Lab) -> Option<Diagnosis> {
 }
 
 /// Tells a learner who typed `:why` what it cost them.
-#[doc(hidden)]
 pub const WHY_IS_A_HINT: &str = "In this exercise, asking why counts as a hint.";
 
 /// Returns the message for a learner who typed `:why` when [`why`] has no explanation.
-#[doc(hidden)]
 pub fn no_explanation(lab: &Lab) -> &'static str {
     if lab.is_exam() {
         "Errors aren't explained during an exam."

@@ -114,7 +114,6 @@ pub struct Need {
 /// What a [`Need`] protects. A replacement with the same name is as good as the original.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum NeededItem {
     /// At least this many HSMs.
     Hsms(usize),
@@ -127,7 +126,6 @@ pub enum NeededItem {
     /// A user whom no remaining goal needs. Deleting them is cleanup, but locking them out isn't.
     PracticeUser(String),
     /// A Client SDK 5 client that can connect.
-    #[doc(hidden)]
     Client {
         /// The client's name, as in `client-works`, or `None` if any client will do.
         name: Option<String>,
@@ -135,7 +133,6 @@ pub enum NeededItem {
         uses_keys: bool,
     },
     /// A private or secret key that a crypto user can use.
-    #[doc(hidden)]
     UsableKey {
         label: String,
         user: String,
@@ -160,7 +157,6 @@ impl Need {
     }
 
     /// Requires `item` in `cluster` because it worked earlier, even if it's already gone.
-    #[doc(hidden)]
     pub fn proven(world: &World, cluster: &Cluster, item: NeededItem) -> Self {
         Self {
             cluster: cluster.id().to_owned(),

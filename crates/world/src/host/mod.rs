@@ -24,11 +24,8 @@ mod unsupported;
 mod world;
 
 pub use change::{NodeChange, Unchanged};
-#[doc(hidden)]
 pub use client::daemon::state as daemon_state;
-#[doc(hidden)]
 pub use client::install::set_up_openssl_module;
-#[doc(hidden)]
 pub use client::{ClientConfig, ClientEntry};
 pub use client::{
     ClientFiles, ClientPaths, StandaloneDaemon,
@@ -38,7 +35,6 @@ pub use dojo_machine::{Flavour, LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRE
 pub use preset::Preset;
 pub use session::Session;
 pub use software::Software;
-#[doc(hidden)]
 pub use tools::passwords::{option_values, password_arguments};
 pub use tools::{
     CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, TOOL_CODE, Tool, configure_help::configure_tables,

@@ -16,7 +16,6 @@ use dojo_cluster::{
 use dojo_lesson::Stage;
 use dojo_machine::{ProgramCode, key_module::KeyModule};
 
-#[doc(hidden)]
 pub use self::lookup::register_first_stages;
 pub use self::lookup::{
     if_loaded, loaded_groups, register, register_comparison, register_review, register_staging,
@@ -53,7 +52,6 @@ pub fn review_status(check: ReviewCheck, world: &World, cluster: &Cluster) -> Op
 }
 
 /// Tests each configured client. Like [`review_status`], this needs the review's code.
-#[doc(hidden)]
 pub fn probe(world: &World, cluster: &Cluster) -> Vec<Report> {
     lookup::review().map_or_else(Vec::new, |code| (code.probe)(world, cluster))
 }
@@ -108,7 +106,6 @@ const STAGING_CODE: StagingCode = StagingCode {
 };
 
 /// Like [`complete_stage`], but only for a stage before activation, which takes far less code.
-#[doc(hidden)]
 pub fn complete_first_stage(world: &mut World, stage: Stage) -> Option<()> {
     (lookup::first_stages()?.complete_stage)(world, stage)
 }
@@ -120,7 +117,6 @@ pub fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
 }
 
 /// Creates a KMS key in a connected key store for a lesson. Fails like [`complete_stage`].
-#[doc(hidden)]
 pub fn create_kms_key(world: &mut World, store: &str, key: &Key) -> Option<()> {
     (lookup::staging()?.create_kms_key)(world, store, key)
 }

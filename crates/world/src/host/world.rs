@@ -156,13 +156,11 @@ impl World {
     }
 
     /// Returns `true` if `text` is the password of any user on any of the current cluster's HSMs.
-    #[doc(hidden)]
     pub fn is_user_password(&self, text: &str) -> bool {
         self.is_user_secret(&Secret::new(&self.salt, text))
     }
 
     /// Like [`Self::is_user_password`], for a password that's already hashed.
-    #[doc(hidden)]
     pub fn is_user_secret(&self, secret: &Secret) -> bool {
         self.cluster
             .current()
@@ -196,7 +194,6 @@ impl World {
 
     /// Returns the contents of the file `name` in the learner's home directory on the client
     /// instance.
-    #[doc(hidden)]
     pub fn home_file(&self, name: &str) -> Option<&[u8]> {
         let Machine {
             files, home, user, ..

@@ -27,7 +27,6 @@ pub struct Report {
 
 /// The first thing that stopped a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Problem {
     /// The client rejected its configuration file.
     InvalidConfig,

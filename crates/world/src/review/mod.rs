@@ -19,10 +19,8 @@ mod users;
 use dojo_base::text::pluralize;
 use dojo_cluster::cloud::{Cluster, ClusterState};
 pub use dojo_lesson::{ReviewCheck, ReviewStatus};
-#[doc(hidden)]
 pub use problems::new_findings;
 use strum::VariantArray;
-#[doc(hidden)]
 pub use users::KNOWN_PASSWORDS;
 
 use crate::host::World;

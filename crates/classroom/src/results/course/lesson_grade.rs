@@ -11,7 +11,6 @@ use crate::results::{
 
 /// How a learner did in a lesson, across its hosts and its guided, unaided, and exam attempts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LessonGrade {
     /// The best achievement that replay confirmed.
     pub achievement: Option<Achievement>,
@@ -106,7 +105,6 @@ impl LessonGrade {
 
     /// Iterates over the warnings that [`CourseRow::warnings`](super::CourseRow::warnings) doesn't
     /// already cover.
-    #[doc(hidden)]
     pub fn own_warnings(&self) -> impl Iterator<Item = WarningKind> {
         let warnings = self.warnings.iter().copied();
         warnings.filter(|kind| *kind != WarningKind::OtherVersion)

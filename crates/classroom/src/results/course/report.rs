@@ -13,7 +13,6 @@ use crate::results::{CheckedResult, Grade, WarningKind};
 
 /// A class's grades for one course.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct CourseReport {
     /// The course that was graded.
     pub course: &'static Course,
@@ -27,7 +26,6 @@ pub struct CourseReport {
 
 /// One learner's grades for a course.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CourseRow {
     /// The name that the learner entered. It isn't verified.
     pub name: String,
@@ -45,7 +43,6 @@ pub struct CourseRow {
 
 /// A question that learners got wrong on their first try. Answers can't be verified.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MissedQuestion {
     /// The title of the lesson that asks the question.
     pub lesson: &'static str,
@@ -86,7 +83,6 @@ impl CourseRow {
     }
 
     /// Iterates over the warnings that are about the learner's files instead of one lesson.
-    #[doc(hidden)]
     pub fn warnings(&self) -> impl Iterator<Item = WarningKind> {
         let mut in_lessons = self.lessons.iter().flat_map(|lesson| &lesson.warnings);
         let other_version = in_lessons.find(|kind| **kind == WarningKind::OtherVersion);

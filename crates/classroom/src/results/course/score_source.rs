@@ -2,7 +2,6 @@
 
 /// The kind of work that decides a lesson's score.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ScoreSource {
     /// The learner's best practice result.
     Practice,

@@ -13,8 +13,6 @@ pub use self::{
     import::SubnetList,
     vpcs::{Network, Placement, Subnet, Vpc},
 };
-#[doc(hidden)]
-pub use crate::deprecated::service_network::*;
 
 /// The AWS account ID, as it appears in ARNs.
 pub const ACCOUNT: &str = "111122223333";

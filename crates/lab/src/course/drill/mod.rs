@@ -24,7 +24,6 @@ use dojo_lesson::{Inline, Lesson, loader::library::LessonKind};
 
 pub use id::{DrillId, Level};
 pub(super) use id::{RANDOM_NUMBERS, parse_number, short_number};
-#[doc(hidden)]
 pub use prng::Prng;
 
 /// The template ID for easy, medium, and hard drills. It's also the prefix of every drill ID.

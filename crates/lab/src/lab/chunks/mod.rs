@@ -43,9 +43,6 @@ pub use writer::ChunkWriter;
 
 use super::LoadError;
 
-#[doc(hidden)]
-pub use crate::deprecated::lab_chunks::*;
-
 /// How many bytes of a chunk's SHA-256 digest make up its [`ChunkKey`].
 const KEY_BYTES: usize = 16;
 

@@ -23,7 +23,6 @@ pub struct Manifest {
 /// What a built-in lesson is for, which determines where it's offered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum LessonKind {
     /// A lesson in a course.
     Course,

@@ -11,7 +11,6 @@ use crate::{
     system::machine::MachineId,
 };
 
-#[doc(hidden)]
 impl Session {
     /// Returns the process ID of the shell that's prompting, if it reads a paste as a whole. Bash
     /// does that from version 5.1.

@@ -24,25 +24,21 @@ pub(super) struct Pause {
 impl Session {
     /// Sets whether the session pauses between commands. While it does, follow each input with calls
     /// to [`Self::resume`] until [`Self::is_paused`] returns `false`.
-    #[doc(hidden)]
     pub fn pause_between_commands(&mut self, pauses: bool) {
         self.pauses = pauses;
     }
 
     /// Returns `true` if one command has finished and the next is waiting for [`Self::resume`].
-    #[doc(hidden)]
     pub fn is_paused(&self) -> bool {
         self.pause.is_some()
     }
 
     /// Returns `true` if a Bash loop is running.
-    #[doc(hidden)]
     pub fn is_in_loop(&self) -> bool {
         self.processes.shells().any(Shell::has_running_loop)
     }
 
     /// Continues until the next pause or the end of the input. Does nothing unless paused.
-    #[doc(hidden)]
     pub fn resume(&mut self, world: &mut dyn World, console: &mut Console) {
         if let Some(pause) = self.pause.take() {
             self.perform(pause.process, pause.action, world, console);

@@ -79,13 +79,11 @@ impl Session {
     }
 
     /// Returns the index in `record` of the command that would get the terminal's next input.
-    #[doc(hidden)]
     pub fn waiting_command(&self, record: &Record, world: &dyn World) -> usize {
         self.reader(world).map_or(ROOT, |id| record.command_of(id))
     }
 
     /// Makes the Bash that's at its prompt run whatever it reads as the script `name`.
-    #[doc(hidden)]
     pub fn feed_script(&mut self, name: &str, arguments: &[String]) {
         let id = self.processes.foreground().map(|process| process.id);
         if let Some(shell) = id.and_then(|id| self.processes.bash_mut(id)) {
@@ -95,7 +93,6 @@ impl Session {
 
     /// Queues the start of a multiline command, so that Bash doesn't reparse it after every line.
     /// Returns `false` if Bash isn't at its prompt.
-    #[doc(hidden)]
     pub fn type_ahead(&mut self, lines: &str) -> bool {
         let id = self.processes.foreground().map(|process| process.id);
         id.and_then(|id| self.processes.bash_mut(id))

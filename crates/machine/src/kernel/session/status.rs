@@ -168,13 +168,6 @@ impl Session {
         self.foreground_program()?.interactive().input_kind()
     }
 
-    /// Returns the name of the [input kind](Self::input_kind), such as `host-key`, or an empty
-    /// string if there's none.
-    #[deprecated(note = "use `input_kind`")]
-    pub fn prompt_kind(&self) -> &'static str {
-        self.input_kind().map_or("", Into::into)
-    }
-
     /// Returns the shell's working directory, or `None` if the foreground program isn't a shell.
     pub fn directory(&self, world: &dyn World) -> Option<String> {
         let shell = self.foreground_program()?.as_shell()?;

@@ -22,7 +22,6 @@ const TOOLS: [(&str, &str); 6] = [
 
 /// One command in the reference.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Command {
     /// A stable name, such as `cli-user-create`.
     pub id: String,

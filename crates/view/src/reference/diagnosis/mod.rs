@@ -23,7 +23,6 @@ use super::{Cause, ErrorEntry, errors::Finding};
 
 /// Why a command failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Diagnosis {
     /// The error that the command reported.
     pub entry: &'static ErrorEntry,

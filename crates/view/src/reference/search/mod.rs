@@ -22,7 +22,6 @@ mod words;
 
 use std::ptr;
 
-#[doc(hidden)]
 pub use self::excerpt::matching_sentences;
 use self::{index::INDEX, phrasing::Phrasing, query::Query};
 use super::{Article, Body, ErrorEntry, articles};

@@ -49,7 +49,6 @@ impl Outcome {
 
 /// What to tell the learner at the end of a surprise.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Debrief<'a> {
     /// The verdict.
     pub outcome: Outcome,

@@ -15,7 +15,6 @@ pub(super) const REVISION: Option<u32> = Some(4);
 
 /// A result that the lab doesn't have.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Missing<'a> {
     /// The step that should have produced it.
     pub step: &'a RunbookStep,

@@ -176,7 +176,6 @@ fn code(entry: &Entry, runbook: &Runbook, values: &Values, lab: &Lab) -> Option<
 
 /// One person's part in a step.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Turn {
     /// The key owner, in a step that each one does.
     pub owner: Option<String>,
@@ -188,7 +187,6 @@ pub struct Turn {
 
 /// An [`Entry`] as the practice lab shows it.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Prompt {
     /// The entry, with sample passwords instead of placeholders.
     pub entry: Entry,

@@ -18,7 +18,6 @@ pub(super) fn certificates(file: &[u8]) -> Vec<Vec<u8>> {
 }
 
 /// Returns `true` if a PEM file has the certificate with this SHA-256 `fingerprint`.
-#[doc(hidden)]
 pub fn has_certificate(file: &[u8], fingerprint: &str) -> bool {
     certificates(file)
         .iter()
@@ -35,7 +34,6 @@ fn ca_keys(cluster: &Cluster) -> Vec<Fingerprint> {
 
 /// Returns `true` if `machine` might have the private key with this `fingerprint`, in any form.
 /// `None` stands for any key in the cluster's CA chain.
-#[doc(hidden)]
 pub fn has_private_key(machine: &Machine, cluster: &Cluster, fingerprint: Option<&str>) -> bool {
     let ca_keys = ca_keys(cluster);
     let stored = machine.files.private_keys();

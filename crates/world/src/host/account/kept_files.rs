@@ -7,7 +7,6 @@ use crate::host::{MachineId, World, registry};
 
 /// Saves the certificates that prove the first HSM's identity in the home directory on the client
 /// instance. Returns `None` if the cluster has never had an HSM.
-#[doc(hidden)]
 pub fn save_identity_certificates(world: &mut World) -> Option<()> {
     let identity = registry::identity_of(world.account()?.selected_record()?)?;
     for (name, pem) in [
@@ -23,7 +22,6 @@ pub fn save_identity_certificates(world: &mut World) -> Option<()> {
 }
 
 /// Saves the sample CA's certificate and encrypted key in the home directory on the local computer.
-#[doc(hidden)]
 pub fn save_offline_ca(world: &mut World) -> Option<()> {
     let certificate = registry::identity_pem("customer")?;
     let key = registry::identity_pem("encrypted customer key")?;

@@ -19,7 +19,6 @@ use dojo_cluster::{
 use dojo_lesson::ClusterOrigin;
 
 pub use self::facts::is_signed;
-#[doc(hidden)]
 pub use self::staging::create_key_store;
 pub(crate) use self::staging::{complete_first_stage, create_kms_key};
 pub use self::{
@@ -82,7 +81,6 @@ impl World {
     }
 
     /// Returns the account as an `aws` command would find it now.
-    #[doc(hidden)]
     pub fn effective_account(&self) -> Cow<'_, Account> {
         let mut account = self
             .account()
@@ -99,7 +97,6 @@ impl World {
     }
 
     /// Returns the cluster whose ID is `id`, as long as it has HSMs.
-    #[doc(hidden)]
     pub fn cluster_with_hsms(&self, id: &str) -> Option<&Cluster> {
         self.cluster
             .all()
@@ -114,7 +111,6 @@ impl World {
     }
 
     /// Returns the AWS record for `cluster`, or `None` if there's no account yet.
-    #[doc(hidden)]
     pub fn record_of(&self, cluster: &Cluster) -> Option<&ClusterRecord> {
         self.account()?.record_of(cluster)
     }

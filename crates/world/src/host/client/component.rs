@@ -13,7 +13,6 @@ use crate::host::World;
 
 /// A client that has its own configuration file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Component {
     /// CloudHSM CLI.
     Cli,

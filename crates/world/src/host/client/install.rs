@@ -215,7 +215,6 @@ fn set_up_pkcs11(machine: &mut Machine, at: LabTime) {
 
 /// Installs the OpenSSL provider or engine on an Amazon Linux 2023 instance, and gives it the current
 /// cluster's HSMs. Does nothing for any other `module` or machine.
-#[doc(hidden)]
 pub fn set_up_openssl_module(world: &mut World, module: Component) {
     let (package, files) = match module {
         _ if !openssl::is_simulated_on(&world.instance) => return,

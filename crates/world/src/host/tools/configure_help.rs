@@ -86,7 +86,6 @@ pub(super) const PROVIDER_HELP: &str = concat!(
 );
 
 /// Returns each tool's command table, with the names of the options that aren't simulated.
-#[doc(hidden)]
 pub fn configure_tables() -> [(&'static CommandSpec, &'static [&'static str]); 2] {
     [&configure_cli::COMPONENT, &configure_pkcs11::COMPONENT]
         .map(|component| (component.table, component.not_simulated))
