@@ -37,19 +37,22 @@
 //! The API used in this example is stable across versions. See `ARCHITECTURE.md` for a guide to the
 //! rest of the code.
 
-pub use dojo_base::{arguments, bytes, clock, console, crypto, event, program, saved, text};
-pub use dojo_classroom::{authoring, exchange_file, platform, results};
-pub use dojo_cluster::{
-    assets, aws_cli, client, cloud, cloudhsm_cli, cmu, hsm, hsm_text, inferred, kmu, secret,
-    service,
-};
-pub use dojo_lab::{course, lab};
-pub use dojo_machine::files;
-pub use dojo_rehearsal as rehearsal;
-pub use dojo_view::{runbook, view};
-pub use dojo_world::{host, review};
+/// Simulated time.
+pub mod clock {
+    pub use dojo_base::clock::LabTime;
+}
 
-#[cfg(not(target_arch = "wasm32"))]
-pub use dojo_cli as tty;
+/// The environments that a lab can start with.
+pub mod host {
+    pub use dojo_machine::Flavour;
+    pub use dojo_world::host::Preset;
+}
+
+/// A running simulation, its inputs, and its effects.
+pub mod lab {
+    pub use dojo_base::console::Effect;
+    pub use dojo_lab::lab::{FIRST_TERMINAL, Input, Lab, Start};
+}
+
 #[cfg(target_arch = "wasm32")]
 pub mod web;

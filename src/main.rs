@@ -16,7 +16,7 @@ fn main() -> std::process::ExitCode {
         print_panic(info);
         std::process::abort();
     }));
-    hsm_dojo::tty::run()
+    dojo_cli::run()
 }
 
 #[cfg(target_arch = "wasm32")]
@@ -34,10 +34,8 @@ fn main() {
 /// The first call to each `wasm_split` function downloads that function's chunk.
 #[cfg(in_parts)]
 mod chunks {
-    use hsm_dojo::{
-        host::Flavour,
-        web::deferred::{self, Chunk},
-    };
+    use dojo_machine::Flavour;
+    use hsm_dojo::web::deferred::{self, Chunk};
     use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
     pub fn fetch(chunk: Chunk, on_done: Box<dyn FnOnce()>) {

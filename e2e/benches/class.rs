@@ -10,13 +10,15 @@
 
 use std::{fs, rc::Rc};
 
-use dojo_e2e::page::Page;
-use hsm_dojo::{
-    assets::Certificates,
+use dojo_classroom::{
     authoring::script::{self, ScriptDriver},
+    results::{CourseResult, DatedAttempt, ResultFile, VERSION},
+};
+use dojo_cluster::assets::Certificates;
+use dojo_e2e::page::Page;
+use dojo_lab::{
     course::{self, Achievement, Course, Exercise},
     lab::{Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId},
-    results::{CourseResult, DatedAttempt, ResultFile, VERSION},
 };
 
 const DRILL: &str = "drill-hard-4711";

@@ -20,11 +20,10 @@ use std::{
     time::Instant,
 };
 
+use dojo_cluster::hsm::{Class, Key};
+use dojo_machine::Flavour;
 use dojo_test_support::executable;
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    hsm::{Class, Key},
-};
+use dojo_world::host::Preset;
 use nix::sys::resource::{UsageWho, getrusage};
 use serde_json::json;
 

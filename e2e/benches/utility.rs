@@ -11,14 +11,12 @@
 use std::{hint::black_box, time::Instant};
 
 use criterion::{BatchSize, Criterion, Throughput, criterion_group, criterion_main};
-use hsm_dojo::{
-    clock::LabTime,
-    host::{ClientPaths, Flavour, Preset, World},
-    hsm::Client,
-    lab::{ChunkWriter, Driver, Effect, FIRST_TERMINAL, Input, Lab, Start},
-    program::FileFailure,
-    view,
-};
+use dojo_base::{clock::LabTime, console::Effect, program::FileFailure};
+use dojo_cluster::hsm::Client;
+use dojo_lab::lab::{ChunkWriter, Driver, FIRST_TERMINAL, Input, Lab, Start};
+use dojo_machine::Flavour;
+use dojo_view::view;
+use dojo_world::host::{ClientPaths, Preset, World};
 
 /// Creates a lab from `preset`, starts CMU without a shell, and tries to log in as `admin`.
 fn start_cmu(preset: Preset) -> Lab {

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use dojo_cluster::assets::Certificates;
+use dojo_view::view::{self, SETTINGS, Settings, WIDTHS};
 use yew::prelude::*;
 
 use super::{
@@ -16,14 +17,9 @@ use super::{
     network,
     pages::{CoursePage, Home, Practice, Workspace, not_found},
     save_bar::SaveBar,
-    settings,
-    settings::{SettingsDialog, settings_dialog},
+    settings::{self, SettingsDialog, settings_dialog},
     storage,
     ui::{Button, Feedback},
-};
-use crate::{
-    view,
-    view::{SETTINGS, Settings, WIDTHS},
 };
 
 /// Data that's fetched after startup and passed in to [`App`].

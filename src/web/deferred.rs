@@ -9,9 +9,20 @@
 
 use std::{cell::Cell, rc::Rc};
 
+use dojo_base::console::EditRequest;
 use dojo_cluster::assets::Certificates;
-use dojo_machine::{LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
-use dojo_view::reference::{self, Match};
+use dojo_lab::{
+    course::Exercise,
+    lab::{CustomLesson, Lab},
+};
+use dojo_lesson::{Inline, Lesson};
+use dojo_machine::{Flavour, LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
+use dojo_view::{
+    reference::{self, Match},
+    runbook::practice,
+    view::{Pulses, Term},
+};
+use dojo_world::host::{CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, TOOL_CODE, registry};
 use yew::prelude::*;
 
 use super::{
@@ -21,13 +32,6 @@ use super::{
     state::{self, LabHandle, panel::PanelTab},
     storage::{self, BrowserStorage, OpenedLab, OpenedRecord},
     teaching, terminal,
-};
-use crate::{
-    course::{Exercise, Inline, Lesson},
-    host::{CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, Flavour, TOOL_CODE, registry},
-    lab::{CustomLesson, EditRequest, Lab},
-    runbook::practice,
-    view::{Pulses, Term},
 };
 
 /// A separately downloaded part of the web app. Chunks load in the order of these variants.

@@ -2,6 +2,9 @@
 
 use std::sync::OnceLock;
 
+use dojo_lab::lab::{needs_cluster_setup, needs_only_first_stages};
+use dojo_lesson::Lesson;
+use dojo_machine::Flavour;
 use gloo::{events::EventListener, timers::callback::Timeout};
 use yew::prelude::*;
 
@@ -11,11 +14,6 @@ use super::{
     deferred::{self, Chunk, Download},
     storage,
     ui::Button,
-};
-use crate::{
-    course::Lesson,
-    host::Flavour,
-    lab::{needs_cluster_setup, needs_only_first_stages},
 };
 
 /// How long to postpone a chunk's download while the first screen is still loading.

@@ -1,11 +1,9 @@
 //! Unaided lessons, questions, and how courses report Watched, Completed, and Unaided.
 
-use hsm_dojo::{
-    authoring::script::START_CMU,
-    course::{Achievement, Course},
-    saved,
-    web::storage,
-};
+use dojo_base::saved;
+use dojo_classroom::authoring::script::START_CMU;
+use dojo_lab::course::{Achievement, Course};
+use hsm_dojo::web::storage;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{

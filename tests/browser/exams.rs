@@ -1,9 +1,7 @@
 //! Tests for taking and submitting an exam, and for the attempts recorded in a result file.
 
-use hsm_dojo::{
-    lab::RecordedInput,
-    web::{browser, settings::import_text},
-};
+use dojo_lab::lab::RecordedInput;
+use hsm_dojo::web::{browser, settings::import_text};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{
@@ -37,7 +35,7 @@ async fn attempts_survive_starting_over_and_importing_older_files() {
     let (result, _) = download_result(&page, ID, "Ann").await;
 
     // Summarize each attempt as `(hints, commands, starts_with_gap)`. A gap marks missing inputs.
-    let summarize = |entry: &hsm_dojo::results::AttemptEntry| {
+    let summarize = |entry: &dojo_classroom::results::AttemptEntry| {
         (
             entry.claim.hints,
             entry.claim.commands,

@@ -1,9 +1,7 @@
 //! The cluster panel's Files tab, including the editor that `vi` and `nano` open.
 
-use hsm_dojo::{
-    assets::{self, Certificates},
-    web::browser,
-};
+use dojo_cluster::assets::{self, Certificates};
+use hsm_dojo::web::browser;
 use js_sys::{Array, Function};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -2,20 +2,22 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
-    assets::Certificates,
+use dojo_base::saved;
+use dojo_classroom::{
     authoring::script::{self, ScriptDriver},
+    results::{DatedAttempt, VERSION},
+};
+use dojo_cluster::assets::Certificates;
+use dojo_lab::{
     course::{self, Exercise},
     lab::{ChunkWriter, Driver, FIRST_TERMINAL, Input, Lab, TerminalId},
-    results::{DatedAttempt, VERSION},
-    saved,
-    view::Screen,
-    web::{
-        addresses::{LabAddress, SANDBOX},
-        browser,
-        state::ScreenHistory,
-        storage::{self, BrowserStorage},
-    },
+};
+use dojo_view::view::Screen;
+use hsm_dojo::web::{
+    addresses::{LabAddress, SANDBOX},
+    browser,
+    state::ScreenHistory,
+    storage::{self, BrowserStorage},
 };
 use js_sys::Uint8Array;
 use wasm_bindgen_test::wasm_bindgen_test;

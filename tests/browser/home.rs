@@ -1,9 +1,7 @@
 //! The Learn and Practice sections: the home page, course pages, scenarios, and drill numbers.
 
-use hsm_dojo::{
-    course::{COURSES, catalog, drill},
-    web::storage,
-};
+use dojo_lab::course::{COURSES, catalog, drill};
+use hsm_dojo::web::storage;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::Element;

@@ -3,12 +3,12 @@
 //!
 //! The worker is a mock, so each test decides when and how it responds.
 
-use hsm_dojo::{
+use dojo_base::{
     crypto::{Job, JobOutput},
-    lab::Input,
     saved,
-    web::state::Action,
 };
+use dojo_lab::lab::Input;
+use hsm_dojo::web::state::Action;
 use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
+use dojo_lab::{
     course::Exercise,
     lab::{FIRST_TERMINAL, Input, Lab, Start},
-    web::addresses::HOME,
 };
+use hsm_dojo::web::addresses::HOME;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{

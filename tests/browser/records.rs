@@ -1,13 +1,11 @@
 //! Tests what the app keeps in local storage, and how it recovers when an entry is damaged or
 //! storage is full or blocked.
 
-use hsm_dojo::{
-    host,
-    lab::{ChunkWriter, FIRST_TERMINAL, Input, Lab, SavedLab},
-    web::{
-        addresses::{Route, SANDBOX},
-        storage::{self, BrowserStorage},
-    },
+use dojo_lab::lab::{ChunkWriter, FIRST_TERMINAL, Input, Lab, SavedLab};
+use dojo_world::host;
+use hsm_dojo::web::{
+    addresses::{Route, SANDBOX},
+    storage::{self, BrowserStorage},
 };
 use js_sys::{Function, Reflect};
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -297,7 +295,7 @@ fn undo_record_size_is_limited() {
             lab.world().clock,
             FIRST_TERMINAL,
             Input::PutFile {
-                machine: host::MachineId::Instance,
+                machine: dojo_machine::MachineId::Instance,
                 path,
                 text,
             },

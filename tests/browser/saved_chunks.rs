@@ -1,16 +1,15 @@
 //! Tests for saving a lab as separately stored parts (chunks). They check how much each save reads
 //! and writes, and that the chunks reassemble into the same lab.
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    hsm::CHUNK_EVENTS,
-    lab::{ChunkWriter, FIRST_TERMINAL, Input, Lab},
-    view::Screen,
-    web::{
-        addresses::{LabAddress, Route, SANDBOX},
-        state::ScreenHistory,
-        storage::{self, BrowserStorage},
-    },
+use dojo_cluster::hsm::CHUNK_EVENTS;
+use dojo_lab::lab::{ChunkWriter, FIRST_TERMINAL, Input, Lab};
+use dojo_machine::Flavour;
+use dojo_view::view::Screen;
+use dojo_world::host::Preset;
+use hsm_dojo::web::{
+    addresses::{LabAddress, Route, SANDBOX},
+    state::ScreenHistory,
+    storage::{self, BrowserStorage},
 };
 use js_sys::{Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};

@@ -3,14 +3,12 @@
 
 use std::rc::{Rc, Weak};
 
-use hsm_dojo::{
-    lab::{FIRST_TERMINAL, Lab},
-    view::{Block, Screen},
-    web::{
-        addresses::Route,
-        deferred,
-        state::{Action, Model, ScreenHistory, TimedAction},
-    },
+use dojo_lab::lab::{FIRST_TERMINAL, Lab};
+use dojo_view::view::{Block, Screen};
+use hsm_dojo::web::{
+    addresses::Route,
+    deferred,
+    state::{Action, Model, ScreenHistory, TimedAction},
 };
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::Reducible;

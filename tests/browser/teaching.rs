@@ -1,12 +1,12 @@
 //! The instructor pages: class results, drill answers, and lesson authoring.
 
-use hsm_dojo::{
-    assets::Certificates,
+use dojo_classroom::{
     authoring::{CLI_TEMPLATE, TEMPLATE},
-    course::{Achievement, Course, Entry, catalog},
     results::CourseResult,
-    web::{browser, storage},
 };
+use dojo_cluster::assets::Certificates;
+use dojo_lab::course::{Achievement, Course, Entry, catalog};
+use hsm_dojo::web::{browser, storage};
 use js_sys::{Object, Reflect};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;

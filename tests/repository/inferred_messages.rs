@@ -1,7 +1,7 @@
 //! Checks that inferred messages, which no public source confirms, are defined only in
 //! `inferred.rs` and are documented in the reference.
 
-use hsm_dojo::inferred;
+use dojo_cluster::inferred;
 
 use super::helpers::{files_under, read, root};
 

@@ -2,8 +2,8 @@
 
 use std::{env, fmt::Write, fs};
 
+use dojo_lab::course::Exercise;
 use dojo_lesson::loader::library::{LessonKind, Library, Listing};
-use hsm_dojo::course::Exercise;
 
 use super::helpers::{read, root};
 

@@ -3,7 +3,7 @@
 
 use dojo_base::saved::{self, Error, Value};
 
-pub use dojo_base::{
+use dojo_base::{
     saved::PROGRAM,
     text_file::{BYTES_MAX, decode_text},
 };

@@ -39,12 +39,13 @@ use std::{
 };
 
 use dojo_classroom::results;
+use dojo_machine::Flavour;
 use dojo_store::{
     handle::WorldHandle,
     installation::Installation,
     settings::{Settings, WorldOptions},
 };
-use dojo_world::host::{Flavour, Tool};
+use dojo_world::host::Tool;
 
 use crate::{
     args::{

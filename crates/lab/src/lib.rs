@@ -7,4 +7,4 @@
 pub mod course;
 pub mod lab;
 
-pub use dojo_world::{host, review};
+use dojo_world::{host, review};

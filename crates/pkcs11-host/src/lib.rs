@@ -28,10 +28,9 @@ use std::{
 
 pub use backend::Backend;
 use dojo_base::crypto::{Job, JobOutput};
+use dojo_cluster::client::log::Level;
 use dojo_pkcs11::{
-    Access, Code, Context, Error, Host, Library, Result, Token,
-    config::Logging,
-    log::{Entry, Level},
+    Access, Code, Context, Error, Host, Library, Result, Token, config::Logging, log::Entry,
 };
 use dojo_store::notice;
 use log_file::LogFile;

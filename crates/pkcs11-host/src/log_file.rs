@@ -11,10 +11,8 @@ use std::{
 };
 
 use dojo_base::clock::LabTime;
-use dojo_pkcs11::{
-    config::Logging,
-    log::{Entry, Level},
-};
+use dojo_cluster::client::log::Level;
+use dojo_pkcs11::{config::Logging, log::Entry};
 use dojo_store::paths::{absolute, directory_of};
 
 /// The real library's directory for logs.

@@ -2,11 +2,14 @@
 
 use dojo_base::saved::{self, Value};
 use dojo_cluster::{
-    client::{ClientOptions, Server, log::suffix_format},
+    client::{
+        ClientOptions, Server,
+        log::{Level, suffix_format},
+    },
     cloudhsm_cli::{ADDRESS_PLACEHOLDER, ClusterConfig as SharedConfig, Config as ConfigFile},
 };
 
-use crate::{Code, Result, log::Level};
+use crate::{Code, Result};
 
 /// Where the library looks for its configuration unless [`PATH_VARIABLE`] is set.
 pub const PATH: &str = "/opt/cloudhsm/etc/cloudhsm-pkcs11.cfg";

@@ -5,7 +5,7 @@
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::client::log::Entry as SdkEntry;
-pub use dojo_cluster::client::log::{EXPLANATION_MODULE, Level};
+use dojo_cluster::client::log::{EXPLANATION_MODULE, Level};
 
 use crate::{Code, Error};
 

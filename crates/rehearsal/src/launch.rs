@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use dojo_lab::lab::LINE_MAX;
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 use serde::{Deserialize, Serialize};
 
 use crate::syntax;

@@ -12,7 +12,8 @@ use std::{
 
 use dojo_base::bytes::to_hex;
 use dojo_lab::lab::FILE_MAX;
-use dojo_world::host::{Flavour, World};
+use dojo_machine::Flavour;
+use dojo_world::host::World;
 use sha2::{Digest, Sha256};
 
 use crate::{

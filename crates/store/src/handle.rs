@@ -5,7 +5,8 @@
 
 use dojo_cluster::{hsm::Client, service::Account};
 use dojo_lab::lab::{FIRST_TERMINAL, Lab, Start};
-use dojo_world::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::{
     FileError, Origin, ProcessSlot, SharedWorld, State, StateError, StateFile, StoreError,

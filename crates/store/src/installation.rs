@@ -12,7 +12,8 @@ use std::{
 };
 
 use dojo_base::saved;
-use dojo_world::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use serde::{Deserialize, Serialize};
 
 use crate::{

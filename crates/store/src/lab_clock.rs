@@ -8,8 +8,8 @@ use std::{
     time::{Duration, Instant, UNIX_EPOCH},
 };
 
-use dojo_base::clock::LabTime;
-use dojo_lab::lab::{Effect, Input, Lab, TerminalId};
+use dojo_base::{clock::LabTime, console::Effect};
+use dojo_lab::lab::{Input, Lab, TerminalId};
 
 /// How many delays to skip at once, so that Ctrl-C can stop a loop that sleeps forever.
 const MAX_SKIPPED_DELAYS: usize = 200;

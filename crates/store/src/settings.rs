@@ -8,7 +8,8 @@ use std::{
 };
 
 use dojo_lab::lab::Start;
-use dojo_world::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::{
     Origin, State, StateError, StateFile, StoreError, environment,

@@ -637,7 +637,8 @@ enum Contents {
 
 #[cfg(test)]
 mod tests {
-    use dojo_world::host::{Flavour, Preset};
+    use dojo_machine::Flavour;
+    use dojo_world::host::Preset;
 
     use super::*;
     use crate::Origin;

@@ -1,9 +1,7 @@
 //! Takes "Build a production cluster" on a small laptop, without ever scrolling.
 
-use hsm_dojo::{
-    course::{self, Block, Course, Inline, Lesson, Step},
-    view::quiz::QuestionKind,
-};
+use dojo_lab::course::{self, Course};
+use dojo_lesson::{Block, Inline, Lesson, QuestionKind, Step};
 
 use crate::{
     lesson::CONNECT_BUTTON,

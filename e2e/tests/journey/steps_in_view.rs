@@ -1,6 +1,6 @@
 //! Tests that each step opens with its heading and first command in view.
 
-use hsm_dojo::course;
+use dojo_lab::course;
 use thirtyfour::Key;
 
 use crate::{

@@ -1,11 +1,12 @@
 //! Lab addresses, which identify labs in URLs and in browser storage.
 
-use crate::{
-    authoring::EXAM_MINUTES,
+use dojo_classroom::authoring::EXAM_MINUTES;
+use dojo_lab::{
     course::Exercise,
-    host::{Flavour, Preset},
     lab::{CUSTOM_ID_PREFIX, Start},
 };
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 /// Identifies a lab. Each address has its own URL and its own saved state.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -1,13 +1,11 @@
 //! Parses the URL fragment to decide which page to show.
 
+use dojo_lab::course::{Course, Exercise, practice};
 use gloo::events::EventListener;
 use yew::prelude::*;
 
 use super::{LabAddress, lesson_hash};
-use crate::{
-    course::{Course, Exercise, practice},
-    web::browser,
-};
+use crate::web::browser;
 
 /// The URL fragment of the home page.
 pub const HOME: &str = "#/";

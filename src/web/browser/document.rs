@@ -1,13 +1,13 @@
 //! DOM helpers for element lookup, focus, text selection, and form fields.
 
+use dojo_lab::lab::TerminalId;
+use dojo_view::view::Settings;
 use js_sys::Reflect;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
     Document, Element, Event, FocusOptions, HtmlElement, HtmlInputElement, HtmlTextAreaElement,
     ScrollIntoViewOptions, ScrollLogicalPosition,
 };
-
-use crate::{lab::TerminalId, view::Settings};
 
 fn document() -> Option<Document> {
     web_sys::window()?.document()

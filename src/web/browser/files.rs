@@ -1,5 +1,6 @@
 //! Helpers for uploading and downloading files.
 
+use dojo_classroom::exchange_file;
 use gloo::file::{Blob, File, ObjectUrl};
 use js_sys::Uint8Array;
 use wasm_bindgen::JsCast;
@@ -7,7 +8,6 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{DragEvent, Event, FileList, HtmlElement, HtmlInputElement};
 
 use super::promise::when_settled;
-use crate::exchange_file;
 
 /// A `blob:` URL for a generated file. Dropping it revokes the URL.
 pub type FileUrl = ObjectUrl;
@@ -46,15 +46,15 @@ fn to_vec(files: Option<FileList>) -> Vec<web_sys::File> {
 ///
 /// Returns a message for the learner if the file is unreadable, too large, or not text.
 pub async fn read_exchange_file(file: &web_sys::File) -> Result<String, String> {
-    exchange_file::decode_text(&read_bytes(file).await?)
+    dojo_base::text_file::decode_text(&read_bytes(file).await?)
 }
 
-/// Reads a file, stopping just past [`exchange_file::BYTES_MAX`].
+/// Reads a file, stopping just past [`dojo_base::text_file::BYTES_MAX`].
 pub(crate) async fn read_bytes(file: &web_sys::File) -> Result<Vec<u8>, String> {
     let read_error = |_| "your browser couldn't read the file".to_owned();
     // Reading one byte past the limit is enough to detect an oversized file.
     let blob = file
-        .slice_with_f64_and_f64(0.0, (exchange_file::BYTES_MAX + 1) as f64)
+        .slice_with_f64_and_f64(0.0, (dojo_base::text_file::BYTES_MAX + 1) as f64)
         .map_err(read_error)?;
     let bytes = JsFuture::from(blob.array_buffer())
         .await

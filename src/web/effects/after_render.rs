@@ -3,15 +3,13 @@
 //! For example, a click that removes its own button has to move focus afterward. Otherwise, the
 //! browser would reset focus to the top of the page.
 
+use dojo_lab::lab::TerminalId;
 use gloo::timers::callback::Timeout;
 use yew::{AppHandle, Renderer, platform::spawn_local, prelude::*};
 
-use crate::{
-    lab::TerminalId,
-    web::{
-        browser,
-        state::{Action, LabHandle},
-    },
+use crate::web::{
+    browser,
+    state::{Action, LabHandle},
 };
 
 /// Runs `callback` once all pending state changes have been rendered.

@@ -5,6 +5,8 @@
 
 use std::rc::Rc;
 
+use dojo_lab::lab::TerminalId;
+use dojo_view::view::Settings;
 use gloo::{
     events::{EventListener, EventListenerOptions},
     timers::callback::Interval,
@@ -13,13 +15,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
-use crate::{
-    lab::TerminalId,
-    view::Settings,
-    web::{
-        browser,
-        state::{Action, END_OF_INPUT, LabHandle},
-    },
+use crate::web::{
+    browser,
+    state::{Action, END_OF_INPUT, LabHandle},
 };
 
 #[derive(Clone, Copy)]

@@ -10,15 +10,13 @@ use dojo_base::{
     crypto::{Job, JobOutput},
     saved,
 };
+use dojo_lab::lab::{Input, TerminalId};
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::{
-    lab::{Input, TerminalId},
-    web::{
-        browser::Worker,
-        state::{Action, LabHandle},
-    },
+use crate::web::{
+    browser::Worker,
+    state::{Action, LabHandle},
 };
 
 /// How long to wait for the worker to start or to finish a job. Doubles after each failure.

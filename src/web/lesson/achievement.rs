@@ -1,15 +1,15 @@
 //! Shows what an attempt has earned.
 
-use yew::prelude::*;
-
-use crate::{
+use dojo_lab::{
     course::{Achievement, Exercise},
     lab::Lab,
-    view,
-    web::{
-        addresses::lesson_hash,
-        ui::{Badge, Icon, Tone},
-    },
+};
+use dojo_view::view;
+use yew::prelude::*;
+
+use crate::web::{
+    addresses::lesson_hash,
+    ui::{Badge, Icon, Tone},
 };
 
 pub(crate) fn achievement_badge(achievement: Achievement) -> Html {

@@ -6,15 +6,13 @@
 
 use std::{cell::RefCell, mem, rc::Rc};
 
+use dojo_lab::lab::TerminalId;
+use dojo_view::view::{self, Screen};
 use gloo::{events::EventListener, timers::callback::Timeout};
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::{
-    lab::TerminalId,
-    view::{self, Screen},
-    web::{browser, effects::after_render, state::LabHandle},
-};
+use crate::web::{browser, effects::after_render, state::LabHandle};
 
 /// How long the lab has to be unchanged before it's announced, at a prompt and during a command.
 const IDLE_DELAY_MS: u32 = 200;

@@ -1,16 +1,14 @@
 //! A block of commands, with buttons for getting them into the terminal.
 
+use dojo_view::view;
 use yew::prelude::*;
 
-use crate::{
-    view,
-    web::{
-        browser,
-        effects::CLIPBOARD_BLOCKED,
-        elements::{group, text_element, text_node},
-        state::{Action, LabHandle},
-        ui::{Button, CopyButton, Icon, Variant},
-    },
+use crate::web::{
+    browser,
+    effects::CLIPBOARD_BLOCKED,
+    elements::{group, text_element, text_node},
+    state::{Action, LabHandle},
+    ui::{Button, CopyButton, Icon, Variant},
 };
 
 /// How a line ends if the command continues on the next one, in Bash and in Command Prompt.

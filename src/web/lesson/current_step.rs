@@ -1,5 +1,7 @@
 //! Renders the current step in full in the lesson pane, and as a one-line banner above the terminal.
 
+use dojo_lesson::Step;
+use dojo_view::view;
 use yew::prelude::*;
 
 use super::{
@@ -8,16 +10,12 @@ use super::{
     hints::{hints, skip_to_buttons},
     prose::{list_item, prose_around},
 };
-use crate::{
-    course::Step,
-    view,
-    web::{
-        addresses,
-        effects::act_and_focus,
-        elements::text_node,
-        state::{Action, LabHandle},
-        ui::{Badge, Button, Callout, Icon, Tone},
-    },
+use crate::web::{
+    addresses,
+    effects::act_and_focus,
+    elements::text_node,
+    state::{Action, LabHandle},
+    ui::{Badge, Button, Callout, Icon, Tone},
 };
 
 /// Renders the current step's instructions and hints. `connect_shortcut` goes next to the hint

@@ -1,6 +1,9 @@
 //! What the learner is working on now: the previous step's result, and then the current step or the
 //! ending.
 
+use dojo_lab::course::StepState;
+use dojo_lesson::Step;
+use dojo_view::view;
 use yew::prelude::*;
 
 use super::{
@@ -8,15 +11,11 @@ use super::{
     damage::damage_report,
     steps::{STEP_FOCUS_TARGETS, last_step_result, step_result, steps_completed_early},
 };
-use crate::{
-    course::{Step, StepState},
-    view,
-    web::{
-        deferred,
-        effects::{reveal_current_step, then_focus},
-        state::LabHandle,
-        ui::{Button, Callout, Icon, Tone, Variant},
-    },
+use crate::web::{
+    deferred,
+    effects::{reveal_current_step, then_focus},
+    state::LabHandle,
+    ui::{Button, Callout, Icon, Tone, Variant},
 };
 
 /// Renders the current work, unless a question has to come first. `connect` is the shortcut that

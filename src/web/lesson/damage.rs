@@ -1,17 +1,15 @@
 //! Tells the learner what they've damaged in a guided lesson, and offers to go back.
 
+use dojo_lab::lab::Input;
+use dojo_view::view;
 use yew::prelude::*;
 
 use super::prose::list_item;
-use crate::{
-    lab::Input,
-    view,
-    web::{
-        effects::act_and_focus,
-        elements::text_node,
-        state::{Action, LabHandle},
-        ui::{Button, Callout, Tone, Variant},
-    },
+use crate::web::{
+    effects::act_and_focus,
+    elements::text_node,
+    state::{Action, LabHandle},
+    ui::{Button, Callout, Tone, Variant},
 };
 
 pub(super) const GO_BACK: &str = "Go back to before this";

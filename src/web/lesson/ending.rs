@@ -2,20 +2,19 @@
 
 use std::{collections::BTreeMap, sync::OnceLock};
 
+use dojo_lesson::Question;
+use dojo_view::view::quiz;
 use yew::prelude::*;
 
 use super::{
     question::{HEADING_ID, QuestionForm},
     summary::summary,
 };
-use crate::{
-    view::quiz::{self, Question},
-    web::{
-        effects::{focus_after_render, reveal_current_step},
-        elements::quiet_button,
-        state::LabHandle,
-        storage,
-    },
+use crate::web::{
+    effects::{focus_after_render, reveal_current_step},
+    elements::quiet_button,
+    state::LabHandle,
+    storage,
 };
 
 /// Whether the first try at each question was right, by the question's ID.

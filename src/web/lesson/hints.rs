@@ -1,20 +1,21 @@
 //! The current step's hints, along with the "Hint," "I'm done," and "Show me" buttons.
 
+use dojo_lab::{
+    course::{Hint, Hints},
+    lab::Input,
+};
+use dojo_lesson::Step;
+use dojo_view::view;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::{prose::lesson_prose, steps::STEP_FOCUS_TARGETS};
-use crate::{
-    course::{Hint, Hints, Step},
-    lab::Input,
-    view,
-    web::{
-        browser,
-        effects::{after_render, then_focus, then_reveal},
-        elements::{group, primary_button},
-        state::{Action, Help, LabHandle},
-        ui::{Button, Callout, Icon, Tone, Variant},
-    },
+use crate::web::{
+    browser,
+    effects::{after_render, then_focus, then_reveal},
+    elements::{group, primary_button},
+    state::{Action, Help, LabHandle},
+    ui::{Button, Callout, Icon, Tone, Variant},
 };
 
 const LIST_ID: &str = "hints";

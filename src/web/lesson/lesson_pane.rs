@@ -1,6 +1,9 @@
 //! The lesson pane's overall layout: a header with the learner's progress, a body that scrolls, and
 //! the undo controls.
 
+use dojo_lab::course::{Course, SHELL_BASICS, StepState};
+use dojo_lesson::Lesson;
+use dojo_view::{runbook::Runbook, view};
 use yew::prelude::*;
 
 use super::{
@@ -10,17 +13,12 @@ use super::{
     steps::{STEP_LIST_ID, step_list},
     undo_controls::undo_controls,
 };
-use crate::{
-    course::{Course, Lesson, SHELL_BASICS, StepState},
-    runbook::Runbook,
-    view,
-    web::{
-        addresses::{self, LabAddress},
-        browser,
-        elements::{link, safe_text},
-        state::LabHandle,
-        ui::{Button, Icon, ProgressBar, Variant},
-    },
+use crate::web::{
+    addresses::{self, LabAddress},
+    browser,
+    elements::{link, safe_text},
+    state::LabHandle,
+    ui::{Button, Icon, ProgressBar, Variant},
 };
 
 /// Renders the lesson pane. `on_connect` handles the shortcut that connects to the client instance.

@@ -1,19 +1,17 @@
 //! Coach notes and simulator notices, which appear below the terminal so that they can't be
 //! mistaken for a tool's output.
 
+use dojo_lab::lab::Input;
+use dojo_lesson::Document;
+use dojo_view::view;
 use yew::prelude::*;
 
 use super::{damage, prose::prose};
-use crate::{
-    course::Document,
-    lab::Input,
-    view,
-    web::{
-        browser, deferred,
-        elements::{button, group, text_element},
-        state::{Action, LabHandle, Note, NoteKind},
-        ui::{Button, Callout, Icon, Tone, Variant},
-    },
+use crate::web::{
+    browser, deferred,
+    elements::{button, group, text_element},
+    state::{Action, LabHandle, Note, NoteKind},
+    ui::{Button, Callout, Icon, Tone, Variant},
 };
 
 /// The notice shown while a command is waiting for an unresponsive cryptography worker.

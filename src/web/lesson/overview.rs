@@ -1,18 +1,16 @@
 //! What the learner needs before the first step: the situation, and the passwords that they're given.
 
+use dojo_lab::lab::Lab;
+use dojo_lesson::Lesson;
+use dojo_view::view;
 use yew::prelude::*;
 
 use super::{lesson_pane::course, prose::lesson_prose};
-use crate::{
-    course::Lesson,
-    lab::Lab,
-    view,
-    web::{
-        addresses::lesson_hash,
-        browser,
-        elements::{bool_attribute, link, list, literal, text_element},
-        state::LabHandle,
-    },
+use crate::web::{
+    addresses::lesson_hash,
+    browser,
+    elements::{bool_attribute, link, list, literal, text_element},
+    state::LabHandle,
 };
 
 pub(super) fn overview(handle: &LabHandle, lesson: &Lesson) -> Html {

@@ -1,16 +1,15 @@
 //! The dialog for choosing the sandbox's preset and operating system.
 
+use dojo_machine::Flavour;
+use dojo_view::view;
+use dojo_world::host::Preset;
 use yew::prelude::*;
 
-use crate::{
-    host::{Flavour, Preset},
-    view,
-    web::{
-        addresses::LabAddress,
-        browser,
-        state::LabHandle,
-        ui::{self, Badge, Button, Card, Dialog, Icon, Segmented, Tone},
-    },
+use crate::web::{
+    addresses::LabAddress,
+    browser,
+    state::LabHandle,
+    ui::{self, Badge, Button, Card, Dialog, Icon, Segmented, Tone},
 };
 
 const DIALOG_ID: &str = "presets";

@@ -1,15 +1,14 @@
 //! Renders lesson text. The text always goes into text nodes, so it can't inject markup.
 
+use dojo_lab::course::{Exercise, drill};
+use dojo_lesson::{Block, Document, Inline};
 use yew::prelude::*;
 
 use super::code_block::{CopyableCode, code_block, plain_code};
-use crate::{
-    course::{Block, Document, Exercise, Inline, drill},
-    web::{
-        deferred,
-        elements::{group, text_element, text_node},
-        state::LabHandle,
-    },
+use crate::web::{
+    deferred,
+    elements::{group, text_element, text_node},
+    state::LabHandle,
 };
 
 /// The longest word of code that fits on one line of a phone.

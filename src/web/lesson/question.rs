@@ -1,20 +1,16 @@
 //! The form for answering one question.
 
+use dojo_lesson::{Question, QuestionKind, plain_sentence};
+use dojo_view::view::quiz::{self, Feedback};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::prose::{inline_html, paragraph};
-use crate::{
-    view::{
-        plain_sentence,
-        quiz::{self, Feedback, Question, QuestionKind},
-    },
-    web::{
-        browser,
-        effects::after_render,
-        elements::{button, quiet_button},
-        ui::{Button, Callout, Tone, Variant},
-    },
+use crate::web::{
+    browser,
+    effects::after_render,
+    elements::{button, quiet_button},
+    ui::{Button, Callout, Tone, Variant},
 };
 
 /// The ID of the heading above the form.

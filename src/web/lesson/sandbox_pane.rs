@@ -1,19 +1,18 @@
 //! The sandbox pane, which describes the preset and shows how to start each tool.
 
 use dojo_cluster::{aws_cli, cloudhsm_cli, cmu, kmu};
+use dojo_lab::lab::Start;
+use dojo_machine::Flavour;
+use dojo_view::view;
+use dojo_world::host::Preset;
 use yew::prelude::*;
 
 use super::{code_block::code_block, presets::system_name, undo_controls::undo_controls};
-use crate::{
-    host::{Flavour, Preset},
-    lab::Start,
-    view,
-    web::{
-        deferred,
-        elements::{literal, table},
-        state::LabHandle,
-        ui::{Badge, Button, Callout, Tone},
-    },
+use crate::web::{
+    deferred,
+    elements::{literal, table},
+    state::LabHandle,
+    ui::{Badge, Button, Callout, Tone},
 };
 
 const SDK_NOTE: &str = "A real client instance has the tools from only one Client SDK version.";

@@ -2,18 +2,16 @@
 
 use std::rc::Rc;
 
+use dojo_classroom::authoring::{EXAM_MINUTES, Handout};
+use dojo_lab::lab::CustomLesson;
+use dojo_view::view;
 use yew::prelude::*;
 
-use crate::{
-    authoring::{EXAM_MINUTES, Handout},
-    lab::CustomLesson,
-    view,
-    web::{
-        browser,
-        elements::{button, group, primary_button, status, text_field},
-        storage,
-        ui::{Feedback, Tone},
-    },
+use crate::web::{
+    browser,
+    elements::{button, group, primary_button, status, text_field},
+    storage,
+    ui::{Feedback, Tone},
 };
 
 const PREVIEW_HELP: &str = "A preview runs as practice, without a timer. Use your browser's Back \
@@ -186,7 +184,7 @@ fn download(handout: &Handout) -> Outcome {
 fn describe_purpose(handout: &Handout) -> String {
     match handout.exam_minutes {
         Some(minutes) => {
-            let time_limit = view::pluralize(minutes as usize, "minute");
+            let time_limit = dojo_base::text::pluralize(minutes as usize, "minute");
             format!("as an exam with a time limit of {time_limit}")
         }
         None => "for practice".to_owned(),

@@ -1,19 +1,17 @@
 //! Asks about a step's output before the lesson explains it. The answer isn't recorded.
 
+use dojo_view::view::{self, quiz};
 use yew::prelude::*;
 
 use super::{
     question::{HEADING_ID, QuestionForm},
     steps::explanation,
 };
-use crate::{
-    view::{self, quiz},
-    web::{
-        browser,
-        effects::{after_render, reveal_current_step},
-        state::LabHandle,
-        terminal,
-    },
+use crate::web::{
+    browser,
+    effects::{after_render, reveal_current_step},
+    state::LabHandle,
+    terminal,
 };
 
 /// Shows the last completed step's question instead of `rest` until it's answered or skipped. `rest`
@@ -33,7 +31,7 @@ pub(crate) fn ask_before(handle: &LabHandle, rest: Html) -> Html {
 
 #[derive(PartialEq, Properties)]
 struct StepQuestionProps {
-    question: quiz::Question,
+    question: dojo_lesson::Question,
     conclusion: Html,
     /// A step can be completed before its command has finished printing.
     has_output: bool,

@@ -1,17 +1,16 @@
 //! The list of a lesson's steps. The learner can expand a completed step to read it again.
 
+use dojo_lab::course::StepState;
+use dojo_lesson::Step;
+use dojo_view::view;
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::prose::lesson_prose;
-use crate::{
-    course::{Step, StepState},
-    view,
-    web::{
-        elements::{group, list, text_element, text_node},
-        state::LabHandle,
-        ui::{Badge, Callout, Tone},
-    },
+use crate::web::{
+    elements::{group, list, text_element, text_node},
+    state::LabHandle,
+    ui::{Badge, Callout, Tone},
 };
 
 /// The ID of the step list's heading, which "All steps" scrolls to.

@@ -1,24 +1,25 @@
 //! A completed lesson's last screen: the score, the takeaways, the review's headline, and what to do
 //! next.
 
+use dojo_lab::{
+    course::{Course, Exercise, practice::has_surprises},
+    lab::{Input, Lab},
+};
+use dojo_lesson::{Inline, Lesson};
+use dojo_view::view::{self, Summary};
 use yew::prelude::*;
 
 use super::{
     achievement::earned, lesson_pane::runbook_link, overview::current_tool_link, prose::list_item,
     steps::STEP_FOCUS_TARGETS,
 };
-use crate::{
-    course::{Course, Exercise, Inline, Lesson, practice::has_surprises},
-    lab::{Input, Lab},
-    view::{self, Summary},
-    web::{
-        addresses, deferred,
-        effects::{then_focus, then_reveal},
-        elements::{bullet_list, description_list, link_button, quiet_button},
-        pages::runbook::SurpriseOffer,
-        state::LabHandle,
-        ui::{Badge, Menu, Variant},
-    },
+use crate::web::{
+    addresses, deferred,
+    effects::{then_focus, then_reveal},
+    elements::{bullet_list, description_list, link_button, quiet_button},
+    pages::runbook::SurpriseOffer,
+    state::LabHandle,
+    ui::{Badge, Menu, Variant},
 };
 
 const GET_RUNBOOK: &str = "Get the runbook";

@@ -1,15 +1,13 @@
 //! Marks glossary terms in lesson text. Choosing a term shows its definition below the text.
 
+use dojo_lesson::Inline;
+use dojo_view::view::{self, Term};
 use yew::prelude::*;
 
 use super::prose::render_inline;
-use crate::{
-    course::Inline,
-    view::{self, Term},
-    web::{
-        addresses,
-        elements::{marked_up, text_node},
-    },
+use crate::web::{
+    addresses,
+    elements::{marked_up, text_node},
 };
 
 /// A run of text, and the glossary term that it names, if any.

@@ -1,14 +1,12 @@
 //! The "Undo," "Redo," and "Start over" buttons, and a history list for jumping to any command.
 
+use dojo_lab::lab::Input;
 use yew::prelude::*;
 
-use crate::{
-    lab::Input,
-    web::{
-        elements::{list, literal},
-        state::{Action, LabHandle},
-        ui::{Button, Icon, Menu, Variant},
-    },
+use crate::web::{
+    elements::{list, literal},
+    state::{Action, LabHandle},
+    ui::{Button, Icon, Menu, Variant},
 };
 
 /// The maximum number of commands that the history lists in each direction (undo and redo).

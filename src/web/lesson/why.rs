@@ -1,17 +1,17 @@
 //! Explains the latest command's error, or offers to.
 
-use dojo_view::reference::{Cause, Diagnosis};
+use dojo_lab::lab::{FailedCommand, Input};
+use dojo_view::{
+    reference::{Cause, Diagnosis},
+    view::{self, Explainer},
+};
 use yew::prelude::*;
 
-use crate::{
-    lab::{FailedCommand, Input},
-    view::{self, Explainer},
-    web::{
-        addresses, browser,
-        elements::marked_up,
-        state::{Action, Help, LabHandle},
-        ui::{Button, Callout, Icon, Tone, Variant},
-    },
+use crate::web::{
+    addresses, browser,
+    elements::marked_up,
+    state::{Action, Help, LabHandle},
+    ui::{Button, Callout, Icon, Tone, Variant},
 };
 
 /// Renders the explanation. Call it only through `deferred`, because it needs the error catalog.

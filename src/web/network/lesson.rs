@@ -4,17 +4,16 @@
 
 use std::{cell::RefCell, rc::Rc, sync::OnceLock};
 
+use dojo_lab::course::{Entry, Exercise};
+use dojo_lesson::Lesson;
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::{
-    course::{Entry, Exercise, Lesson},
-    web::{
-        addresses::{self, LabAddress, Route},
-        browser, deferred,
-        elements::{button, link_button, page, text_node},
-        ui::{EmptyState, Icon, Variant},
-    },
+use crate::web::{
+    addresses::{self, LabAddress, Route},
+    browser, deferred,
+    elements::{button, link_button, page, text_node},
+    ui::{EmptyState, Icon, Variant},
 };
 
 /// How long to wait for a lesson to download before showing an error. The request isn't canceled,

@@ -1,15 +1,15 @@
 //! Skips a lesson's connection step for a learner who has already done it in the same course.
 
-use yew::prelude::*;
-
-use crate::{
+use dojo_lab::{
     course::{Course, CourseLesson},
     lab::Input,
-    web::{
-        addresses::LabAddress,
-        state::{Action, LabHandle},
-        storage,
-    },
+};
+use yew::prelude::*;
+
+use crate::web::{
+    addresses::LabAddress,
+    state::{Action, LabHandle},
+    storage,
 };
 
 const CONNECT_STEP: &str = "connect";

@@ -1,23 +1,20 @@
 //! A course's page, which lists its lessons, and the card that links to it from the home page.
 
-use dojo_view::guides::HelpTopic;
+use dojo_lab::course::{Course, CourseLesson, Entry};
+use dojo_machine::Flavour;
+use dojo_view::{guides::HelpTopic, view};
 use yew::prelude::*;
 
 use super::{
     footer::footer,
     learning::{self, version},
 };
-use crate::{
-    course::{Course, CourseLesson, Entry},
-    host::Flavour,
-    view,
-    web::{
-        addresses::{self, lesson_hash},
-        elements::{back_link, page},
-        lesson::{achievement_badge, system_picker},
-        storage::{self, SavedProgress},
-        ui::{Badge, Button, Card, Icon, ProgressBar, Tone, Variant},
-    },
+use crate::web::{
+    addresses::{self, lesson_hash},
+    elements::{back_link, page},
+    lesson::{achievement_badge, system_picker},
+    storage::{self, SavedProgress},
+    ui::{Badge, Button, Card, Icon, ProgressBar, Tone, Variant},
 };
 
 /// Properties for [`CoursePage`].
@@ -56,7 +53,7 @@ pub fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
                 <p class="lead">{ course.summary }{ " " }{ course.audience }</p>
                 <p class="row">
                     <Badge label={course.tool} />
-                    <Badge label={view::pluralize(lessons.len(), "lesson")} />
+                    <Badge label={dojo_base::text::pluralize(lessons.len(), "lesson")} />
                     <Badge label={format!("{minutes} min")} icon={Icon::Clock} />
                 </p>
             </header>

@@ -1,22 +1,20 @@
 //! Saves a learner's work in a whole course as one file for their instructor.
 
+use dojo_classroom::results::CourseResult;
+use dojo_lab::course::{Course, CourseLesson, Entry};
+use dojo_view::view;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{
     result::{accept_name, credit_progress, downloaded, load_result},
     takeaways::fetch_lesson,
 };
-use crate::{
-    course::{Course, CourseLesson, Entry},
-    results::CourseResult,
-    view,
-    web::{
-        addresses::LabAddress,
-        browser,
-        elements::{button, primary_button, status},
-        storage::{self, ExamSession},
-        ui::{Feedback, Tone},
-    },
+use crate::web::{
+    addresses::LabAddress,
+    browser,
+    elements::{button, primary_button, status},
+    storage::{self, ExamSession},
+    ui::{Feedback, Tone},
 };
 
 /// The ID of the field that has the learner's name.
@@ -99,7 +97,7 @@ async fn download(course_id: &str) -> Result<Feedback, String> {
     if unreadable_count == 0 {
         return Ok(downloaded(&file_name));
     }
-    let skipped = view::pluralize(unreadable_count, "attempt");
+    let skipped = dojo_base::text::pluralize(unreadable_count, "attempt");
     let warning = format!("Downloaded {file_name} without {skipped} that couldn't be read.");
     Ok(Feedback::new(Tone::Warning, warning))
 }

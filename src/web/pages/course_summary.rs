@@ -2,7 +2,8 @@
 
 use std::iter;
 
-use dojo_view::guides::HelpTopic;
+use dojo_lab::course::{Achievement, Course, CourseLesson, Entry};
+use dojo_view::{guides::HelpTopic, runbook::Runbook, view};
 use yew::prelude::*;
 
 use super::{
@@ -11,18 +12,13 @@ use super::{
     learning,
     takeaways::Takeaways,
 };
-use crate::{
-    course::{Achievement, Course, CourseLesson, Entry},
-    runbook::Runbook,
-    view,
-    web::{
-        addresses::{self, lesson_hash},
-        browser,
-        elements::{back_link, link, list, page, safe_text},
-        lesson::achievement_badge,
-        storage::{self, SavedProgress},
-        ui::{Badge, Card, PrintedField},
-    },
+use crate::web::{
+    addresses::{self, lesson_hash},
+    browser,
+    elements::{back_link, link, list, page, safe_text},
+    lesson::achievement_badge,
+    storage::{self, SavedProgress},
+    ui::{Badge, Card, PrintedField},
 };
 
 /// The learner's results in one lesson.
@@ -62,7 +58,10 @@ impl Standing {
         };
         let practice = practice.map(|(entry, label)| link(&lesson_hash(entry.id), label));
         let questions = self.missed.map(|(entry, count)| {
-            let label = format!("Retry {}", view::pluralize(count, "missed question"));
+            let label = format!(
+                "Retry {}",
+                dojo_base::text::pluralize(count, "missed question")
+            );
             link(&lesson_hash(entry.id), &label)
         });
         practice.into_iter().chain(questions).collect()
@@ -73,7 +72,7 @@ impl Standing {
             <li>
                 <strong>{ self.entry.title }</strong>
                 if let Some((_, count)) = self.missed {
-                    <span class="print-only">{ view::pluralize(count, "missed question") }</span>
+                    <span class="print-only">{ dojo_base::text::pluralize(count, "missed question") }</span>
                 }
                 <span class="row no-print">{ for links }</span>
                 if let Some(achievement) = self.achievement {
@@ -119,7 +118,7 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
     );
     let available = standings.iter().filter_map(|it| it.entry.unaided).count();
     if available > 0 {
-        let versions = view::pluralize(available, "unaided version");
+        let versions = dojo_base::text::pluralize(available, "unaided version");
         lead += &format!(" You passed {} of {versions}.", unaided.len());
     }
     let header = html! {

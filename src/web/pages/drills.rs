@@ -2,20 +2,18 @@
 
 use std::rc::Rc;
 
+use dojo_lab::course::{
+    Exercise,
+    drill::{self, DrillId, Level},
+};
+use dojo_view::view;
 use yew::prelude::*;
 
-use crate::{
-    course::{
-        Exercise,
-        drill::{self, DrillId, Level},
-    },
-    view,
-    web::{
-        addresses::lesson_hash,
-        browser,
-        storage::{AttemptSummary, SavedProgress},
-        ui::{Button, Card, Segmented, Variant},
-    },
+use crate::web::{
+    addresses::lesson_hash,
+    browser,
+    storage::{AttemptSummary, SavedProgress},
+    ui::{Button, Card, Segmented, Variant},
 };
 
 const MAX_RECENT_RESULTS: usize = 5;
@@ -174,8 +172,8 @@ fn unleveled_link(number: u32) -> Html {
 fn recent_result(id: &str, attempt: &AttemptSummary) -> Option<Html> {
     let exercise = Exercise::find(id).filter(|exercise| drill::is_template(exercise.entry.id))?;
     let time = view::format_minutes(attempt.millis);
-    let commands = view::pluralize(attempt.commands, "command");
-    let hints = view::pluralize(attempt.hints, "hint");
+    let commands = dojo_base::text::pluralize(attempt.commands, "command");
+    let hints = dojo_base::text::pluralize(attempt.hints, "hint");
     let show_me = if attempt.was_demonstrated {
         ", used \"Show me\""
     } else {

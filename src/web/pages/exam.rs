@@ -3,20 +3,19 @@
 
 use std::rc::Rc;
 
+use dojo_lab::course::StepState;
+use dojo_lesson::Lesson;
+use dojo_view::view;
 use gloo::timers::callback::Interval;
 use yew::prelude::*;
 
-use crate::{
-    course::{Lesson, StepState},
-    view,
-    web::{
-        addresses::{self, LabAddress},
-        browser,
-        effects::after_render,
-        elements::{description_list, page, primary_button, text_element},
-        storage::{self, ExamSession},
-        ui::{Badge, Callout, Card, ConfirmButton, Icon, Tone, Variant},
-    },
+use crate::web::{
+    addresses::{self, LabAddress},
+    browser,
+    effects::after_render,
+    elements::{description_list, page, primary_button, text_element},
+    storage::{self, ExamSession},
+    ui::{Badge, Callout, Card, ConfirmButton, Icon, Tone, Variant},
 };
 
 /// How often the countdown checks the time. Checking only once per second would occasionally make
@@ -159,7 +158,7 @@ fn introduction(
     let time_limit = format!(
         "You have {} to complete this exam. The timer starts when you choose \"Start exam,\" and \
          it keeps running if you leave or reload the page.",
-        view::pluralize(minutes as usize, "minute")
+        dojo_base::text::pluralize(minutes as usize, "minute")
     );
     let grading = if lesson.steps.len() == 1 || lesson.is_repair_drill() {
         "You're graded on the state of the lab when the exam ends, so use any commands you like. \
@@ -211,7 +210,7 @@ fn unfinished_steps() -> Option<String> {
         .filter(|(_, state)| *state != StepState::Done)
         .count();
     (count > 0).then(|| {
-        let steps = view::pluralize(count, "unfinished step");
+        let steps = dojo_base::text::pluralize(count, "unfinished step");
         format!("{steps} will count as incomplete. ")
     })
 }

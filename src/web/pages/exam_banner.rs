@@ -1,17 +1,15 @@
 //! The reminder that appears on every other page while an exam is in progress.
 
+use dojo_view::view;
 use gloo::timers::callback::Interval;
 use yew::prelude::*;
 
 use super::exam::{TICK_MILLIS, low_time_warning};
-use crate::{
-    view,
-    web::{
-        addresses::{LabAddress, Route},
-        elements::link_button,
-        storage::ExamSession,
-        ui::{Badge, Icon, Tone, Variant},
-    },
+use crate::web::{
+    addresses::{LabAddress, Route},
+    elements::link_button,
+    storage::ExamSession,
+    ui::{Badge, Icon, Tone, Variant},
 };
 
 /// Renders a bar for each exam that's in progress, other than the one that `route` shows.

@@ -1,9 +1,10 @@
 //! The footer of the Learn, Practice, and Reference pages.
 
+use dojo_lab::course::SHELL_BASICS;
 use dojo_view::guides::HelpTopic;
 use yew::prelude::*;
 
-use crate::{course::SHELL_BASICS, web::addresses};
+use crate::web::addresses;
 
 pub fn footer(help: HelpTopic) -> Html {
     html! {

@@ -1,11 +1,9 @@
 //! The glossary page.
 
+use dojo_view::view::GLOSSARY;
 use yew::prelude::*;
 
-use crate::{
-    view::GLOSSARY,
-    web::elements::{marked_up, page, page_header},
-};
+use crate::web::elements::{marked_up, page, page_header};
 
 pub fn glossary() -> Html {
     let entries = GLOSSARY.iter().map(|term| {

@@ -5,16 +5,14 @@
 
 use std::rc::Rc;
 
+use dojo_lab::course::{COURSES, Exercise};
 use yew::prelude::*;
 
 use super::learning;
-use crate::{
-    course::{COURSES, Exercise},
-    web::{
-        addresses::{course_hash, lesson_hash},
-        storage::SavedProgress,
-        ui::{Badge, Button, Card, Icon, Segmented, Tone, Variant},
-    },
+use crate::web::{
+    addresses::{course_hash, lesson_hash},
+    storage::SavedProgress,
+    ui::{Badge, Button, Card, Icon, Segmented, Tone, Variant},
 };
 
 const HEADLINE: &str = "Practice AWS CloudHSM before it counts";

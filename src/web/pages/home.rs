@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use dojo_lab::course::{COURSES, Course, Entry, SHELL_BASICS};
 use dojo_view::guides::HelpTopic;
 use yew::prelude::*;
 
@@ -13,15 +14,12 @@ use super::{
     learning,
     practice::{scenario_card, scenarios},
 };
-use crate::{
-    course::{COURSES, Course, Entry, SHELL_BASICS},
-    web::{
-        addresses::{self, lesson_hash},
-        elements::{link_button, page, safe_text},
-        lesson::after_course,
-        storage::{self, SavedProgress},
-        ui::{Button, Callout, Card, Icon, ProgressBar, Tone, Variant},
-    },
+use crate::web::{
+    addresses::{self, lesson_hash},
+    elements::{link_button, page, safe_text},
+    lesson::after_course,
+    storage::{self, SavedProgress},
+    ui::{Button, Callout, Card, Icon, ProgressBar, Tone, Variant},
 };
 
 /// The troubleshooting scenarios on the home page: one each for certificates, the client, and keys.

@@ -1,10 +1,9 @@
 //! Works out how far the learner is through each course, and which lesson to suggest.
 
-use crate::{
-    course::{self, Achievement, Course, CourseLesson, Entry, drill},
-    host::Flavour,
-    web::storage::SavedProgress,
-};
+use dojo_lab::course::{self, Achievement, Course, CourseLesson, Entry, drill};
+use dojo_machine::Flavour;
+
+use crate::web::storage::SavedProgress;
 
 /// Returns `true` if the learner has completed some of a lesson's steps but not the lesson.
 pub fn is_in_progress(lesson: &Entry, progress: &SavedProgress) -> bool {

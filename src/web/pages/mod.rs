@@ -36,6 +36,8 @@ mod workspace;
 use std::rc::Rc;
 
 pub use course::CoursePage;
+use dojo_lab::course::Course;
+use dojo_lesson::Lesson;
 pub use exam_banner::exam_banners;
 pub use home::Home;
 pub use not_found::not_found;
@@ -52,7 +54,6 @@ use super::{
     addresses::{LabAddress, Route},
     deferred, storage,
 };
-use crate::course::{Course, Lesson};
 
 /// Renders a learner page that isn't in the first download. Other routes render nothing.
 ///

@@ -1,14 +1,12 @@
 //! The page for an unrecognized URL.
 
+use dojo_classroom::authoring::EXAM_MINUTES;
 use yew::prelude::*;
 
-use crate::{
-    authoring::EXAM_MINUTES,
-    web::{
-        addresses,
-        elements::{page, safe_text},
-        ui::{Button, EmptyState, Icon, Variant},
-    },
+use crate::web::{
+    addresses,
+    elements::{page, safe_text},
+    ui::{Button, EmptyState, Icon, Variant},
 };
 
 /// Renders a "Page not found" message that quotes `address` and links to the home page.

@@ -1,23 +1,20 @@
 //! The Practice page: troubleshooting scenarios listed by their error message, drills, and a link
 //! to the learner's tasks.
 
-use dojo_view::guides::HelpTopic;
+use dojo_lab::course::{self, Achievement, Entry};
+use dojo_view::{guides::HelpTopic, view};
 use yew::prelude::*;
 
 use super::{ScenarioSearch, drills::Drills, footer::footer};
-use crate::{
-    course::{self, Achievement, Entry},
-    view,
-    web::{
-        addresses::{self, lesson_hash},
-        browser,
-        deferred::{self, Chunk},
-        elements::{page, page_header},
-        lesson::achievement_badge,
-        loading,
-        storage::{self, SavedProgress},
-        ui::{Badge, Button, Card, EmptyState, Icon, Tone},
-    },
+use crate::web::{
+    addresses::{self, lesson_hash},
+    browser,
+    deferred::{self, Chunk},
+    elements::{page, page_header},
+    lesson::achievement_badge,
+    loading,
+    storage::{self, SavedProgress},
+    ui::{Badge, Button, Card, EmptyState, Icon, Tone},
 };
 
 const LEAD: &str = "Diagnose a broken cluster on your own, without step-by-step instructions.";
@@ -62,7 +59,7 @@ pub fn Practice() -> Html {
                     />
                 </div>
                 <p class="visually-hidden" role="status">
-                    { view::pluralize(matches.len(), "scenario") }
+                    { dojo_base::text::pluralize(matches.len(), "scenario") }
                     if !answers.is_empty() {
                         { format!(", and {} from the reference", answers.len()) }
                     }

@@ -2,31 +2,29 @@
 
 use std::rc::Rc;
 
+use dojo_classroom::results::{
+    self, AttemptEntry, CheckedResult, DatedAttempt, NAME_MAX, ParsedResult, ResultFile,
+    VERIFICATION_DISCLAIMER,
+};
+use dojo_lesson::Lesson;
+use dojo_view::view;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{
     exam::{pending_exam, redirect_during_exam},
     result_details, verdict_badge,
 };
-use crate::{
-    course::Lesson,
-    results::{
-        self, AttemptEntry, CheckedResult, DatedAttempt, NAME_MAX, ParsedResult, ResultFile,
-        VERIFICATION_DISCLAIMER,
+use crate::web::{
+    addresses::{self, LabAddress},
+    browser,
+    elements::{
+        button, group, link_button, page, primary_button, safe_text, status, text_element,
+        text_field,
     },
-    view,
-    web::{
-        addresses::{self, LabAddress},
-        browser,
-        elements::{
-            button, group, link_button, page, primary_button, safe_text, status, text_element,
-            text_field,
-        },
-        lesson::achievement_badge,
-        storage::{self, ExamSession},
-        teaching::BrowserRunner,
-        ui::{Callout, Card, EmptyState, Feedback, Icon, Tone, Variant},
-    },
+    lesson::achievement_badge,
+    storage::{self, ExamSession},
+    teaching::BrowserRunner,
+    ui::{Callout, Card, EmptyState, Feedback, Icon, Tone, Variant},
 };
 
 const PRIVACY_NOTICE: &str = "The result file includes all your attempts at this exercise in this \
@@ -112,12 +110,18 @@ fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     let (met, total) = graded.claim.score();
     let mut summary = format!(
         "{met} of {} met in {}",
-        view::pluralize(total, "goal"),
+        dojo_base::text::pluralize(total, "goal"),
         view::format_duration(graded.elapsed_seconds())
     );
     if let broken @ 1.. = graded.claim.broken_safeguards() {
-        summary += &format!(", but {} broken", view::pluralize(broken, "safeguard"));
-        summary += &format!(" ({})", view::pluralize(graded.claim.points(), "point"));
+        summary += &format!(
+            ", but {} broken",
+            dojo_base::text::pluralize(broken, "safeguard")
+        );
+        summary += &format!(
+            " ({})",
+            dojo_base::text::pluralize(graded.claim.points(), "point")
+        );
     }
     if lesson.unaided && verified.is_none() {
         summary = checked
@@ -152,7 +156,7 @@ fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
         let warning = format!(
             "Couldn't read {}. The data may have been saved by a newer version of HSM Dojo. \
              Nothing was deleted from this browser.",
-            view::pluralize(unreadable_count, "attempt")
+            dojo_base::text::pluralize(unreadable_count, "attempt")
         );
         children.push(html! { <Callout tone={Tone::Warning}><p>{ warning }</p></Callout> });
     }

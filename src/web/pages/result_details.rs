@@ -1,18 +1,15 @@
 //! The printable view of a result file, shown to both learners and instructors.
 
 use dojo_base::text::escape_control;
+use dojo_classroom::results::{self, AttemptEntry, GradeOutcome, ResultFile};
+use dojo_lab::{course::Achievement, lab::GoalResult};
+use dojo_view::view;
 use yew::prelude::*;
 
-use crate::{
-    course::Achievement,
-    lab::GoalResult,
-    results::{self, AttemptEntry, GradeOutcome, ResultFile},
-    view,
-    web::{
-        browser,
-        elements::{bullet_list, description_list, group, list, text_element},
-        ui::{Badge, Card, Icon, Tone},
-    },
+use crate::web::{
+    browser,
+    elements::{bullet_list, description_list, group, list, text_element},
+    ui::{Badge, Card, Icon, Tone},
 };
 
 /// The maximum number of items to render in each list. A result file is untrusted, so its lists
@@ -80,7 +77,7 @@ fn attempt_section(
     children.push(statistics(attempt, counts_mistakes));
     if !claim.mistakes.is_empty() {
         let mistakes = claim.mistakes.iter().take(MAX_ITEMS).map(|mistake| {
-            let count = view::pluralize(mistake.times, "time");
+            let count = dojo_base::text::pluralize(mistake.times, "time");
             format!("{} ({count})", escape(&mistake.teaches))
         });
         children.push(bullet_list(mistakes));
@@ -195,7 +192,7 @@ fn command_history(attempt: &AttemptEntry) -> Option<Html> {
         .map(|(time, line)| format!("{time:>6}  {line}\n"))
         .collect();
     if lines.len() > MAX_ITEMS {
-        let remaining = view::pluralize(lines.len() - MAX_ITEMS, "more line");
+        let remaining = dojo_base::text::pluralize(lines.len() - MAX_ITEMS, "more line");
         log += &format!("See the result file for {remaining}.");
     }
     let children = vec![

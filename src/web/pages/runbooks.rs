@@ -1,17 +1,15 @@
 //! The Runbooks section, which lists the built-in runbooks and offers to rehearse the user's own.
 
+use dojo_base::text::pluralize;
+use dojo_lab::course::{COURSES, catalog};
+use dojo_view::runbook::Runbook;
 use yew::prelude::*;
 
-use crate::{
-    course::{COURSES, catalog},
-    runbook::Runbook,
-    view::pluralize,
-    web::{
-        addresses,
-        elements::{link_button, page, page_header},
-        storage::RehearsalRecord,
-        ui::{Card, Variant},
-    },
+use crate::web::{
+    addresses,
+    elements::{link_button, page, page_header},
+    storage::RehearsalRecord,
+    ui::{Card, Variant},
 };
 
 const LEAD: &str =

@@ -1,18 +1,16 @@
 //! Keyboard shortcuts that work anywhere on the lab page.
 
+use dojo_lab::lab::{FIRST_TERMINAL, TerminalId};
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
 use super::panes::Pane;
-use crate::{
-    lab::{FIRST_TERMINAL, TerminalId},
-    web::{
-        browser,
-        effects::after_render,
-        state::{Action, LabHandle},
-    },
+use crate::web::{
+    browser,
+    effects::after_render,
+    state::{Action, LabHandle},
 };
 
 /// Where F6 lands in the lesson pane, in order of preference.

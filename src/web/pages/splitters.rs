@@ -4,15 +4,13 @@
 //! The learner can drag a splitter, move it with the arrow keys, or press Enter to restore the
 //! default width. Widths are percentages of the page's width.
 
+use dojo_view::view::{WIDTHS, percentage};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 use yew::prelude::*;
 
 use super::panes::Pane;
-use crate::{
-    view::{WIDTHS, percentage},
-    web::{browser, state::LabHandle},
-};
+use crate::web::{browser, state::LabHandle};
 
 const MIN_PERCENT: u8 = 10;
 const MAX_PERCENT: u8 = 60;

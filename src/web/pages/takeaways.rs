@@ -1,11 +1,10 @@
 //! The course summary's list of the main points from each finished lesson.
 
+use dojo_lab::course::{Entry, Exercise};
+use dojo_lesson::Lesson;
 use yew::{platform::spawn_local, prelude::*};
 
-use crate::{
-    course::{Entry, Exercise, Lesson},
-    web::{lesson::list_item, network},
-};
+use crate::web::{lesson::list_item, network};
 
 #[derive(PartialEq, Properties)]
 pub(super) struct TakeawaysProps {

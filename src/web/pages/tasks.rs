@@ -3,18 +3,16 @@
 use std::rc::Rc;
 
 use dojo_base::text::escape_control;
+use dojo_classroom::authoring::Handout;
+use dojo_lab::lab::CustomLesson;
 use yew::{platform::spawn_local, prelude::*};
 
-use crate::{
-    authoring::Handout,
-    lab::CustomLesson,
-    web::{
-        addresses, browser,
-        deferred::{self, Chunk},
-        elements::{back_link, link_button, list, page, page_header, safe_text, status},
-        loading, storage,
-        ui::{Card, ConfirmButton, DropZone, EmptyState, Feedback, Icon, Variant},
-    },
+use crate::web::{
+    addresses, browser,
+    deferred::{self, Chunk},
+    elements::{back_link, link_button, list, page, page_header, safe_text, status},
+    loading, storage,
+    ui::{Card, ConfirmButton, DropZone, EmptyState, Feedback, Icon, Variant},
 };
 
 /// Lists the tasks saved in this browser, with a button to open a task file.

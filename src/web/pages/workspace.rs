@@ -3,6 +3,9 @@
 use std::rc::Rc;
 
 use dojo_cluster::assets::Certificates;
+use dojo_lab::lab::Input;
+use dojo_lesson::Lesson;
+use dojo_view::view::Settings;
 use yew::prelude::*;
 
 use super::{
@@ -11,25 +14,20 @@ use super::{
     shortcuts::use_shortcuts,
     splitters::{Side, splitter},
 };
-use crate::{
-    course::Lesson,
-    lab::Input,
-    view::Settings,
-    web::{
-        addresses::LabAddress,
-        browser,
-        deferred::{self, Chunk},
-        effects::{use_demonstration, use_reveal_after, use_wake_timer},
-        elements::text_element,
-        lesson::{
-            demonstration_status, lesson_pane, notes, sandbox_pane, step_banner, step_status,
-            use_typed_hint,
-        },
-        panel::cluster_panel,
-        state::{Action, LabHandle, Model},
-        storage::{self, OpenedRecord},
-        terminal::terminals,
+use crate::web::{
+    addresses::LabAddress,
+    browser,
+    deferred::{self, Chunk},
+    effects::{use_demonstration, use_reveal_after, use_wake_timer},
+    elements::text_element,
+    lesson::{
+        demonstration_status, lesson_pane, notes, sandbox_pane, step_banner, step_status,
+        use_typed_hint,
     },
+    panel::cluster_panel,
+    state::{Action, LabHandle, Model},
+    storage::{self, OpenedRecord},
+    terminal::terminals,
 };
 
 /// Properties for [`Workspace`], the lab page's top-level component.

@@ -1,18 +1,16 @@
 //! The Audit log tab, where the learner can search, copy, and download the HSMs' audit records.
 
 use dojo_cluster::hsm_text::RawRecord;
+use dojo_view::view::{self, AuditFilter, AuditRow};
 use yew::prelude::*;
 
 use super::controls::{change_on_click, copy_to_clipboard, row_count, search_field};
-use crate::{
-    view::{self, AuditFilter, AuditRow},
-    web::{
-        browser,
-        elements::{button, group, keyed, select, text_element, toggle},
-        state::{
-            Action, LabHandle,
-            panel::{PanelChange, PanelTab},
-        },
+use crate::web::{
+    browser,
+    elements::{button, group, keyed, select, text_element, toggle},
+    state::{
+        Action, LabHandle,
+        panel::{PanelChange, PanelTab},
     },
 };
 
@@ -144,7 +142,10 @@ fn on_export(handle: &LabHandle, export: Export) -> Callback<MouseEvent> {
         let raw = view::raw_audit_log(handle.model().lab().world().cluster.current(), &rows);
         match export {
             Export::Copy => {
-                let message = format!("Copied {}.", view::pluralize(rows.len(), "record"));
+                let message = format!(
+                    "Copied {}.",
+                    dojo_base::text::pluralize(rows.len(), "record")
+                );
                 copy_to_clipboard(&handle, &raw, message);
             }
             Export::Download => browser::download("audit-log.txt", &raw),

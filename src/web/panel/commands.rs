@@ -1,18 +1,18 @@
 //! The Commands tab, a searchable reference for the tools in the lab.
 
 use dojo_cluster::{aws_cli, kmu};
-use dojo_view::reference::{self, Article, Body, Command};
+use dojo_view::{
+    reference::{self, Article, Body, Command},
+    view,
+};
 use yew::prelude::*;
 
 use super::controls::{search_field, search_text};
-use crate::{
-    view,
-    web::{
-        effects::CLIPBOARD_BLOCKED,
-        elements::{marked_up, safe_text, text_element},
-        state::{Action, LabHandle, panel::PanelChange},
-        ui::{Badge, Button, CopyButton, EmptyState, Feedback, Icon, Segmented, Variant},
-    },
+use crate::web::{
+    effects::CLIPBOARD_BLOCKED,
+    elements::{marked_up, safe_text, text_element},
+    state::{Action, LabHandle, panel::PanelChange},
+    ui::{Badge, Button, CopyButton, EmptyState, Feedback, Icon, Segmented, Variant},
 };
 
 /// Renders the contents of the Commands tab. A search covers every tool, not just the selected one.

@@ -3,19 +3,17 @@
 //! The diagram is ordinary HTML, so its text wraps, scales with the text size setting, and can be
 //! read by a screen reader. `static/styles/diagram.css` lays it out.
 
+use dojo_view::view::{
+    self, ClusterCard, ClusterSummary, Diagram, Link, MachineCard, Pulses, RegionCard, Zone,
+};
 use yew::prelude::*;
 
 use super::hsm_card::hsm_card;
-use crate::{
-    view::{
-        self, ClusterCard, ClusterSummary, Diagram, Link, MachineCard, Pulses, RegionCard, Zone,
-    },
-    web::{
-        deferred,
-        elements::safe_text,
-        state::LabHandle,
-        ui::{Badge, Icon, Tone},
-    },
+use crate::web::{
+    deferred,
+    elements::safe_text,
+    state::LabHandle,
+    ui::{Badge, Icon, Tone},
 };
 
 /// Renders the contents of the Diagram tab.
@@ -140,7 +138,7 @@ fn cluster_frame(cluster: &ClusterCard, summary: Option<&ClusterSummary>, pulses
     );
     // A large cluster's HSMs are too many to count at a glance.
     let count = cluster.zones.iter().map(|zone| zone.hsms.len()).sum();
-    let count = (!cluster.is_detailed).then(|| view::pluralize(count, "HSM"));
+    let count = (!cluster.is_detailed).then(|| dojo_base::text::pluralize(count, "HSM"));
     let caption: Vec<_> = [
         cluster.region.clone(),
         count,

@@ -6,18 +6,17 @@ use dojo_cluster::{
     hsm::{HsmError, UserType},
     hsm_text::{parse_user_type, user_type_name},
 };
+use dojo_lab::lab::Input;
+use dojo_view::view;
+use dojo_world::host::NodeChange;
 use yew::prelude::*;
 
-use crate::{
-    lab::{Input, NodeChange},
-    view,
-    web::{
-        browser,
-        effects::then_focus,
-        elements::{group, literal, select, text_element},
-        state::LabHandle,
-        ui::{Button, Card, Variant},
-    },
+use crate::web::{
+    browser,
+    effects::then_focus,
+    elements::{group, literal, select, text_element},
+    state::LabHandle,
+    ui::{Button, Card, Variant},
 };
 
 /// The ID of the button that adds an HSM. It's always rendered, so it's a safe focus target.

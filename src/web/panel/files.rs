@@ -1,26 +1,26 @@
 //! The Files tab, where the learner can view, edit, upload, and download files on either machine.
 
-use dojo_machine::files::{Contents, Entry};
+use dojo_lab::lab::{FILE_MAX, Input};
+use dojo_machine::{
+    Machine, MachineId,
+    files::{Contents, Entry},
+};
+use dojo_view::view;
 use yew::prelude::*;
 
 use super::{
     controls::{change_on_click, search_field, show_error},
     editor::{EDITOR_ID, TITLE_ID, file_button, file_title, text_area},
 };
-use crate::{
-    host::{Machine, MachineId},
-    lab::{FILE_MAX, Input},
-    view,
-    web::{
-        browser, deferred,
-        effects::{focus_after_render, then_focus},
-        elements::{button, group, literal, text_element, text_node},
-        state::{
-            Action, LabHandle,
-            panel::{PanelChange, PanelTab},
-        },
-        ui::{DropZone, EmptyState, Icon, Segmented},
+use crate::web::{
+    browser, deferred,
+    effects::{focus_after_render, then_focus},
+    elements::{button, group, literal, text_element, text_node},
+    state::{
+        Action, LabHandle,
+        panel::{PanelChange, PanelTab},
     },
+    ui::{DropZone, EmptyState, Icon, Segmented},
 };
 
 const EDIT_BUTTON_ID: &str = "file-edit";

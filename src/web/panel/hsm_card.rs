@@ -1,13 +1,11 @@
 //! One HSM in the cluster diagram.
 
+use dojo_view::view::{self, ClusterSummary, HsmCard, HsmIcon, HsmStatus, Login, Pulses, UserLine};
 use yew::prelude::*;
 
-use crate::{
-    view::{self, ClusterSummary, HsmCard, HsmIcon, HsmStatus, Login, Pulses, UserLine},
-    web::{
-        elements::safe_text,
-        ui::{Badge, Icon, Tone},
-    },
+use crate::web::{
+    elements::safe_text,
+    ui::{Badge, Icon, Tone},
 };
 
 /// SVG path data for the HSM icon, which is the gate from the app's logo. It fits in a 32-unit
@@ -76,8 +74,8 @@ fn gate(icon: HsmIcon) -> Html {
 fn details(hsm: &HsmCard, unlisted: Option<Html>) -> Html {
     let user_count = match (hsm.unlisted_users, hsm.users.is_empty()) {
         (0, _) => None,
-        (count, true) => Some(view::pluralize(count, "user")),
-        (count, false) => Some(view::pluralize(count, "other user")),
+        (count, true) => Some(dojo_base::text::pluralize(count, "user")),
+        (count, false) => Some(dojo_base::text::pluralize(count, "other user")),
     };
     // An HSM in an uninitialized cluster has no users or events, so its status is all there is.
     let shows_status = hsm.status != HsmStatus::Ready || hsm.index.is_none();

@@ -1,16 +1,14 @@
 //! The Keys tab, which shows who can use each key, what it can be used for, and which HSMs have it.
 
 use dojo_cluster::hsm::{Class, Flag};
+use dojo_view::view::{self, KeyRow};
 use yew::prelude::*;
 
 use super::controls::{row_count, search_field, search_text};
-use crate::{
-    view::{self, KeyRow},
-    web::{
-        elements::{group, literal, table, text_element, text_node},
-        state::LabHandle,
-        ui::{EmptyState, Icon},
-    },
+use crate::web::{
+    elements::{group, literal, table, text_element, text_node},
+    state::LabHandle,
+    ui::{EmptyState, Icon},
 };
 
 /// The number of keys shown initially. Each click on "Show more" adds this many more.

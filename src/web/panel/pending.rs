@@ -2,18 +2,16 @@
 //! skip the wait.
 
 use dojo_base::clock::LabTime;
+use dojo_lab::lab::Input;
+use dojo_view::view;
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::{
-    lab::Input,
-    view,
-    web::{
-        effects::{delay_speedup, then_focus},
-        elements::safe_text,
-        state::LabHandle,
-        ui::{Button, Icon},
-    },
+use crate::web::{
+    effects::{delay_speedup, then_focus},
+    elements::safe_text,
+    state::LabHandle,
+    ui::{Button, Icon},
 };
 
 /// The minimum time that a pending change stays on screen, even if simulated delays are turned off.

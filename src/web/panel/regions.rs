@@ -1,5 +1,7 @@
 //! The diagram of an account that has several clusters or uses several Regions.
 
+use dojo_lab::lab::Lab;
+use dojo_view::view::{self, ClusterSummary, HsmCard, HsmStatus, Pulses, RegionCard};
 use yew::prelude::*;
 
 use super::{
@@ -7,13 +9,9 @@ use super::{
     hsm_card::{status_badge, unlisted_badge},
     pane::state_label,
 };
-use crate::{
-    lab::Lab,
-    view::{self, ClusterSummary, HsmCard, HsmStatus, Pulses, RegionCard},
-    web::{
-        elements::{list, literal, safe_text},
-        ui::{Badge, Icon},
-    },
+use crate::web::{
+    elements::{list, literal, safe_text},
+    ui::{Badge, Icon},
 };
 
 /// Renders whichever diagram suits the lab's account. The first download calls this only through

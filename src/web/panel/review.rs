@@ -2,18 +2,17 @@
 //! lesson.
 
 use dojo_cluster::cloud::ClusterState;
+use dojo_lab::course::Exercise;
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_world::review::{Finding, Review, status_label};
 use yew::prelude::*;
 
-use crate::{
-    course::Exercise,
-    review::{Finding, Review, ReviewCheck, ReviewStatus, status_label},
-    web::{
-        addresses::lesson_hash,
-        browser,
-        elements::{button, link, list, literal, marked_up, quiet_button, text_element},
-        state::LabHandle,
-        ui::{Badge, Callout, Dialog, Icon, Tone, open_dialog},
-    },
+use crate::web::{
+    addresses::lesson_hash,
+    browser,
+    elements::{button, link, list, literal, marked_up, quiet_button, text_element},
+    state::LabHandle,
+    ui::{Badge, Callout, Dialog, Icon, Tone, open_dialog},
 };
 
 const DIALOG_ID: &str = "review-dialog";

@@ -1,19 +1,17 @@
 //! The cluster panel's tab list and tab panels.
 
+use dojo_view::view;
 use yew::prelude::*;
 
 use super::{audit, commands, diagram, faults, files, keys, review, trust, users};
-use crate::{
-    view,
-    web::{
-        deferred,
-        elements::{keyed, text_element},
-        state::{
-            Action, LabHandle,
-            panel::{PanelChange, PanelTab},
-        },
-        ui::{EmptyState, Icon, Tabs},
+use crate::web::{
+    deferred,
+    elements::{keyed, text_element},
+    state::{
+        Action, LabHandle,
+        panel::{PanelChange, PanelTab},
     },
+    ui::{EmptyState, Icon, Tabs},
 };
 
 const fn tab_title(tab: PanelTab) -> &'static str {

@@ -1,14 +1,12 @@
 //! The Trust tab, which follows the chain of trust from the learner's CA to the client.
 
+use dojo_view::view::{self, LinkState, TrustLink};
 use yew::prelude::*;
 
-use crate::{
-    view::{self, LinkState, TrustLink},
-    web::{
-        elements::{list, marked_up},
-        state::LabHandle,
-        ui::{Badge, Icon, Tone},
-    },
+use crate::web::{
+    elements::{list, marked_up},
+    state::LabHandle,
+    ui::{Badge, Icon, Tone},
 };
 
 /// Renders the contents of the Trust tab.

@@ -1,16 +1,14 @@
 //! The Users tab. In a cluster with several HSMs, it highlights users that differ between them.
 
 use dojo_cluster::hsm::UserType;
+use dojo_view::view::{self, RoleNames, UserCell, UserRow};
 use yew::prelude::*;
 
 use super::controls::{row_count, search_field, search_text};
-use crate::{
-    view::{self, RoleNames, UserCell, UserRow},
-    web::{
-        elements::{group, literal, table, text_element, text_node, toggle},
-        state::LabHandle,
-        ui::{Badge, EmptyState, Icon, Tone},
-    },
+use crate::web::{
+    elements::{group, literal, table, text_element, text_node, toggle},
+    state::LabHandle,
+    ui::{Badge, EmptyState, Icon, Tone},
 };
 
 /// The target number of table cells per page. With more HSMs, each page shows fewer users.

@@ -6,19 +6,17 @@
 use std::{cell::RefCell, collections::VecDeque, rc::Rc};
 
 use dojo_base::saved;
+use dojo_classroom::platform::{
+    Report,
+    cmi5::{Launch, LaunchData, Statement, Timestamps, Verb, closing_batch, closing_record},
+};
 use js_sys::{Object, Reflect, encode_uri_component};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortSignal, RequestInit, Response};
 
 use super::connection::{Connection, LaunchResult, LaunchedLesson, Receipt};
-use crate::{
-    platform::{
-        Report,
-        cmi5::{Launch, LaunchData, Statement, Timestamps, Verb, closing_batch, closing_record},
-    },
-    web::browser,
-};
+use crate::web::browser;
 
 /// The timeout for all of the launch requests combined. The exit requests get the same amount of
 /// time. It's short because the learner is waiting.

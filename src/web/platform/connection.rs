@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use crate::platform::Report;
+use dojo_classroom::platform::Report;
 
 /// The outcome of sending a progress [`Report`] to the learning platform.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

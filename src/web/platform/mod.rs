@@ -6,7 +6,7 @@
 //!
 //! `reporter` decides what to send and when, `records` reconciles the platform's data with the
 //! browser's, and `scorm` and `cmi5` implement the `Connection` trait. The data formats and limits
-//! of each standard are in [`crate::platform`].
+//! of each standard are in [`dojo_classroom::platform`].
 //!
 //! Only [`connect_if_packaged`] is in the first download. The rest of this module loads in a later
 //! chunk.

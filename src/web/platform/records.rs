@@ -4,17 +4,15 @@
 //! or the platform's copy of the lab.
 
 use dojo_base::{bytes::to_hex, saved};
+use dojo_classroom::platform::{self, Record, ResumeFrom};
+use dojo_lab::lab::SavedLab;
+use dojo_lesson::Question;
 use sha2::{Digest, Sha256};
 
-use crate::{
-    lab::SavedLab,
-    platform::{self, Record, ResumeFrom},
-    view::quiz::Question,
-    web::{
-        addresses::LabAddress,
-        browser,
-        storage::{self, BrowserStorage, Contents, LEARNER_KEY, PLATFORM_PREFIX, RecoveryReason},
-    },
+use crate::web::{
+    addresses::LabAddress,
+    browser,
+    storage::{self, BrowserStorage, Contents, LEARNER_KEY, PLATFORM_PREFIX, RecoveryReason},
 };
 
 const LAB_TOO_LARGE: &str = "Your lab was too large for the learning platform to store, so the \

@@ -6,6 +6,9 @@
 
 use std::{cell::RefCell, rc::Rc};
 
+use dojo_classroom::platform::{Interaction, Record, Report, Standard};
+use dojo_lab::course::drill::{DrillId, Level};
+use dojo_lesson::Question;
 use gloo::{
     events::{EventListener, EventListenerOptions},
     timers::callback::Timeout,
@@ -16,16 +19,11 @@ use super::{
     connection::{Connection, LaunchResult, LaunchedLesson, Receipt},
     records, scorm,
 };
-use crate::{
-    course::drill::{DrillId, Level},
-    platform::{Interaction, Record, Report, Standard},
-    view::quiz::Question,
-    web::{
-        addresses::LabAddress,
-        browser, lesson,
-        state::{Action, LabHandle, NoteKind},
-        storage,
-    },
+use crate::web::{
+    addresses::LabAddress,
+    browser, lesson,
+    state::{Action, LabHandle, NoteKind},
+    storage,
 };
 
 /// The delay before sending a non-urgent report, since each report may cost a network request.

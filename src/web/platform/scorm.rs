@@ -2,12 +2,12 @@
 
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
+use dojo_classroom::platform::{Edition, Element, Interaction, Report};
 use gloo::timers::callback::Timeout;
 use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::connection::{Connection, LaunchResult, LaunchedLesson, Receipt};
-use crate::platform::{Edition, Element, Interaction, Report};
 
 /// How many times to repeat the search for the API object, which may appear after the page loads.
 const SEARCH_RETRIES: u32 = 12;

@@ -1,16 +1,14 @@
 //! The dialog that lists and changes what the rehearsal takes for granted.
 
+use dojo_rehearsal::{Assumption, Choices};
+use dojo_world::host::Preset;
 use yew::prelude::*;
 
 use super::{Handle, Run, Session};
-use crate::{
-    host::Preset,
-    rehearsal::{Assumption, Choices},
-    web::{
-        browser,
-        elements::{marked_up, select, status},
-        ui::{Button, Dialog, open_dialog},
-    },
+use crate::web::{
+    browser,
+    elements::{marked_up, select, status},
+    ui::{Button, Dialog, open_dialog},
 };
 
 const DIALOG_ID: &str = "rehearse-assumptions";

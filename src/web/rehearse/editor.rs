@@ -1,15 +1,13 @@
 //! The form that corrects one step.
 
+use dojo_rehearsal::{Correction, Kind, Place};
 use yew::prelude::*;
 
 use super::NEXT_ACTION;
-use crate::{
-    rehearsal::{Correction, Kind, Place},
-    web::{
-        browser,
-        elements::select,
-        ui::{Button, Variant},
-    },
+use crate::web::{
+    browser,
+    elements::select,
+    ui::{Button, Variant},
 };
 
 const KINDS: [(Kind, &str); 3] = [

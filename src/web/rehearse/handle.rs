@@ -6,20 +6,19 @@ use std::{
     rc::{Rc, Weak},
 };
 
+use dojo_lab::lab::{Lab, Start};
+use dojo_machine::Flavour;
+use dojo_rehearsal::{Action, Choices, Launch, Rehearsal, Status, Stop};
+use dojo_world::host::Preset;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{NEXT_ACTION, values};
-use crate::{
-    host::{Flavour, Preset},
-    lab::{Lab, Start},
-    rehearsal::{Action, Choices, Launch, Rehearsal, Status, Stop},
-    web::{
-        browser,
-        effects::after_render,
-        storage::RehearsalRecord,
-        teaching::BrowserRunner,
-        ui::{Feedback, Tone},
-    },
+use crate::web::{
+    browser,
+    effects::after_render,
+    storage::RehearsalRecord,
+    teaching::BrowserRunner,
+    ui::{Feedback, Tone},
 };
 
 /// How often to show and save progress during a long run.

@@ -3,17 +3,15 @@
 use std::rc::Rc;
 
 use dojo_base::text::Meaning;
+use dojo_view::view::Pulses;
+use dojo_world::review::Review;
 use yew::prelude::*;
 
 use super::Session;
-use crate::{
-    review::Review,
-    view::Pulses,
-    web::{
-        elements::{text_element, text_node},
-        panel::{account_diagram, review_report, state_badge},
-        ui::Tabs,
-    },
+use crate::web::{
+    elements::{text_element, text_node},
+    panel::{account_diagram, review_report, state_badge},
+    ui::Tabs,
 };
 
 const TABS: [(&str, &str); 2] = [("diagram", "Diagram"), ("review", "Review")];

@@ -1,15 +1,13 @@
 //! The dialog that sets a Bash script's arguments, environment, and user.
 
+use dojo_rehearsal::Launch;
 use yew::prelude::*;
 
 use super::{Handle, Run, Session};
-use crate::{
-    rehearsal::Launch,
-    web::{
-        browser,
-        elements::status,
-        ui::{Button, Dialog, open_dialog},
-    },
+use crate::web::{
+    browser,
+    elements::status,
+    ui::{Button, Dialog, open_dialog},
 };
 
 const DIALOG_ID: &str = "rehearse-launch";

@@ -13,6 +13,7 @@ mod values;
 use std::rc::Rc;
 
 use dojo_cluster::assets::Certificates;
+use dojo_rehearsal::Report;
 use yew::prelude::*;
 
 use self::handle::{Handle, Model, Run, Session};
@@ -22,7 +23,6 @@ use super::{
     storage, teaching,
     ui::{ConfirmButton, Variant},
 };
-use crate::rehearsal::Report;
 
 /// The ID of the button that the user most likely wants next.
 const NEXT_ACTION: &str = "rehearse-next";

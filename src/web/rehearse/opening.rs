@@ -1,17 +1,16 @@
 //! Asks for the runbook to rehearse.
 
+use dojo_machine::Flavour;
+use dojo_rehearsal::{Choices, Plan, SAMPLE, decode};
+use dojo_world::host::Preset;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::Handle;
-use crate::{
-    host::{Flavour, Preset},
-    rehearsal::{Choices, Plan, SAMPLE, decode},
-    web::{
-        addresses, browser,
-        elements::{back_link, page, page_header, status},
-        storage::RehearsalRecord,
-        ui::{Button, DropZone, Variant},
-    },
+use crate::web::{
+    addresses, browser,
+    elements::{back_link, page, page_header, status},
+    storage::RehearsalRecord,
+    ui::{Button, DropZone, Variant},
 };
 
 const LEAD: &str = "Run your own runbook on the emulated machines, one step at a time. \

@@ -2,19 +2,17 @@
 
 use std::rc::Rc;
 
+use dojo_classroom::exchange_file::file_stem;
+use dojo_rehearsal::{Finding, Report, Section, Status, Verdict};
+use dojo_world::host::Preset;
 use yew::prelude::*;
 
 use super::{NEXT_ACTION, Session};
-use crate::{
-    exchange_file::file_stem,
-    host::Preset,
-    rehearsal::{Finding, Report, Section, Status, Verdict},
-    web::{
-        browser,
-        elements::{marked_up, text_element},
-        lesson::system_name,
-        ui::{Badge, Button, Callout, Dialog, Tone, Variant, open_dialog},
-    },
+use crate::web::{
+    browser,
+    elements::{marked_up, text_element},
+    lesson::system_name,
+    ui::{Badge, Button, Callout, Dialog, Tone, Variant, open_dialog},
 };
 
 const DIALOG_ID: &str = "rehearse-report";

@@ -1,5 +1,6 @@
 //! The list of steps, with the selected one expanded.
 
+use dojo_rehearsal::{Action, Correction, Kind, Place, Report, Status, Step, StepReport};
 use yew::prelude::*;
 
 use super::{
@@ -8,12 +9,9 @@ use super::{
     report::{finding_callout, tone},
     values,
 };
-use crate::{
-    rehearsal::{Action, Correction, Kind, Place, Report, Status, Step, StepReport},
-    web::{
-        elements::{list, marked_up, text_element},
-        ui::{Badge, Button, Callout, Tone, Variant},
-    },
+use crate::web::{
+    elements::{list, marked_up, text_element},
+    ui::{Badge, Button, Callout, Tone, Variant},
 };
 
 pub(super) fn render(handle: &Handle, session: &Session, report: &Report) -> Html {

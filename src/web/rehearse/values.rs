@@ -1,17 +1,15 @@
 //! The fields for a runbook's placeholders.
 
+use dojo_rehearsal::Placeholder;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::{Handle, NEXT_ACTION, Run, Session};
-use crate::{
-    rehearsal::Placeholder,
-    web::{
-        browser,
-        effects::after_render,
-        elements::{marked_up, text_node},
-        ui::{Button, Dialog, open_dialog},
-    },
+use crate::web::{
+    browser,
+    effects::after_render,
+    elements::{marked_up, text_node},
+    ui::{Button, Dialog, open_dialog},
 };
 
 const DIALOG_ID: &str = "rehearse-values";

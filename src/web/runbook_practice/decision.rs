@@ -1,17 +1,15 @@
 //! The buttons that end the current step, and the advice that a surprise holds back until it fails.
 
+use dojo_lab::lab::{Input, Lab};
+use dojo_view::runbook::{Runbook, RunbookStep, practice};
 use yew::prelude::*;
 
-use crate::{
-    lab::{Input, Lab},
-    runbook::{Runbook, RunbookStep, practice},
-    web::{
-        effects::{then_focus, then_reveal},
-        lesson::STEP_FOCUS_TARGETS,
-        pages::runbook::step::paragraph,
-        state::LabHandle,
-        ui::{Button, Callout, Icon, Tone, Variant},
-    },
+use crate::web::{
+    effects::{then_focus, then_reveal},
+    lesson::STEP_FOCUS_TARGETS,
+    pages::runbook::step::paragraph,
+    state::LabHandle,
+    ui::{Button, Callout, Icon, Tone, Variant},
 };
 
 const ADVICE_ID: &str = "step-advice";

@@ -2,28 +2,24 @@
 //! readiness review.
 
 use dojo_cluster::cloud::ClusterState;
+use dojo_lab::{course::practice::has_surprises, lab::Input};
+use dojo_rehearsal::changes_between;
+use dojo_view::runbook::{
+    Runbook, RunbookStep,
+    practice::{self, Debrief, Missing, Outcome},
+};
+use dojo_world::{host::World, review::Review};
 use yew::prelude::*;
 
-use crate::{
-    course::practice::has_surprises,
-    host::World,
-    lab::Input,
-    rehearsal::changes_between,
-    review::Review,
-    runbook::{
-        Runbook, RunbookStep,
-        practice::{self, Debrief, Missing, Outcome},
-    },
-    web::{
-        addresses,
-        effects::then_focus,
-        elements::{button, link_button, marked_up},
-        lesson::STEP_FOCUS_TARGETS,
-        pages::runbook::SurpriseButton,
-        panel::review_report,
-        state::{Action, LabHandle},
-        ui::{Button, Icon, Variant},
-    },
+use crate::web::{
+    addresses,
+    effects::then_focus,
+    elements::{button, link_button, marked_up},
+    lesson::STEP_FOCUS_TARGETS,
+    pages::runbook::SurpriseButton,
+    panel::review_report,
+    state::{Action, LabHandle},
+    ui::{Button, Icon, Variant},
 };
 
 #[derive(PartialEq, Properties)]

@@ -12,20 +12,19 @@ use yew::prelude::*;
 
 use self::ending::Ending;
 pub(super) use self::terminals::open_buttons;
+use dojo_lab::{course::Exercise, lab::Lab};
+use dojo_lesson::Step;
+use dojo_view::runbook::{
+    Runbook,
+    practice::{self, Surprise},
+};
+
 use super::{
     addresses,
     elements::{bool_attribute, marked_up},
     lesson::{MoreBelow, StepBody, header, step_list_with, undo_controls},
     state::LabHandle,
     ui::{Callout, Tone},
-};
-use crate::{
-    course::{Exercise, Step},
-    lab::Lab,
-    runbook::{
-        Runbook,
-        practice::{self, Surprise},
-    },
 };
 
 const OVERVIEW: &str = "This lab meets the runbook's prerequisites. Run each step, compare the \

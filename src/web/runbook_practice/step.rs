@@ -1,29 +1,28 @@
 //! A runbook's step, with buttons that run its commands in the lab.
 
+use dojo_base::console::PromptKind;
+use dojo_lab::lab::Input;
+use dojo_view::runbook::{
+    Entry, RESUME_TITLE, Runbook, RunbookPart, RunbookStep, Terminal,
+    practice::{self, Prompt, Turn},
+};
 use yew::prelude::*;
 
 use super::{
     decision,
     terminals::{is_showing, switch_button},
 };
-use crate::{
-    lab::{Input, PromptKind},
-    runbook::{
-        Entry, RESUME_TITLE, Runbook, RunbookPart, RunbookStep, Terminal,
-        practice::{self, Prompt, Turn},
+use crate::web::{
+    browser,
+    effects::then_focus,
+    elements::text_node,
+    lesson::{STEP_FOCUS_TARGETS, code_block, code_with_action},
+    pages::runbook::{
+        resume,
+        step::{caution, outcomes, paragraph},
     },
-    web::{
-        browser,
-        effects::then_focus,
-        elements::text_node,
-        lesson::{STEP_FOCUS_TARGETS, code_block, code_with_action},
-        pages::runbook::{
-            resume,
-            step::{caution, outcomes, paragraph},
-        },
-        state::{Action, LabHandle},
-        ui::{Button, Callout, Icon, Tone, Variant},
-    },
+    state::{Action, LabHandle},
+    ui::{Button, Callout, Icon, Tone, Variant},
 };
 
 const NOT_READY: &str = "The terminal isn't ready for a command. Answer its prompt, wait for the \

@@ -1,17 +1,15 @@
 //! Opens a practice lab's terminals on either machine.
 
+use dojo_lab::lab::{FIRST_TERMINAL, Input, Lab, TerminalId};
+use dojo_machine::MachineId;
+use dojo_view::runbook::Terminal;
 use yew::prelude::*;
 
-use crate::{
-    host::MachineId,
-    lab::{FIRST_TERMINAL, Input, Lab, TerminalId},
-    runbook::Terminal,
-    web::{
-        browser,
-        effects::{act_and_focus, after_render},
-        state::{Action, LabHandle},
-        ui::{Button, Icon, Variant},
-    },
+use crate::web::{
+    browser,
+    effects::{act_and_focus, after_render},
+    state::{Action, LabHandle},
+    ui::{Button, Icon, Variant},
 };
 
 /// Renders the toolbar's buttons that open another terminal.

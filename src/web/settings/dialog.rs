@@ -1,18 +1,16 @@
 //! The Settings dialog, whose form is generated from the [`SETTINGS`] table.
 
+use dojo_classroom::results::VERSION;
+use dojo_view::view::{SETTINGS, Setting, SettingGroup, Settings};
 use yew::prelude::*;
 
 use super::saved_work::{rerender, saved_work_section};
-use crate::{
-    results::VERSION,
-    view::{SETTINGS, Setting, SettingGroup, Settings},
-    web::{
-        addresses::Route,
-        browser, deferred,
-        elements::{group, primary_button, text_element},
-        storage,
-        ui::{self, Button, ConfirmButton, Dialog, Feedback, Icon, Segmented, Variant},
-    },
+use crate::web::{
+    addresses::Route,
+    browser, deferred,
+    elements::{group, primary_button, text_element},
+    storage,
+    ui::{self, Button, ConfirmButton, Dialog, Feedback, Icon, Segmented, Variant},
 };
 
 const DIALOG_ID: &str = "settings";

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use dojo_cluster::assets::Certificates;
+use dojo_lab::lab::{Input, TerminalId};
 
 use super::panel::PanelChange;
-use crate::lab::{Input, TerminalId};
 
 /// An [`Action`] tagged with its dispatch time and target terminal.
 #[derive(Clone, Debug)]

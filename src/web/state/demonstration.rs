@@ -2,10 +2,8 @@
 
 use std::rc::Rc;
 
-use crate::{
-    course::{Guide, Step},
-    lab::TerminalId,
-};
+use dojo_lab::{course::Guide, lab::TerminalId};
+use dojo_lesson::Step;
 
 /// The marker that represents Ctrl-D in a step's solution.
 pub const END_OF_INPUT: &str = "^D";

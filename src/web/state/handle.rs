@@ -1,13 +1,11 @@
 //! The handle that components use to read the model and dispatch actions.
 
+use dojo_lab::lab::{Input, TerminalId};
+use dojo_view::view::Settings;
 use yew::prelude::*;
 
 use super::{Action, Model, Terminal, TimedAction};
-use crate::{
-    lab::{Input, TerminalId},
-    view::Settings,
-    web::{addresses::LabAddress, browser},
-};
+use crate::web::{addresses::LabAddress, browser};
 
 /// A handle through which a component reads the open lab's model and dispatches actions. Each
 /// handle is bound to one terminal.

@@ -1,16 +1,21 @@
 //! Passes inputs to the lab and applies the resulting effects to the model.
 
-use dojo_base::{clock::LabTime, crypto::Job};
+use dojo_base::{
+    clock::LabTime,
+    console::{EditRequest, Effect},
+    crypto::Job,
+};
+use dojo_lab::{
+    course::HintLadder,
+    lab::{FIRST_TERMINAL, Input, LineError, TerminalId},
+};
+use dojo_lesson::{Block, Document, Inline};
+use dojo_view::view::{self, PendingEntry};
 
 use super::{
     Model, NoteKind, Terminal,
     panel::{PanelChange, PanelTab},
     snapshots::end_positions,
-};
-use crate::{
-    course::{Block, Document, HintLadder, Inline},
-    lab::{EditRequest, Effect, FIRST_TERMINAL, Input, LineError, TerminalId},
-    view::{self, PendingEntry},
 };
 
 /// The maximum number of queued lines to submit per action, so that a long paste doesn't block

@@ -7,8 +7,14 @@ use std::rc::Rc;
 
 use dojo_base::{
     clock::LabTime,
+    console::Effect,
     text::{Meaning, Text},
 };
+use dojo_lab::{
+    course::{self, HintLadder, Hints},
+    lab::{FIRST_TERMINAL, Input, Lab, TerminalId},
+};
+use dojo_view::view::{History, Pulses};
 use yew::Reducible;
 
 use super::{
@@ -17,12 +23,6 @@ use super::{
     pending::Pending,
     simulator_commands::Request,
     snapshots::{ScreenHistory, Screens, SnapshotScreens},
-};
-use crate::{
-    course,
-    course::{HintLadder, Hints},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, TerminalId},
-    view::{History, Pulses},
 };
 
 const PASSWORDS_MASKED: &str = "Your terminal output has been restored. Passwords that you typed \
@@ -218,7 +218,7 @@ impl Model {
     }
 
     /// Returns the lesson step that the learner should complete next, if any.
-    pub fn current_step(&self) -> Option<&course::Step> {
+    pub fn current_step(&self) -> Option<&dojo_lesson::Step> {
         self.lab.current_step()
     }
 

@@ -1,8 +1,7 @@
 //! Notices, warnings, and coach notes, which are shown separately from the terminal's output.
 
 use dojo_base::console::TIME_SKIPPED;
-
-use crate::course::Document;
+use dojo_lesson::Document;
 
 /// The limit on visible notes. At the limit, adding a note removes the oldest transient one.
 const NOTES_MAX: usize = 4;

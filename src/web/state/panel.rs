@@ -1,6 +1,9 @@
 //! The cluster panel's UI state, which lives in the model so that it survives switching tabs.
 
-use crate::{course::SHELL_BASICS, host::MachineId, lab::Lab, web::ui::Feedback};
+use dojo_lab::{course::SHELL_BASICS, lab::Lab};
+use dojo_machine::MachineId;
+
+use crate::web::ui::Feedback;
 
 /// A tab in the cluster panel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -6,11 +6,10 @@
 
 use std::{collections::VecDeque, sync::OnceLock};
 
+use dojo_lab::lab::{Input, TerminalId};
+use dojo_world::host::registry;
+
 use super::{Action, Model, Terminal, TimedAction};
-use crate::{
-    host::registry,
-    lab::{Input, TerminalId},
-};
 
 type RunAction = fn(&mut Model, TimedAction);
 

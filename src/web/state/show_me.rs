@@ -1,10 +1,11 @@
 //! Starts, advances, and stops a **Show me** demonstration.
 
-use super::{Demonstration, END_OF_INPUT, Model, NoteKind, Terminal};
-use crate::{
+use dojo_lab::{
     course,
     lab::{Input, TerminalId},
 };
+
+use super::{Demonstration, END_OF_INPUT, Model, NoteKind, Terminal};
 
 const FILL_IN_PASSWORD: &str = "Your turn. \"Show me\" doesn't know your password, so replace the \
     placeholder in angle brackets with the password you chose.";

@@ -1,10 +1,10 @@
 //! Responds to commands such as `:hint`, which the lab never sees.
 
+use dojo_base::console::{Effect, PromptKind};
+use dojo_lab::lab::TerminalId;
+use dojo_view::view::simulator_lines::COMMANDS;
+
 use super::Model;
-use crate::{
-    lab::{Effect, PromptKind, TerminalId},
-    view::simulator_lines::COMMANDS,
-};
 
 /// What a learner can ask for by typing.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,11 +1,8 @@
 //! Tracks the terminal output for each undo snapshot, so that undo and redo restore the screens.
 
+use dojo_lab::lab::{Lab, TerminalId};
+use dojo_view::view::{SAVED_LINES, Screen, ScreenPosition};
 use serde::{Deserialize, Serialize};
-
-use crate::{
-    lab::{Lab, TerminalId},
-    view::{SAVED_LINES, Screen, ScreenPosition},
-};
 
 /// The maximum number of undo steps whose terminal output is saved across reloads. The same limit
 /// applies to redo steps.

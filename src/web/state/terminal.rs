@@ -2,12 +2,14 @@
 
 use std::{collections::VecDeque, rc::Rc};
 
-use dojo_base::{clock::LabTime, crypto::Job, text::Text};
-
-use crate::{
-    lab::{Effect, Lab, LineError, PromptKind, TerminalId},
-    view::{History, Screen, paste::WaitingLines},
+use dojo_base::{
+    clock::LabTime,
+    console::{Effect, PromptKind},
+    crypto::Job,
+    text::Text,
 };
+use dojo_lab::lab::{Lab, LineError, TerminalId};
+use dojo_view::view::{History, Screen, paste::WaitingLines};
 
 /// The prompts with which Bash and cmd ask for the rest of a command.
 const CONTINUATION_PROMPTS: [&str; 2] = ["> ", "More? "];

@@ -1,11 +1,11 @@
 //! Opens and closes terminals and keeps them in sync with the lab's sessions.
 
+use dojo_base::console::PromptKind;
+use dojo_lab::lab::{FIRST_TERMINAL, Input, TerminalId};
+use dojo_machine::MachineId;
+use dojo_view::view::Screen;
+
 use super::{Model, Terminal, snapshots::Screens};
-use crate::{
-    host::MachineId,
-    lab::{FIRST_TERMINAL, Input, PromptKind, TerminalId},
-    view::Screen,
-};
 
 const WAITING_FOR_PASSWORD: &str =
     "The terminal is waiting for a password. Enter the password first, or press Ctrl-D to cancel.";

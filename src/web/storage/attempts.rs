@@ -10,12 +10,11 @@
 
 use std::rc::Rc;
 
+use dojo_classroom::results::{DatedAttempt, VERSION};
+use dojo_lab::lab::{Attempt, Lab};
+
 use super::{StorageError, fallback_store, keys::ATTEMPT_PREFIX};
-use crate::{
-    lab::{Attempt, Lab},
-    results::{DatedAttempt, VERSION},
-    web::browser,
-};
+use crate::web::browser;
 
 /// Returns the stored attempts at a lesson, along with the number that couldn't be read.
 pub fn attempts(lesson_id: &str) -> (Vec<DatedAttempt>, usize) {

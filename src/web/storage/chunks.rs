@@ -6,11 +6,12 @@
 
 use std::collections::BTreeSet;
 
+use dojo_lab::lab::ChunkKey;
+
 use super::{
     BrowserStorage, StorageError,
     keys::{CHUNK_PREFIX, LAB_PREFIX, OUTPUT_PREFIX, SCREENS_PREFIX},
 };
-use crate::lab::ChunkKey;
 
 /// Stores the separately saved parts (chunks) of either a lab's state or its terminal output.
 pub struct ChunkStore<'a> {

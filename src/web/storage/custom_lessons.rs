@@ -2,8 +2,11 @@
 
 use std::{cell::RefCell, rc::Rc};
 
+use dojo_classroom::authoring::Handout;
+use dojo_lab::lab::CustomLesson;
+
 use super::{fallback_store, keys::CUSTOM_LESSON_PREFIX, lab_record::remove_lab};
-use crate::{authoring::Handout, lab::CustomLesson, web::addresses::LabAddress};
+use crate::web::addresses::LabAddress;
 
 thread_local! {
     /// The most recently requested lesson. Pages request their lesson on every render, so this

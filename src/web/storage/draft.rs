@@ -5,6 +5,8 @@
 use std::cmp::Reverse;
 
 use dojo_base::saved::Value;
+use dojo_classroom::authoring::Draft;
+use dojo_lab::lab::{Lab, SavedLab};
 
 use super::{
     dates::Dates,
@@ -12,11 +14,7 @@ use super::{
     keys::{DRAFT_PREFIX, OPEN_DRAFT_KEY},
     tab_store,
 };
-use crate::{
-    authoring::Draft,
-    lab::{Lab, SavedLab},
-    web::{addresses::LabAddress, browser},
-};
+use crate::web::{addresses::LabAddress, browser};
 
 /// A task's starting point: the lab state and terminal output that learners begin with.
 #[derive(Clone, Debug)]

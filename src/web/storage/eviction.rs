@@ -1,13 +1,14 @@
 //! Frees up space by removing history, which is a lab's undo history and terminal output. The least
 //! recently used lab's history goes first. Nothing else is ever evicted.
 
+use dojo_lab::lab::{ChunkReader, referenced_chunks};
+
 use super::{
     BrowserStorage, StorageError,
     chunks::{ChunkStore, owned_chunks},
     dates::Dates,
     keys::{LAB_PREFIX, OUTPUT_PREFIX, SCREENS_PREFIX, UNDO_PREFIX, owning_lab},
 };
-use crate::lab::{ChunkReader, referenced_chunks};
 
 /// The most history to keep across all labs, in UTF-16 code units. Most browsers store about five
 /// million in total.

@@ -1,13 +1,11 @@
 //! Records when an exam started and whether it has ended.
 
 use dojo_base::clock::LabTime;
+use dojo_classroom::results::ExamEnd;
 use serde::{Deserialize, Serialize};
 
 use super::{fallback_store, is_stale, keys::EXAM_PREFIX, save_now};
-use crate::{
-    results::ExamEnd,
-    web::{addresses::LabAddress, browser},
-};
+use crate::web::{addresses::LabAddress, browser};
 
 /// The start time and status of an exam.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,14 +4,11 @@
 //! `hsm-dojo` command, with extra `screens` and `attempts` fields. A *records file* (`RecordsFile`,
 //! from "Export everything") holds this browser's storage records exactly as they're stored.
 
-use dojo_base::saved;
+use dojo_base::saved::{self, PROGRAM};
+use dojo_lab::lab::{Lab, SAVE_FORMAT};
 use serde::{Serialize, Serializer};
 
 use super::{BrowserStorage, attempts::attempts_in};
-use crate::{
-    exchange_file::PROGRAM,
-    lab::{Lab, SAVE_FORMAT},
-};
 
 /// The privacy warning to show wherever saved work can be exported.
 pub const EXPORT_WARNING: &str = "Anyone who has the exported file can read the files in your lab \

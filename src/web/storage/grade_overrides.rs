@@ -1,10 +1,10 @@
 //! Stores an instructor's grade overrides, so that they apply again when the results are reopened.
 
 use dojo_base::{bytes::to_hex, saved};
+use dojo_classroom::results::{GradeOverride, ResultFile, StoredOverride};
 use sha2::{Digest, Sha256};
 
 use super::{fallback_store, keys::OVERRIDE_PREFIX};
-use crate::results::{GradeOverride, ResultFile, StoredOverride};
 
 /// The key covers the learner and their graded work, so it survives downloading the file again.
 fn key(result: &ResultFile) -> String {

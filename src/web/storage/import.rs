@@ -3,10 +3,11 @@
 //! A file could come from anywhere, so [`read_file`] validates all of it before [`import`] changes
 //! anything.
 
-use dojo_base::{
-    saved,
-    saved::{Error, Value},
+use dojo_base::saved::{self, Error, PROGRAM, Value};
+use dojo_classroom::{
+    authoring::Handout, exchange_file::COURSE_RESULT_KIND, results::DatedAttempt,
 };
+use dojo_lab::lab::{ChunkReader, ChunkWriter, LoadError, SAVE_FORMAT, SavedLab};
 
 use super::{
     BrowserStorage, RecoveryReason, StorageError,
@@ -29,13 +30,7 @@ use super::{
     screens::{screens_from_tree, serialize_screens},
     unsaved::{all_unsaved, set_unsaved, unsaved_lab},
 };
-use crate::{
-    authoring::Handout,
-    exchange_file::{COURSE_RESULT_KIND, PROGRAM},
-    lab::{ChunkReader, ChunkWriter, LoadError, SAVE_FORMAT, SavedLab},
-    results::DatedAttempt,
-    web::addresses::LabAddress,
-};
+use crate::web::addresses::LabAddress;
 
 /// Storage records as `(key, value)` pairs.
 type Records = Vec<(String, String)>;

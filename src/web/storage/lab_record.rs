@@ -1,5 +1,8 @@
 //! Stores a lab as a main record (the head) that refers to separately saved parts (chunks).
 
+use dojo_lab::lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, SavedLab, TerminalId, is_chunked};
+use dojo_view::view::Screen;
+
 use super::{
     BrowserStorage, RecoveryReason, StorageError,
     chunks::{ChunkStore, owned_chunks},
@@ -13,11 +16,7 @@ use super::{
     screens::{assemble_screens, serialize_screens},
     unsaved::{drop_unsaved_lab, unsaved_lab},
 };
-use crate::{
-    lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, SavedLab, TerminalId, is_chunked},
-    view::Screen,
-    web::{addresses::LabAddress, deferred, state::ScreenHistory},
-};
+use crate::web::{addresses::LabAddress, deferred, state::ScreenHistory};
 
 /// Reads the JSON for a lab's main record, or returns `None` if the lab isn't stored.
 pub fn stored_head(address: LabAddress) -> Result<Option<String>, StorageError> {

@@ -5,6 +5,10 @@
 
 use std::{cell::RefCell, rc::Rc};
 
+use dojo_lab::lab::{ChunkReader, Lab, SavedLab, Start, TerminalId};
+use dojo_lesson::Lesson;
+use dojo_view::view::Screen;
+
 use super::{
     BrowserStorage,
     attempts::attempts_in,
@@ -17,12 +21,7 @@ use super::{
     screens::{read_screens, screens_from_tree},
     unsaved::unsaved_lab,
 };
-use crate::{
-    course::Lesson,
-    lab::{ChunkReader, Lab, SavedLab, Start, TerminalId},
-    view::Screen,
-    web::{addresses::LabAddress, browser, deferred, state::ScreenHistory},
-};
+use crate::web::{addresses::LabAddress, browser, deferred, state::ScreenHistory};
 
 /// A restored or newly created lab, with everything that the lab page needs to show and save it.
 pub struct OpenedLab {

@@ -8,6 +8,10 @@ use std::{
 };
 
 use dojo_base::saved;
+use dojo_lab::{
+    course::{Achievement, Counter},
+    lab::Lab,
+};
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -16,11 +20,7 @@ use super::{
     keys::PROGRESS_KEY,
     recovery::set_aside_unreadable,
 };
-use crate::{
-    course::{Achievement, Counter},
-    lab::Lab,
-    web::addresses::LabAddress,
-};
+use crate::web::addresses::LabAddress;
 
 /// The learner's progress in every lesson and drill, keyed by ID.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

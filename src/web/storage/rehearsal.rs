@@ -2,14 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use dojo_machine::Flavour;
+use dojo_rehearsal::{Action, Choices, Launch, Plan};
+use dojo_world::host::Preset;
 use serde::{Deserialize, Serialize};
 
 use super::{
     BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store, keys::REHEARSAL_KEY,
-};
-use crate::{
-    host::{Flavour, Preset},
-    rehearsal::{Action, Choices, Launch, Plan},
 };
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use dojo_view::runbook::{RunbookStep, Values, upgrade_mark};
 use serde::{Deserialize, Deserializer, Serialize};
 
 use super::{
     BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store,
     keys::RUNBOOK_PREFIX, tab_store,
 };
-use crate::runbook::{RunbookStep, Values, upgrade_mark};
 
 /// A reader's place in one runbook.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

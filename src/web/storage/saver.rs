@@ -13,6 +13,8 @@
 
 use std::rc::Rc;
 
+use dojo_lab::lab::{Attempt, ChunkWriter};
+
 use super::{
     BrowserStorage, OpenedRecord, RecoveryReason, StorageError,
     attempts::save_attempts,
@@ -28,10 +30,7 @@ use super::{
     undo::{save_undo, stored_undo_chunks},
     unsaved::{UnsavedLab, drop_unsaved_lab, keep_unsaved, unsaved_lab},
 };
-use crate::{
-    lab::{Attempt, ChunkWriter},
-    web::state::{Action, LabHandle},
-};
+use crate::web::state::{Action, LabHandle};
 
 /// A lab whose main record exceeds this size is saved on a timer, so that saving doesn't delay a
 /// command's output.

@@ -8,7 +8,9 @@ use std::{
     rc::Rc,
 };
 
-use dojo_base::{saved, saved::Value};
+use dojo_base::saved::{self, Value};
+use dojo_lab::lab::{ChunkKey, FIRST_TERMINAL, TerminalId};
+use dojo_view::view::{Block, SAVED_LINES, Screen};
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -17,11 +19,7 @@ use super::{
     format::{FORMAT, check_format, corrupted_message},
     keys::screens_key,
 };
-use crate::{
-    lab::{ChunkKey, FIRST_TERMINAL, TerminalId},
-    view::{Block, SAVED_LINES, Screen},
-    web::{addresses::LabAddress, state::ScreenHistory},
-};
+use crate::web::{addresses::LabAddress, state::ScreenHistory};
 
 /// The format version for terminal output that's split across several records (pieces).
 const PIECES_FORMAT: u32 = FORMAT + 1;

@@ -1,7 +1,8 @@
 //! Stores the learner's settings.
 
+use dojo_view::view::Settings;
+
 use super::{fallback_store, keys::SETTINGS_KEY};
-use crate::view::Settings;
 
 /// Returns the stored settings, or the defaults if there are none or they can't be read.
 pub fn settings() -> Settings {

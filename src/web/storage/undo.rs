@@ -1,10 +1,9 @@
 //! Stores a lab's undo history, capping its size to leave room for more important data.
 
+use dojo_lab::lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, referenced_chunks};
+
 use super::{BrowserStorage, StorageError, chunks::ChunkStore, keys::undo_key};
-use crate::{
-    lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, referenced_chunks},
-    web::addresses::LabAddress,
-};
+use crate::web::addresses::LabAddress;
 
 /// How many commands can still be undone after a reload.
 const STEPS_MAX: usize = 12;

@@ -2,12 +2,11 @@
 
 use std::cell::RefCell;
 
+use dojo_lab::lab::{Lab, TerminalId};
+use dojo_view::view::Screen;
+
 use super::{custom_lessons, fallback_store, status};
-use crate::{
-    lab::{Lab, TerminalId},
-    view::Screen,
-    web::addresses::LabAddress,
-};
+use crate::web::addresses::LabAddress;
 
 /// A lab whose latest state exists only in memory.
 #[derive(Clone)]

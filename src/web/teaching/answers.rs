@@ -1,17 +1,15 @@
 //! The answer key, which shows what's wrong with the cluster in each drill.
 
+use dojo_lab::course::Exercise;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{overview::level_options, subpage};
-use crate::{
-    course::Exercise,
-    web::{
-        addresses, browser,
-        elements::{group, link, list, select, status, text_element, text_field},
-        lesson::list_item,
-        network,
-        ui::Feedback,
-    },
+use crate::web::{
+    addresses, browser,
+    elements::{group, link, list, select, status, text_element, text_field},
+    lesson::list_item,
+    network,
+    ui::Feedback,
 };
 
 /// The maximum number of drills that can be looked up at once.

@@ -3,6 +3,11 @@
 use std::rc::Rc;
 
 use dojo_base::text::escape_control;
+use dojo_classroom::authoring::{
+    CLI_TEMPLATE, CheckedFile, LessonFile, LessonTests, SCHEMA, TEMPLATE, TestFailure,
+};
+use dojo_lesson::loader::LessonError;
+use dojo_view::view;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{
@@ -11,18 +16,11 @@ use super::{
     subpage,
     watch::{self, Source, WatchedFile, use_watched_file},
 };
-use crate::{
-    authoring::{
-        CLI_TEMPLATE, CheckedFile, LessonError, LessonFile, LessonTests, SCHEMA, TEMPLATE,
-        TestFailure,
-    },
-    view,
-    web::{
-        browser,
-        elements::{button, group, list, marked_up, primary_button, status, text_element},
-        lesson::ShareForm,
-        ui::{Badge, Callout, Card, DropZone, Feedback, ProgressBar, Tone},
-    },
+use crate::web::{
+    browser,
+    elements::{button, group, list, marked_up, primary_button, status, text_element},
+    lesson::ShareForm,
+    ui::{Badge, Callout, Card, DropZone, Feedback, ProgressBar, Tone},
 };
 
 const LEAD: &str = "A lesson is a single TOML file. Download a template, edit it in any text \
@@ -248,7 +246,7 @@ fn status_message(file: &WatchedFile) -> Feedback {
         Err(reason) => (Tone::Danger, format!("Couldn't load {name}: {reason}.")),
         Ok(checked) => match checked.versions.first() {
             Some(version) => {
-                let steps = view::pluralize(version.authored.lesson.steps.len(), "step");
+                let steps = dojo_base::text::pluralize(version.authored.lesson.steps.len(), "step");
                 (Tone::Info, format!("Loaded {name} ({steps}).{reload_note}"))
             }
             None if file.auto_reloads => (

@@ -27,6 +27,9 @@ pub(super) use self::{
     runner::{BrowserRunner, set_certificates},
     task_editor::task_editor,
 };
+use dojo_classroom::authoring;
+use dojo_lab::lab::CustomLesson;
+
 use super::{
     addresses,
     elements::{self, back_link},
@@ -34,7 +37,6 @@ use super::{
     pages::not_found,
     storage::ExamSession,
 };
-use crate::{authoring, lab::CustomLesson};
 
 /// Renders the instructor page for `path`, which is the part of the URL after `instructors/`.
 pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {

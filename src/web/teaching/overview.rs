@@ -1,17 +1,15 @@
 //! The landing page for instructors, where they can create exam links or open the other tools.
 
+use dojo_lab::course::{self, drill};
 use yew::prelude::*;
 
 use super::{page_hash, plans, task_list::TaskList};
-use crate::{
-    course::{self, drill},
-    web::{
-        addresses::LabAddress,
-        browser,
-        elements::{link, page, page_header, select, status, text_field},
-        lesson::{link_field, parse_time_limit},
-        ui::{Card, Feedback, Tone},
-    },
+use crate::web::{
+    addresses::LabAddress,
+    browser,
+    elements::{link, page, page_header, select, status, text_field},
+    lesson::{link_field, parse_time_limit},
+    ui::{Card, Feedback, Tone},
 };
 
 const LEAD: &str = "Give exams, grade results, and write your own exercises. Nothing leaves your \

@@ -1,12 +1,10 @@
 //! Suggested plans for a one-hour class and a one-day class.
 
+use dojo_lab::course::{Entry, Exercise};
 use yew::prelude::*;
 
 use super::page_hash;
-use crate::{
-    course::{Entry, Exercise},
-    web::{addresses, elements::link, ui::Card},
-};
+use crate::web::{addresses, elements::link, ui::Card};
 
 /// Each session's title and lesson IDs. The lessons' titles and minutes come from the catalog.
 const SESSIONS: [(&str, &[&str]); 5] = [

@@ -10,16 +10,14 @@ use dojo_base::{
     saved,
 };
 use dojo_cluster::assets::Certificates;
+use dojo_lab::{course::Exercise, lab::ReplayRunner};
+use dojo_lesson::Lesson;
 use gloo::timers::callback::Timeout;
 use yew::platform::time::sleep;
 
-use crate::{
-    course::{Exercise, Lesson},
-    results::ReplayRunner,
-    web::{
-        browser::{self, Worker},
-        network,
-    },
+use crate::web::{
+    browser::{self, Worker},
+    network,
 };
 
 /// How long to wait for the worker to start or to finish a job before giving up.

@@ -3,19 +3,18 @@
 use std::rc::Rc;
 
 use dojo_base::text::escape_control;
+use dojo_classroom::authoring::{Draft, Handout};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use yew::prelude::*;
 
-use crate::{
-    authoring::{Draft, Handout},
-    host::{Flavour, Preset},
-    web::{
-        addresses::LabAddress,
-        browser,
-        elements::{list, page, status, text_element},
-        lesson::{ShareOutcome, create_link, link_field, parse_time_limit},
-        storage::DraftId,
-        ui::{Button, Card, ConfirmButton, Feedback, Variant},
-    },
+use crate::web::{
+    addresses::LabAddress,
+    browser,
+    elements::{list, page, status, text_element},
+    lesson::{ShareOutcome, create_link, link_field, parse_time_limit},
+    storage::DraftId,
+    ui::{Button, Card, ConfirmButton, Feedback, Variant},
 };
 
 const UNREADABLE: &str =

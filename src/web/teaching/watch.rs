@@ -6,6 +6,8 @@
 
 use std::{cell::RefCell, rc::Rc, time::Duration};
 
+use dojo_classroom::authoring::{self, CheckedFile, Handout, LessonFile};
+use dojo_lab::lab::ChunkWriter;
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -14,15 +16,11 @@ use yew::{
     prelude::*,
 };
 
-use crate::{
-    authoring::{self, CheckedFile, Handout, LessonFile},
-    lab::ChunkWriter,
-    web::{
-        addresses::LabAddress,
-        browser,
-        state::{Action, ScreenHistory},
-        storage::{self, BrowserStorage},
-    },
+use crate::web::{
+    addresses::LabAddress,
+    browser,
+    state::{Action, ScreenHistory},
+    storage::{self, BrowserStorage},
 };
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);

@@ -1,16 +1,14 @@
 //! Pastes several lines into the prompt line, and copies them from it.
 
+use dojo_view::view::paste::reads_whole_paste;
 use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, DataTransfer, HtmlInputElement};
 use yew::prelude::*;
 
 use super::editing;
-use crate::{
-    view::paste::reads_whole_paste,
-    web::{
-        browser,
-        state::{Action, LabHandle},
-    },
+use crate::web::{
+    browser,
+    state::{Action, LabHandle},
 };
 
 /// Returns the handler for a paste that has line breaks.

@@ -1,10 +1,11 @@
 //! Makes a double-click select a whole ID, path, or IP address. Browsers stop at punctuation.
 
+use dojo_view::view::editing::word_at;
 use web_sys::{HtmlInputElement, Node};
 use yew::prelude::*;
 
 use super::editing;
-use crate::{view::editing::word_at, web::browser};
+use crate::web::browser;
 
 /// Extends the selection that the browser made for a double-click in the terminal.
 pub fn extend_selection(event: &MouseEvent) {

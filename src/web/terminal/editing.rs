@@ -3,9 +3,10 @@
 use std::ops::Range;
 
 use dojo_base::text::find_placeholder;
+use dojo_view::view::editing::TextBuffer;
 use web_sys::HtmlInputElement;
 
-use crate::{view::editing::TextBuffer, web::browser};
+use crate::web::browser;
 
 /// Stands for a line break in the input, which can't hold one. Both are one UTF-16 code unit, so
 /// caret positions aren't affected.

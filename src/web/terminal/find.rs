@@ -3,20 +3,18 @@
 //! Matches are marked with the CSS Custom Highlight API, so searching never changes the output's
 //! DOM. Browsers that lack the API still scroll from match to match.
 
+use dojo_lab::lab::TerminalId;
 use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Document, KeyboardEvent, Node, Range};
 use yew::prelude::*;
 
 use super::names::output_id;
-use crate::{
-    lab::TerminalId,
-    web::{
-        browser,
-        elements::quiet_button,
-        state::LabHandle,
-        ui::{Button, Icon, Variant},
-    },
+use crate::web::{
+    browser,
+    elements::quiet_button,
+    state::LabHandle,
+    ui::{Button, Icon, Variant},
 };
 
 const MAX_MATCHES: usize = 2_000;

@@ -2,6 +2,9 @@
 
 use std::{cell::RefCell, rc::Rc};
 
+use dojo_base::console::PromptKind;
+use dojo_lab::lab::Input;
+use dojo_view::view::editing::{Edit, Readline, complete};
 use web_sys::{HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
@@ -9,13 +12,9 @@ use super::{
     editing,
     history_search::{HistorySearch, handle_search_key},
 };
-use crate::{
-    lab::{Input, PromptKind},
-    view::editing::{Edit, Readline, complete},
-    web::{
-        browser,
-        state::{Action, LabHandle},
-    },
+use crate::web::{
+    browser,
+    state::{Action, LabHandle},
 };
 
 /// An action that's bound to a key. The browser handles any key that isn't bound.

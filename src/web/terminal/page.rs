@@ -6,11 +6,11 @@
 
 use std::rc::Rc;
 
+use dojo_view::view::{Block, PAGE_BLOCKS, Page, Screen};
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
 use super::block::{BlockView, unstyled_lines};
-use crate::view::{Block, PAGE_BLOCKS, Page, Screen};
 
 /// A scrollback page is rendered as plain text when it's more than this many lines from the bottom.
 const RECENT_LINES: usize = 500;

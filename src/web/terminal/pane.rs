@@ -1,5 +1,6 @@
 //! Assembles the toolbar and each terminal's scrollback and prompt line.
 
+use dojo_view::view::{SAVED_LINES, SCREEN_LINES};
 use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, Element, HtmlInputElement};
 use yew::prelude::*;
@@ -16,14 +17,11 @@ use super::{
     touch::touch_row,
     unsent::use_discard_stale_lines,
 };
-use crate::{
-    view::{SAVED_LINES, SCREEN_LINES},
-    web::{
-        browser, deferred,
-        effects::after_render,
-        state::LabHandle,
-        ui::{Button, Icon},
-    },
+use crate::web::{
+    browser, deferred,
+    effects::after_render,
+    state::LabHandle,
+    ui::{Button, Icon},
 };
 
 /// Renders all of the lab's terminals and hides all but the active one.

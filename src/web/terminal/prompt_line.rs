@@ -2,7 +2,8 @@
 
 use std::borrow::Cow;
 
-use dojo_base::text::escape_bidi;
+use dojo_base::{console::PromptKind, text::escape_bidi};
+use dojo_view::view::editing::Readline;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -14,11 +15,7 @@ use super::{
     names::accessible_name,
     unsent::use_unsent_line,
 };
-use crate::{
-    lab::PromptKind,
-    view::editing::Readline,
-    web::{browser, elements::text_node, state::LabHandle},
-};
+use crate::web::{browser, elements::text_node, state::LabHandle};
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct PromptLineProps {

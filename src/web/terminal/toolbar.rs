@@ -1,20 +1,18 @@
 //! The toolbar above a terminal, with controls for switching terminals, toggling the side panes,
 //! and reading output.
 
+use dojo_lab::lab::{FIRST_TERMINAL, TerminalId};
+use dojo_machine::MachineId;
+use dojo_view::view::Settings;
 use yew::prelude::*;
 
 use super::plain_text;
-use crate::{
-    host::MachineId,
-    lab::{FIRST_TERMINAL, TerminalId},
-    view::Settings,
-    web::{
-        deferred,
-        effects::act_and_focus,
-        elements::{group, keyed, quiet_button, toggle},
-        state::{Action, LabHandle},
-        ui::{Button, Icon, Menu, Variant},
-    },
+use crate::web::{
+    deferred,
+    effects::act_and_focus,
+    elements::{group, keyed, quiet_button, toggle},
+    state::{Action, LabHandle},
+    ui::{Button, Icon, Menu, Variant},
 };
 
 /// The choices for the terminal's text size, as percentages in ascending order.

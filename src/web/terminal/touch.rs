@@ -1,14 +1,12 @@
 //! A row of buttons for the terminal keys that on-screen keyboards lack.
 
+use dojo_lab::lab::TerminalId;
+use dojo_machine::Flavour;
 use web_sys::{HtmlInputElement, KeyboardEvent, KeyboardEventInit};
 use yew::prelude::*;
 
 use super::editing;
-use crate::{
-    host::Flavour,
-    lab::TerminalId,
-    web::{browser, state::LabHandle},
-};
+use crate::web::{browser, state::LabHandle};
 
 /// The keystroke that a button simulates.
 enum Stroke {

@@ -4,14 +4,12 @@
 
 use std::cell::RefCell;
 
+use dojo_lab::lab::TerminalId;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::editing;
-use crate::{
-    lab::TerminalId,
-    web::{addresses::LabAddress, state::LabHandle},
-};
+use crate::web::{addresses::LabAddress, state::LabHandle};
 
 type Owner = (LabAddress, TerminalId);
 

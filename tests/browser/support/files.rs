@@ -1,6 +1,7 @@
 //! Helpers for capturing the app's downloads and simulating file selection.
 
-use hsm_dojo::{results::ResultFile, web::browser};
+use dojo_classroom::results::ResultFile;
+use hsm_dojo::web::browser;
 use js_sys::{Array, Promise, Reflect};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;

@@ -1,13 +1,13 @@
 //! Serves the built-in lessons through a mock `fetch`, so that the tests don't need a web server.
 
-use hsm_dojo::course::Exercise;
+use dojo_lab::course::Exercise;
 use js_sys::{Object, Reflect};
 use wasm_bindgen::JsValue;
 
 use super::{mock_fetch, window};
 
 /// Every lesson file, as `(name, contents)` pairs.
-const LESSONS: &[(&str, &str)] = hsm_dojo::course::LESSON_FILES;
+const LESSONS: &[(&str, &str)] = dojo_lab::course::LESSON_FILES;
 
 /// Returns the contents of the file that the app fetches for lesson `id`.
 pub fn lesson_text(id: &str) -> &'static str {

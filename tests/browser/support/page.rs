@@ -1,11 +1,9 @@
 //! A test harness that mounts the app and interacts with it as a learner would.
 
-use hsm_dojo::{
-    assets::Certificates,
-    web::{
-        app::{App, AppProps},
-        browser, storage,
-    },
+use dojo_cluster::assets::Certificates;
+use hsm_dojo::web::{
+    app::{App, AppProps},
+    browser, storage,
 };
 use wasm_bindgen::JsCast;
 use web_sys::{

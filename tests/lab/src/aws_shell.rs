@@ -1,7 +1,8 @@
 //! Runs commands in a lab's shell, with shortcuts for each stage of cluster setup.
 
 use dojo_lab::lab::Start;
-use dojo_world::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::Terminal;
 

@@ -8,6 +8,7 @@ use std::{iter, rc::Rc};
 use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
+    console::Effect,
     crypto::{Encryption, Job, JobOutput, KeyFormat, KeyKind},
     program::FileFailure,
     saved,
@@ -19,11 +20,12 @@ use dojo_cluster::{
 };
 use dojo_lab::{
     course,
-    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start, TerminalId},
+    lab::{Driver, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start, TerminalId},
 };
+use dojo_machine::Flavour;
 use dojo_rehearsal::{Document, Plan, Rehearsal};
 use dojo_view::view;
-use dojo_world::host::{ClientFiles, Flavour, NodeChange, Preset, World};
+use dojo_world::host::{ClientFiles, NodeChange, Preset, World};
 
 const MAX_LINES: usize = 200;
 

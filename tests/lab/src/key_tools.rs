@@ -2,7 +2,8 @@
 
 use dojo_cluster::{cloud::Fault, hsm::Key};
 use dojo_lab::lab::Input;
-use dojo_world::host::{Flavour, MachineId, NodeChange, Preset};
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::{NodeChange, Preset};
 use serde_json::Value;
 
 use crate::{

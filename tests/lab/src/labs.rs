@@ -15,12 +15,15 @@ use dojo_base::{
 };
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
-    course::{self, Lesson},
+    course,
     lab::{Lab, LoadError, SavedLab, Start},
 };
-use dojo_lesson::loader::{
-    LoadedLesson,
-    library::{JoinedText, Library},
+use dojo_lesson::{
+    Lesson,
+    loader::{
+        LoadedLesson,
+        library::{JoinedText, Library},
+    },
 };
 use dojo_world::host::World;
 

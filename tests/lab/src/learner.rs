@@ -2,19 +2,17 @@
 
 use std::rc::Rc;
 
-use dojo_base::saved;
+use dojo_base::{console::Effect, saved};
 use dojo_classroom::{
-    authoring::{script, script::ScriptDriver},
-    results,
-    results::{DatedAttempt, ResultFile, VERSION, Verdict},
+    authoring::script::{self, ScriptDriver},
+    results::{self, DatedAttempt, ResultFile, VERSION, Verdict},
 };
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
-    course,
-    course::Exercise,
-    lab::{Attempt, Driver, Effect, FIRST_TERMINAL, Input, Lab, SavedLab, Start, TerminalId},
+    course::{self, Exercise},
+    lab::{Attempt, Driver, FIRST_TERMINAL, Input, Lab, SavedLab, Start, TerminalId},
 };
-use dojo_world::host::MachineId;
+use dojo_machine::MachineId;
 use proptest::{
     strategy::{Strategy, ValueTree},
     test_runner::TestRunner,

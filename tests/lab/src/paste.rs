@@ -4,8 +4,9 @@
 //! shell in Bash 5.1 and later, and to whatever reads the terminal next everywhere else. So a block
 //! is safe only if the program that reads its first line is at its prompt for all the others.
 
-use dojo_lab::lab::{Lab, PromptKind, TerminalId};
-use dojo_world::host::MachineId;
+use dojo_base::console::PromptKind;
+use dojo_lab::lab::{Lab, TerminalId};
+use dojo_machine::MachineId;
 
 /// What reads a terminal's next line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

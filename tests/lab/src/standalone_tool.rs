@@ -1,12 +1,11 @@
 //! Runs an HSM tool directly against a `World` (the simulated environment), with no lab or shell.
 
 use dojo_base::{
-    console::Console,
+    console::{Console, Effect},
     event::{Rejection, ToolEvent},
     program::{FileFailure, FileRequest, Waiting},
 };
 use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
-use dojo_lab::lab::Effect;
 use dojo_world::host::{ClientFiles, Session, Tool, World};
 
 use crate::{read_instance_file, run_job};

@@ -2,15 +2,20 @@
 
 use std::{cell::RefCell, collections::BTreeMap};
 
-use dojo_base::clock::LabTime;
+use dojo_base::{
+    clock::LabTime,
+    console::{Effect, PromptKind},
+};
 use dojo_classroom::authoring::script::{self, ScriptDriver};
 use dojo_cluster::cloud::Cluster;
 use dojo_lab::{
-    course::{self, Exercise, Guide, Scene, Step},
-    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, PromptKind, Start, TerminalId},
+    course::{self, Exercise, Guide, Scene},
+    lab::{Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId},
 };
+use dojo_lesson::Step;
+use dojo_machine::Flavour;
 use dojo_view::view::Screen;
-use dojo_world::host::{Flavour, Preset};
+use dojo_world::host::Preset;
 
 use crate::labs::new_lab;
 

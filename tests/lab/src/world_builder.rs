@@ -8,7 +8,8 @@ use dojo_cluster::{
     secret::Secret,
 };
 use dojo_lab::lab::{Lab, Start};
-use dojo_world::host::{Flavour, MachineId, Preset, World};
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::{Preset, World};
 
 #[derive(Clone)]
 pub struct TestUser<'a> {

@@ -1,7 +1,8 @@
 //! Tests the AWS CLI's own behavior: option parsing, shorthand syntax, validation messages,
 //! pagination, and output.
 
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::{aws_shell::Shell, native::NativeEnv};
 

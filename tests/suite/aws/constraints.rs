@@ -16,7 +16,8 @@ use dojo_cluster::{
         table::{Bounds, Member, OPERATIONS, Operation, Pattern, Shape, kebab_case},
     },
 };
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use serde_json::{Value, json};
 
 use crate::support::aws_shell::Shell;

@@ -2,7 +2,8 @@
 
 use dojo_base::clock::Era;
 use dojo_cluster::service::table::{OPERATIONS, Service};
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use serde_json::Value;
 
 use crate::support::{self, aws_shell::Shell, native::NativeEnv};

@@ -1,10 +1,9 @@
 //! Checks that a command that fails only because of the scenario's year says so.
 
+use dojo_base::clock::Era;
 use dojo_cluster::service::table::{OPERATIONS, Shape, kebab_case};
-use hsm_dojo::{
-    clock::Era,
-    host::{Flavour, Preset},
-};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::aws_shell::Shell;
 

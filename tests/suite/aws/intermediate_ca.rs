@@ -1,11 +1,12 @@
 //! Tests creating an intermediate CA with the emulated OpenSSL, and building a cluster with it.
 
-use hsm_dojo::{
+use dojo_base::{
     bytes::Bytes,
     crypto::x509::{Kind, Task, TaskOutput},
-    review::{self, ReviewCheck, ReviewStatus},
-    view,
 };
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_view::view;
+use dojo_world::review;
 
 use crate::support::aws_shell::{CA_CONFIG, INITIALIZE, Shell, both_eras, create_chain_and_sign};
 

@@ -1,16 +1,18 @@
 //! Calls `service::invoke` directly, the way an SDK would, without going through the AWS CLI.
 
 use dojo_base::replay::Need;
-use dojo_lesson::{Fact, Milestone};
-use hsm_dojo::{
+use dojo_cluster::{
     cloud::ClusterState,
-    course::Scene,
-    host::{Preset, World},
-    review::Review,
     service::{
         self, ApiError, Call, Clusters, Service, Stop,
         network::{REGION, SUBNETS},
     },
+};
+use dojo_lab::course::Scene;
+use dojo_lesson::{Fact, Milestone};
+use dojo_world::{
+    host::{Preset, World},
+    review::Review,
 };
 use serde_json::{Value, json};
 

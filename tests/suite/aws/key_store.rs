@@ -1,6 +1,7 @@
 //! Tests the lifecycle of a CloudHSM key store and of the KMS keys in it.
 
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::{
     aws_shell::{CREATE_CA_AND_SIGN, INITIALIZE, SUBNETS, Shell},

@@ -1,6 +1,7 @@
 //! Tests `aws logs`, which reads the HSMs' audit logs.
 
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::{assert_contains, aws_shell::Shell, native::NativeEnv};
 

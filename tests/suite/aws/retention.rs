@@ -1,6 +1,7 @@
 //! Tests how long the service keeps deleted clusters and expired backups.
 
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::aws_shell::Shell;
 

@@ -1,13 +1,11 @@
 //! Tests for key availability across HSMs: session keys, the availability check, synchronization,
 //! and partial failures.
 
-use hsm_dojo::{
-    clock::LabTime,
-    host::{NodeChange, Preset},
-    hsm::Key,
-    lab::{Effect, FIRST_TERMINAL, Input},
-    view,
-};
+use dojo_base::{clock::LabTime, console::Effect};
+use dojo_cluster::hsm::Key;
+use dojo_lab::lab::{FIRST_TERMINAL, Input};
+use dojo_view::view;
+use dojo_world::host::{NodeChange, Preset};
 use serde_json::Value;
 
 use crate::{

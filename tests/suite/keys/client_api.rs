@@ -1,18 +1,20 @@
 //! Calls `ClusterClient` directly, the way an application would, without going through a tool.
 
-use dojo_base::replay::{Need, RecordedResponse, Replay, Stop};
-use hsm_dojo::{
+use dojo_base::{
     bytes::Bytes,
+    console::Console,
+    crypto::keys::{Algorithm, Curve, Hash, Message, Scheme},
+    replay::{Need, RecordedResponse, Replay, Stop},
+};
+use dojo_cluster::{
     client::{
         ClientError, ClientOptions, ClusterClient, ConnectError, Connections, FoundKey, KeySpec,
         Login, LoginError, Network, SecondFactors,
     },
-    console::Console,
-    crypto::keys::{Algorithm, Curve, Hash, Message, Scheme},
-    host::{Preset, World},
     hsm::{Class, Client, Flag, HsmError, Key, Source, UserType},
     secret::Secret,
 };
+use dojo_world::host::{Preset, World};
 
 use crate::support::{key_tools::HSM_ADDRESSES, run_job, world_builder::WorldBuilder};
 

@@ -1,6 +1,7 @@
 //! Tests the `key` commands of CloudHSM CLI: labels, filters, attributes, and invalid input.
 
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use serde_json::Value;
 
 use crate::{

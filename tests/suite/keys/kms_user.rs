@@ -1,9 +1,8 @@
 //! Tests how KMS uses the `kmsuser` account in the cluster behind a CloudHSM key store.
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    hsm::User,
-};
+use dojo_cluster::hsm::User;
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::{
     Terminal,

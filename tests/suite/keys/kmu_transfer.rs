@@ -1,6 +1,6 @@
 //! Tests the rules for importing, exporting, wrapping, and signing with KMU in the emulated shell.
 
-use hsm_dojo::hsm::{Flag, Opcode};
+use dojo_cluster::hsm::{Flag, Opcode};
 
 use crate::support::aws_shell::Shell;
 
@@ -26,7 +26,7 @@ fn assert_rejected(shell: &mut Shell, command: &str, expected: &str) {
 
 #[test]
 fn key_restrictions_apply() {
-    let denied = hsm_dojo::inferred::KEY_USE_DENIED;
+    let denied = dojo_cluster::inferred::KEY_USE_DENIED;
     for (user, command, expected) in [
         ("alice", "exSymKey -k 6 -w 16 -out out", denied),
         ("alice", "wrapKey -k 6 -w 16 -out out", denied),

@@ -1,7 +1,11 @@
 //! Tests signing through the OpenSSL provider and engine. The diagnosis tests cover their errors.
 
-use dojo_world::review::{self, ReviewCheck, ReviewStatus};
-use hsm_dojo::host::{Flavour, Preset, keys};
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_machine::Flavour;
+use dojo_world::{
+    host::{Preset, keys},
+    review,
+};
 
 use crate::support::{Terminal, assert_contains, aws_shell::Shell};
 

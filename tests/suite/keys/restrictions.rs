@@ -1,11 +1,10 @@
 //! Tests for `derive` attribute restrictions, mechanisms that FIPS mode no longer allows, and the
 //! warning about key reference files.
 
-use hsm_dojo::{
-    clock::LabTime,
-    host::{Flavour, Preset},
-    lab::Input,
-};
+use dojo_base::clock::LabTime;
+use dojo_lab::lab::Input;
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::{keys::common::set_attribute, support::aws_shell::Shell};
 

@@ -2,12 +2,10 @@
 
 use std::{collections::BTreeMap, fs, rc::Rc};
 
-use hsm_dojo::{
-    host::{Preset, World},
-    hsm::Key,
-    lab::{ChunkReader, ChunkWriter, Lab, SavedLab},
-    view,
-};
+use dojo_cluster::hsm::Key;
+use dojo_lab::lab::{ChunkReader, ChunkWriter, Lab, SavedLab};
+use dojo_view::view;
+use dojo_world::host::{Preset, World};
 use serde_json::Value;
 
 use crate::{

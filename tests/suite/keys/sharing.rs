@@ -1,10 +1,8 @@
 //! Tests for key sharing and for keys that require quorum approval.
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    hsm::Opcode,
-    hsm_text::RawRecord,
-};
+use dojo_cluster::{hsm::Opcode, hsm_text::RawRecord};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use serde_json::Value;
 
 use crate::{

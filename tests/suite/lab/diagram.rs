@@ -1,13 +1,16 @@
 //! Tests what the cluster diagram shows.
 
-use hsm_dojo::{
-    cloud::ClusterState,
-    course,
-    host::{Flavour, Preset},
+use dojo_cluster::{
+    cloud::{ClusterState, Fault},
     hsm::UserType,
-    lab::{Fault, Input, Lab, NodeChange, Start},
-    view::{self, HsmCard, HsmStatus, Link, Login},
 };
+use dojo_lab::{
+    course,
+    lab::{Input, Lab, Start},
+};
+use dojo_machine::Flavour;
+use dojo_view::view::{self, HsmCard, HsmStatus, Link, Login};
+use dojo_world::host::{NodeChange, Preset};
 
 use super::view::{CLI, CMU};
 use crate::{

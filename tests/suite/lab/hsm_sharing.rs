@@ -1,15 +1,17 @@
 //! Tests that undo snapshots are copy-on-write. A read-only command doesn't clone any HSMs, and a
 //! change clones only the HSMs it affects.
 
-use hsm_dojo::{
+use dojo_cluster::{
     cloud::{Cluster, Fault, Faults},
-    host::Preset,
     hsm::HsmError,
-    lab::Input,
 };
+use dojo_lab::lab::Input;
+use dojo_world::host::Preset;
 
-use crate::support::assert_contains;
-use crate::{support::Terminal, tools::helpers::set_fault};
+use crate::{
+    support::{Terminal, assert_contains},
+    tools::helpers::set_fault,
+};
 
 /// Returns one flag per HSM, which is `true` if the HSM still shares memory with its counterpart in
 /// `before`.

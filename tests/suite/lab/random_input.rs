@@ -3,12 +3,10 @@
 
 use std::fs;
 
-use hsm_dojo::{
-    cmu,
-    host::{Preset, World},
-    lab::Input,
-    saved,
-};
+use dojo_base::saved;
+use dojo_cluster::cmu;
+use dojo_lab::lab::Input;
+use dojo_world::host::{Preset, World};
 use proptest::prelude::*;
 
 use crate::support::{Terminal, effort, fuzz, load_lab};

@@ -5,16 +5,17 @@
 
 use std::collections::BTreeSet;
 
-use hsm_dojo::{
-    clock::Era,
+use dojo_base::clock::Era;
+use dojo_cluster::{
     cloudhsm_cli::{self, role_name},
     cmu,
-    host::{ClientFiles, Flavour, Preset, Software},
     hsm::{AuditChunk, AuditLog, Hsm, UserType},
     hsm_text::user_type_name,
-    lab::{Input, Lab, Start},
-    view::{self, AuditFilter, Diagram, Login, Pulses},
 };
+use dojo_lab::lab::{Input, Lab, Start};
+use dojo_machine::Flavour;
+use dojo_view::view::{self, AuditFilter, Diagram, Login, Pulses};
+use dojo_world::host::{ClientFiles, Preset, Software};
 use proptest::prelude::*;
 
 use crate::{
@@ -459,7 +460,10 @@ fn aws_commands_are_listed_with_their_options_and_a_description() {
 fn openssl_commands_work_as_listed() {
     let mut terminal = Terminal::before("get-a-certificate", "request");
     let mut world = terminal.lab.world().clone();
-    hsm_dojo::host::set_up_openssl_module(&mut world, dojo_world::probe::Component::OpensslEngine);
+    dojo_world::host::set_up_openssl_module(
+        &mut world,
+        dojo_world::probe::Component::OpensslEngine,
+    );
     terminal.lab.set_world(world);
     terminal.play(&[
         "cp web.key REFERENCE_KEY",

@@ -1,9 +1,9 @@
 //! Tests the activation lessons' password test, and work that was saved when it came last.
 
-use hsm_dojo::{
+use dojo_classroom::results::Verdict;
+use dojo_lab::{
     course::StepState,
     lab::{FIRST_TERMINAL, Input},
-    results::Verdict,
 };
 
 use super::common::{is_completed, step_state};

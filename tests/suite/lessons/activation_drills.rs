@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use hsm_dojo::{course, lab::FIRST_TERMINAL, view::plain_sentence};
+use dojo_lab::{course, lab::FIRST_TERMINAL};
+use dojo_lesson::plain_sentence;
 
 use crate::support::{Terminal, assert_contains};
 

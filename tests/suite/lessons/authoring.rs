@@ -3,12 +3,11 @@
 
 use std::{fs, process::Command, rc::Rc};
 
-use hsm_dojo::{
+use dojo_classroom::{
     authoring::{self, CLI_TEMPLATE, Handout, LessonTests, TEMPLATE},
-    course,
-    lab::Lab,
     results::{self, Verdict},
 };
+use dojo_lab::{course, lab::Lab};
 
 use crate::support::{
     self, effort,
@@ -126,7 +125,7 @@ fn tests_give_the_same_outcome_when_a_runner_handles_cryptography() {
         let direct = LessonTests::new(&loaded, None, Some(support::run_job)).run_all();
 
         let mut progress = (0, 0);
-        let with_runner = results::run_blocking(support::run_job, async |runner| {
+        let with_runner = dojo_lab::lab::run_blocking(support::run_job, async |runner| {
             LessonTests::run_with(&loaded, runner, |done, total| progress = (done, total)).await
         })
         .unwrap();
@@ -441,7 +440,7 @@ fn answer_key_lists_the_drill_findings() {
         let drill = course::built_in(id).unwrap();
         let mut expected = vec![format!("{id}: {}", drill.title)];
         for finding in &drill.findings {
-            expected.push(format!("  {}", hsm_dojo::view::plain_sentence(finding)));
+            expected.push(format!("  {}", dojo_lesson::plain_sentence(finding)));
         }
 
         let (status, printed) = run_lesson_command("", &["answers", id]);

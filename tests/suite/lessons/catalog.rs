@@ -1,7 +1,7 @@
 //! Tests for the list of built-in lessons and the outline of each one.
 
+use dojo_lab::course::{self, Course, Exercise};
 use dojo_lesson::loader::library::{LessonKind, Listing};
-use hsm_dojo::course::{self, Course, Exercise};
 
 use super::common::{authored, load_lessons};
 use crate::support::{LIBRARY, lessons};

@@ -1,6 +1,7 @@
 //! Tests the easy, medium, and hard drills for CloudHSM CLI.
 
-use hsm_dojo::{course, view::plain_sentence};
+use dojo_lab::course;
+use dojo_lesson::plain_sentence;
 
 use crate::support::{Terminal, assert_contains};
 

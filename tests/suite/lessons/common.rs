@@ -1,10 +1,13 @@
 //! Helpers for tests that run against every built-in lesson.
 
-use dojo_lesson::loader::{LoadedLesson, StepTests};
-use hsm_dojo::{
-    authoring::TestFailure,
-    course::{Entry, Lesson, StepState},
+use dojo_classroom::authoring::TestFailure;
+use dojo_lab::{
+    course::{Entry, StepState},
     lab::FIRST_TERMINAL,
+};
+use dojo_lesson::{
+    Lesson,
+    loader::{LoadedLesson, StepTests},
 };
 
 use crate::support::{self, Terminal};

@@ -1,6 +1,7 @@
 //! Tests the coaching for mistakes that come from copying a command.
 
-use hsm_dojo::{course, lab::Input, results::Verdict};
+use dojo_classroom::results::Verdict;
+use dojo_lab::{course, lab::Input};
 
 use crate::support::learner::{Learner, verdict};
 

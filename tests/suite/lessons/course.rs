@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use hsm_dojo::{
+use dojo_lab::{
     course::{self, Course, Entry},
-    host::Flavour,
     lab::FIRST_TERMINAL,
 };
+use dojo_machine::Flavour;
 
 use crate::support::{self, Terminal};
 

@@ -1,11 +1,8 @@
 //! Tests the logins that lessons list against their staged labs and their solutions.
 
-use hsm_dojo::{
-    course::{self, Entry},
-    hsm::Opcode,
-    secret::Secret,
-    view::{self, RoleNames},
-};
+use dojo_cluster::{hsm::Opcode, secret::Secret};
+use dojo_lab::course::{self, Entry};
+use dojo_view::view::{self, RoleNames};
 
 use super::common::Failures;
 use crate::support::{

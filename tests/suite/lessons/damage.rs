@@ -2,14 +2,16 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
+use dojo_classroom::{
     authoring::{self, Draft, TaskCriterion},
-    course::{Achievement, Exercise},
-    host::Preset,
-    lab::{FIRST_TERMINAL, Input, Lab, Start},
     results::{self, ResultFile},
-    view,
 };
+use dojo_lab::{
+    course::{Achievement, Exercise},
+    lab::{FIRST_TERMINAL, Input, Lab, Start},
+};
+use dojo_view::view;
+use dojo_world::host::Preset;
 use serde_json::Value;
 
 use crate::support::{self, Terminal, assert_contains, learner::Learner};
@@ -57,7 +59,7 @@ pub fn feedback(lab: &Lab, requested: bool) -> String {
     let sentences = lab.step_feedback(FIRST_TERMINAL, requested);
     sentences
         .iter()
-        .map(|it| view::plain_sentence(it))
+        .map(|it| dojo_lesson::plain_sentence(it))
         .collect()
 }
 

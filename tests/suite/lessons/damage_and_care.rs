@@ -3,13 +3,11 @@
 
 use std::rc::Rc;
 
-use dojo_world::review::Review;
-use hsm_dojo::{
-    authoring::{self, Draft, TaskCriterion},
-    host::{MachineId, Preset},
-    lab::Lab,
-    view,
-};
+use dojo_classroom::authoring::{self, Draft, TaskCriterion};
+use dojo_lab::lab::Lab;
+use dojo_machine::MachineId;
+use dojo_view::view;
+use dojo_world::{host::Preset, review::Review};
 
 use super::damage::{as_admin, as_alice, connected, damage, feedback, finish};
 use crate::support::{Terminal, assert_contains};
@@ -19,7 +17,7 @@ fn result(terminal: &Terminal) -> Option<String> {
 }
 
 fn before_last_step(id: &str) -> Terminal {
-    let steps = hsm_dojo::course::built_in(id).unwrap().steps;
+    let steps = dojo_lab::course::built_in(id).unwrap().steps;
     Terminal::before(id, &steps.iter().rfind(|step| !step.optional).unwrap().id)
 }
 

@@ -1,6 +1,7 @@
 //! Tests that guided lessons ask the learner to decide something, not only to paste commands.
 
-use hsm_dojo::course::{self, Block, COURSES, Step};
+use dojo_lab::course::{self, COURSES};
+use dojo_lesson::{Block, Step};
 
 /// Lessons that need fewer than two decisions, and why.
 const EXCEPTIONS: [(&str, &str); 1] = [(

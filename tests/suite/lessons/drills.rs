@@ -3,15 +3,15 @@
 
 use std::collections::BTreeSet;
 
-use hsm_dojo::{
+use dojo_classroom::results::Claim;
+use dojo_lab::{
     course::{
-        self, Block, Counter, Document, Exercise, Guide, Hint, HintLadder, Step, UserState,
-        WorldChange,
+        self, Counter, Exercise, Guide, Hint, HintLadder,
         drill::{self, DrillId, Level},
     },
     lab::{FIRST_TERMINAL, Input, Start},
-    results::Claim,
 };
+use dojo_lesson::{Block, Document, Step, UserState, WorldChange};
 
 use super::common::is_completed;
 use crate::support::{Terminal, effort};

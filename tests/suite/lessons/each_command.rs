@@ -1,9 +1,8 @@
 //! Tests that goals are checked between the commands of one input, and the events that they see.
 
-use hsm_dojo::{
-    authoring,
-    lab::{Effect, FIRST_TERMINAL, Input, Lab},
-};
+use dojo_base::console::Effect;
+use dojo_classroom::authoring;
+use dojo_lab::lab::{FIRST_TERMINAL, Input, Lab};
 
 use super::common::is_completed;
 use crate::support::Terminal;

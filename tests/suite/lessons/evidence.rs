@@ -2,11 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hsm_dojo::{
-    authoring,
-    course::{self, Goal, Step},
-    view,
-};
+use dojo_classroom::authoring;
+use dojo_lab::course;
+use dojo_lesson::{Goal, Step};
+use dojo_view::view;
 
 use super::common::{is_completed, load_lessons};
 use crate::support::{self, Terminal, lessons};
@@ -109,7 +108,7 @@ fn echo_completes_no_step_that_involves_work() {
 fn requirements(goal: &Goal) -> Vec<String> {
     match goal {
         Goal::AllOf(goals) => goals.iter().flat_map(requirements).collect(),
-        goal => Vec::from_iter(goal.first_message().map(view::plain_sentence)),
+        goal => Vec::from_iter(goal.first_message().map(dojo_lesson::plain_sentence)),
     }
 }
 

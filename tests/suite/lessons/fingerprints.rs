@@ -1,6 +1,7 @@
 //! Tests that a CA's private key is recognized in every form, and that other keys aren't.
 
-use hsm_dojo::host::{MachineId, trust};
+use dojo_machine::MachineId;
+use dojo_world::host::trust;
 
 use crate::support::{self, Terminal};
 

@@ -3,8 +3,8 @@
 
 use std::{fs, process::Command};
 
+use dojo_classroom::authoring;
 use dojo_lesson::loader::{self, LessonError, LoadedLesson};
-use hsm_dojo::authoring;
 
 const LESSON: &str = r#"format = 2
 id = "hello-linux"

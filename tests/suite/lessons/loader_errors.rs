@@ -1,7 +1,7 @@
 //! Introduces errors into a built-in lesson's file and checks what the loader reports.
 
+use dojo_lab::course::SHARED_SOURCE;
 use dojo_lesson::loader::{self, LessonError, LoadedLesson};
-use hsm_dojo::course::SHARED_SOURCE;
 
 use crate::support::course_file;
 

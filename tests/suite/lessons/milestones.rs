@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use dojo_lab::course::Scene;
 use dojo_lesson::{ClientKind, ClientSetting, Count, Fact, Milestone};
-use hsm_dojo::course::Scene;
 
 use crate::support::{Terminal, load_authored};
 

@@ -1,14 +1,12 @@
 //! Pastes each block of commands that a lesson shows, at the point where its solution runs them.
 
-use hsm_dojo::{
-    course::{self, Block, Course, Document, Entry, Lesson, Step, drill::Level},
-    event::ToolEvent,
+use dojo_base::{event::ToolEvent, reason::Reason, text::find_placeholder};
+use dojo_lab::{
+    course::{self, Course, Entry, drill::Level},
     lab::{Driver, FIRST_TERMINAL, Lab, TerminalId},
-    text::find_placeholder,
-    view,
 };
-
-use dojo_base::reason::Reason;
+use dojo_lesson::{Block, Document, Lesson, Step};
+use dojo_view::view;
 
 use crate::support::{Terminal, effort, lessons, paste::Place};
 

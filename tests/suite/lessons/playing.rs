@@ -1,12 +1,13 @@
 //! Runs through every built-in lesson to check its solutions, its test scripts, and the feedback on
 //! incomplete steps.
 
-use hsm_dojo::{
-    assets::Certificates,
-    authoring::{self, LessonTests},
-    course::{Exercise, Lesson, StepState},
+use dojo_classroom::authoring::{self, LessonTests};
+use dojo_cluster::assets::Certificates;
+use dojo_lab::{
+    course::{Exercise, StepState},
     lab::{FIRST_TERMINAL, Input},
 };
+use dojo_lesson::Lesson;
 
 use super::common::{
     Failures, authored, current_situation, is_completed, load_lessons, step_state, step_tests,

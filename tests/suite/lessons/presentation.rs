@@ -1,12 +1,13 @@
 //! Tests how the built-in lessons are presented: code blocks, explanations, recaps, and what a
 //! drill hides.
 
-use hsm_dojo::{
-    course::{self, Block, Course, Exercise},
-    host::Flavour,
+use dojo_lab::{
+    course::{self, Course, Exercise},
     lab::Input,
-    view,
 };
+use dojo_lesson::Block;
+use dojo_machine::Flavour;
+use dojo_view::view;
 
 use crate::support::{Terminal, learner::Learner};
 
@@ -87,7 +88,7 @@ fn every_troubleshooting_scenario_shows_its_symptom() {
         let mut blocks = lesson.steps.iter().flat_map(|step| &step.text.0);
         let is_shown = blocks.any(|block| match block {
             Block::Code(code) => code.contains(symptom),
-            Block::Paragraph(sentence) => view::plain_sentence(sentence).contains(symptom),
+            Block::Paragraph(sentence) => dojo_lesson::plain_sentence(sentence).contains(symptom),
             _ => false,
         });
         assert!(is_shown, "{}: {symptom}", entry.id);
@@ -132,7 +133,7 @@ fn diagram_names_roles_as_the_lessons_tool_does() {
         ("activate-linux", "admin PRECO"),
         ("activate-cloudhsm-cli-linux", "admin (unactivated-admin)"),
     ] {
-        let diagram = hsm_dojo::view::diagram(&Terminal::lesson(id).lab);
+        let diagram = dojo_view::view::diagram(&Terminal::lesson(id).lab);
         assert_eq!(diagram.hsms().next().unwrap().users[0].text, label);
     }
 }

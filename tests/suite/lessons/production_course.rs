@@ -1,15 +1,11 @@
 //! Tests the verdicts and warnings in "Build a production cluster," and labs saved in it.
 
-use hsm_dojo::{
-    course::StepState,
-    lab::FIRST_TERMINAL,
-    results::{Claim, Verdict},
-    review::ReviewStatus,
-    view,
-};
+use dojo_classroom::results::{Claim, Verdict};
+use dojo_lab::{course::StepState, lab::FIRST_TERMINAL};
+use dojo_lesson::ReviewStatus;
+use dojo_view::view;
 
-use super::common::is_completed;
-use super::common::load_lessons;
+use super::common::{is_completed, load_lessons};
 use crate::support::{
     Terminal, effort,
     learner::{Learner, verdict},
@@ -106,7 +102,7 @@ fn final_lesson_enforces_each_requirement() {
     let start = Terminal::before(FINAL, "road");
     let step = start.lab.current_step().unwrap();
     assert!(
-        matches!(&step.text.0[1], hsm_dojo::course::Block::List(items) if items.len() == VIOLATIONS.len())
+        matches!(&step.text.0[1], dojo_lesson::Block::List(items) if items.len() == VIOLATIONS.len())
     );
 
     let mut passing = start.clone();
@@ -132,7 +128,7 @@ fn final_lesson_enforces_each_requirement() {
         let unmet = terminal.lab.unmet_conditions(FIRST_TERMINAL, true);
         let unmet: String = unmet
             .iter()
-            .map(|sentence| view::plain_sentence(sentence))
+            .map(|sentence| dojo_lesson::plain_sentence(sentence))
             .collect();
         assert!(unmet.contains(feedback), "{from} -> {to}: {unmet}");
     }

@@ -2,15 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hsm_dojo::{
-    authoring,
+use dojo_classroom::authoring;
+use dojo_lab::{
     course::{self, COURSES, Course},
     lab::{Lab, Start},
-    view::{
-        plain_sentence,
-        quiz::{self, Question, QuestionKind},
-    },
 };
+use dojo_lesson::{Question, QuestionKind, plain_sentence};
+use dojo_view::view::quiz;
 
 use crate::support::{
     self, Terminal, assert_contains,

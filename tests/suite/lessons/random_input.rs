@@ -3,12 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use dojo_lesson::loader::LoadedLesson;
-use hsm_dojo::{
-    course::{Counter, Goal},
-    lab::PromptKind,
-    saved,
-};
+use dojo_base::{console::PromptKind, saved};
+use dojo_lab::course::Counter;
+use dojo_lesson::{Goal, loader::LoadedLesson};
 use proptest::{
     strategy::{Strategy, ValueTree},
     test_runner::TestRunner,

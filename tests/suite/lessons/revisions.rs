@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
+use dojo_classroom::results::Verdict;
+use dojo_lab::{
     course::{self, Exercise},
     lab::{Input, Lab, Start},
-    results::Verdict,
 };
 
 use crate::support::learner::{Learner, verdict};

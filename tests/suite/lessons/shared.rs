@@ -1,7 +1,7 @@
 //! Tests how a custom lesson includes built-in notes and situations, by ID or by group.
 
+use dojo_classroom::authoring::{self, LessonTests, TEMPLATE};
 use dojo_lesson::loader;
-use hsm_dojo::authoring::{self, LessonTests, TEMPLATE};
 
 fn including(ids: &[&str]) -> String {
     let line = TEMPLATE.lines().find(|line| line.starts_with("shared"));

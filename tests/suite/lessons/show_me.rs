@@ -1,10 +1,10 @@
 //! Tests that **Show me** can complete a step no matter what the learner has already typed.
 
-use dojo_lesson::loader::LoadedLesson;
-use hsm_dojo::{
+use dojo_lab::{
     course::Guide,
     lab::{FIRST_TERMINAL, Input},
 };
+use dojo_lesson::loader::LoadedLesson;
 
 use super::common::{
     Failures, authored, is_completed, is_damaged, is_dead_end, step_tests, terminal_before,

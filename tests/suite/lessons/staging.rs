@@ -3,16 +3,22 @@
 
 use std::rc::Rc;
 
-use dojo_lesson::{CertificateProblem, Stage, loader};
-use hsm_dojo::{
-    clock::LabTime,
+use dojo_base::clock::LabTime;
+use dojo_cluster::{
     cloud::{Fault, Faults},
-    course::{self, Change, Exercise, UserState, WorldChange},
-    host::{ClientFiles, Flavour, Preset, World},
     hsm::{Client, HsmError, Opcode, User, UserType},
-    lab::{Input, Lab, Start, staging, staging::StagingError},
     secret::Secret,
 };
+use dojo_lab::{
+    course::{self, Exercise},
+    lab::{
+        Input, Lab, Start,
+        staging::{self, StagingError},
+    },
+};
+use dojo_lesson::{CertificateProblem, Change, Stage, UserState, WorldChange, loader};
+use dojo_machine::Flavour;
+use dojo_world::host::{ClientFiles, Preset, World};
 
 use super::common::load_lessons;
 use crate::support::{
@@ -576,7 +582,7 @@ fn lesson_without_typed_lines_starts_without_running_a_program() {
         let mut untyped = (*lesson).clone();
         untyped
             .changes
-            .retain(|change| !matches!(change.action, course::WorldChange::RunLines(_)));
+            .retain(|change| !matches!(change.action, dojo_lesson::WorldChange::RunLines(_)));
         let without_prelude = Lab::new(start(), Some(Rc::new(untyped))).save();
         assert_eq!(
             with_prelude != without_prelude,

@@ -3,12 +3,12 @@
 
 use std::{collections::BTreeSet, rc::Rc};
 
-use hsm_dojo::{
+use dojo_classroom::results::Verdict;
+use dojo_lab::{
     course::{self, Exercise},
-    host::Flavour,
     lab::{Input, Lab, Start},
-    results::Verdict,
 };
+use dojo_machine::Flavour;
 
 use super::course::guided_lessons;
 use crate::support::{

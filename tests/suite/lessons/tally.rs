@@ -1,12 +1,12 @@
 //! Tests for an attempt's totals (time, commands, hints, and mistakes) and the completion summary.
 
-use hsm_dojo::{
-    clock::LabTime,
+use dojo_base::clock::LabTime;
+use dojo_lab::{
     course::{Counter, Tally},
-    host::Preset,
     lab::{FIRST_TERMINAL, Input},
-    view,
 };
+use dojo_view::view;
+use dojo_world::host::Preset;
 
 use crate::support::{Terminal, load_lab};
 

@@ -1,6 +1,7 @@
 //! Checks that the text of the built-in lessons is consistent with their goals and scenarios.
 
-use hsm_dojo::course::{self, WorldChange};
+use dojo_lab::course;
+use dojo_lesson::WorldChange;
 
 use crate::support::{course_source, load_authored};
 

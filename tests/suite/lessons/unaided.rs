@@ -1,12 +1,17 @@
 //! Tests the lessons' unaided versions, and what it takes to earn each achievement.
 
-use hsm_dojo::{
-    assets::Certificates,
+use dojo_base::saved;
+use dojo_classroom::{
     authoring::{self, LessonTests},
-    course::{self, Achievement, Block, Course, Guide},
-    lab::{FIRST_TERMINAL, Input},
-    results, saved, view,
+    results,
 };
+use dojo_cluster::assets::Certificates;
+use dojo_lab::{
+    course::{self, Achievement, Course, Guide},
+    lab::{FIRST_TERMINAL, Input},
+};
+use dojo_lesson::Block;
+use dojo_view::view;
 
 use super::common::Failures;
 use crate::support::{

@@ -1,10 +1,9 @@
 //! Checks the length and order of the courses' text. CONTRIBUTING.md has the rules.
 
-use hsm_dojo::{
-    course::{self, Block, Course, Document, Inline, Lesson},
-    host::Flavour,
-    view,
-};
+use dojo_lab::course::{self, Course};
+use dojo_lesson::{Block, Document, Inline, Lesson};
+use dojo_machine::Flavour;
+use dojo_view::view;
 
 use super::{common::Failures, course::guided_lessons};
 
@@ -21,7 +20,9 @@ fn prose(Document(blocks): &Document) -> String {
         Block::List(items) | Block::NumberedList { items, .. } => items,
         Block::Table { .. } | Block::Code(_) => &[],
     });
-    let sentences: Vec<_> = sentences.map(|it| view::plain_sentence(it)).collect();
+    let sentences: Vec<_> = sentences
+        .map(|it| dojo_lesson::plain_sentence(it))
+        .collect();
     sentences.join(" ")
 }
 

@@ -3,13 +3,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hsm_dojo::{
+use dojo_base::console::Console;
+use dojo_cluster::{
     cloud::Fault,
     cloudhsm_cli::Environment,
-    console::Console,
-    host::{Flavour, MachineId, Preset, Session, Tool, World},
     hsm::{Client, Flag},
 };
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::{Preset, Session, Tool, World};
 use proptest::{prelude::*, test_runner::TestCaseResult};
 use serde_json::Value;
 

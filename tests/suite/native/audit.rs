@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use hsm_dojo::hsm::Hsm;
+use dojo_cluster::hsm::Hsm;
 use serde_json::Value;
 
 use super::helpers::{assert_status, parse_json_lines, run_dojo};

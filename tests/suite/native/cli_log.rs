@@ -1,6 +1,7 @@
 //! Tests CloudHSM CLI's own log, both standalone and on an emulated machine.
 
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::{assert_contains, aws_shell::Shell, native::NativeEnv};
 

@@ -1,7 +1,7 @@
 //! Tests CloudHSM CLI as a standalone tool: on a pseudoterminal, through pipes, and sharing a state
 //! file with CMU. The `scripts` module covers activating a cluster with pexpect and `jq`.
 
-use hsm_dojo::hsm::UserType;
+use dojo_cluster::hsm::UserType;
 use serde_json::{Value, json};
 
 use super::helpers::assert_status;

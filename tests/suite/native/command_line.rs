@@ -3,7 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use hsm_dojo::{course, results};
+use dojo_classroom::results;
+use dojo_lab::course;
 
 use super::helpers::{assert_status, run_dojo};
 use crate::support::{

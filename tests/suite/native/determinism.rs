@@ -2,7 +2,7 @@
 
 use std::{fs, process::Command};
 
-use hsm_dojo::hsm::Opcode;
+use dojo_cluster::hsm::Opcode;
 
 use super::helpers::command_without_env;
 use crate::support::{

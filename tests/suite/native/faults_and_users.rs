@@ -2,7 +2,7 @@
 
 use std::{fs, os::unix::fs::MetadataExt};
 
-use hsm_dojo::course;
+use dojo_lab::course;
 use serde_json::json;
 
 use super::helpers::{assert_status, parse_json_lines, run_dojo, three_hsm_installation};

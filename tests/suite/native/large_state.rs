@@ -2,11 +2,11 @@
 
 use std::fs;
 
-use hsm_dojo::{
-    host::{Flavour, Preset, World},
-    lab::{ChunkReader, Fault, LoadError, SavedLab},
-    saved,
-};
+use dojo_base::saved;
+use dojo_cluster::cloud::Fault;
+use dojo_lab::lab::{ChunkReader, LoadError, SavedLab};
+use dojo_machine::Flavour;
+use dojo_world::host::{Preset, World};
 use serde_json::json;
 
 use super::helpers::{assert_status, run_dojo};

@@ -10,7 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use hsm_dojo::course;
+use dojo_lab::course;
 use rexpect::process::{PtyProcess, WaitStatus};
 use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
 

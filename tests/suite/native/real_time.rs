@@ -9,7 +9,7 @@ use std::{
     thread::yield_now,
 };
 
-use hsm_dojo::cloud::Fault;
+use dojo_cluster::cloud::Fault;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::helpers::{assert_status, run_dojo};

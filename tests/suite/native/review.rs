@@ -189,7 +189,7 @@ fn a_warning_names_the_lesson_that_teaches_its_fix() {
         .collect();
     assert!(ids.contains(&"mutual-tls"), "{output}");
     for id in ids {
-        assert!(hsm_dojo::course::Exercise::find(id).is_some(), "{id}");
+        assert!(dojo_lab::course::Exercise::find(id).is_some(), "{id}");
     }
 }
 

@@ -6,7 +6,8 @@ use std::{
     process::{Command, Stdio},
 };
 
-use hsm_dojo::{course, hsm::Opcode};
+use dojo_cluster::hsm::Opcode;
+use dojo_lab::course;
 use rustix::process::{Pid, WaitId, WaitIdOptions, waitid};
 
 use super::{

@@ -1,6 +1,6 @@
 //! Tests the emulated shell with piped input: lessons, `:` commands, and exit statuses.
 
-use hsm_dojo::{course, lab::FIRST_TERMINAL};
+use dojo_lab::{course, lab::FIRST_TERMINAL};
 
 use super::helpers::{assert_status, run_dojo};
 use crate::support::{

@@ -9,11 +9,11 @@ use std::{
     rc::Rc,
 };
 
-use hsm_dojo::{
+use dojo_lab::{
     course::{self, Exercise},
     lab::{Lab, Start},
-    runbook::practice,
 };
+use dojo_view::runbook::practice;
 use serde_json::Value;
 
 use super::{

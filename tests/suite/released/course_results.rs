@@ -3,11 +3,11 @@
 //! A sample has a `case` that says how far the learner got, the `grade` that the release gave, and
 //! the course result `file`.
 
-use hsm_dojo::{
+use dojo_classroom::{
     authoring::script,
-    course::{COURSES, Course, CourseLesson},
     results::{self, CourseReport, CourseResult, Submissions},
 };
+use dojo_lab::course::{COURSES, Course, CourseLesson};
 use serde_json::{Value, json};
 
 use super::samples;

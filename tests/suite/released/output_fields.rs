@@ -5,13 +5,13 @@
 
 use std::collections::BTreeSet;
 
-use hsm_dojo::{
+use dojo_classroom::{
     authoring,
-    course::Achievement,
-    rehearsal::{self, Kind, Status},
     results::{self, ExamEnd, ExerciseSummary, GradeOutcome, Verdict, WarningKind},
-    review::{ReviewCheck, ReviewStatus},
 };
+use dojo_lab::course::Achievement;
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_rehearsal::{Kind, Status};
 use serde_json::{Value, json};
 use strum::VariantArray;
 
@@ -195,9 +195,9 @@ fn add_values(names: &mut Names) {
     ];
     add("rehearsal step statuses", json!(statuses));
     let outcomes = [
-        rehearsal::Verdict::Succeeded,
-        rehearsal::Verdict::Failed,
-        rehearsal::Verdict::Inconclusive,
+        dojo_rehearsal::Verdict::Succeeded,
+        dojo_rehearsal::Verdict::Failed,
+        dojo_rehearsal::Verdict::Inconclusive,
     ];
     add("rehearsal results", json!(outcomes));
 

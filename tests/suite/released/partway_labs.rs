@@ -3,7 +3,7 @@
 //! A sample has the `lesson` and `step` where the learner stopped, the saved `lab`, and the `lines`
 //! that were left in that step's solution. The later steps use their current solutions.
 
-use hsm_dojo::course::{self, Course, Entry};
+use dojo_lab::course::{self, Course, Entry};
 use serde_json::{Value, json};
 
 use super::samples;

@@ -2,13 +2,16 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
+use dojo_classroom::{
     authoring::{self, Draft, script, suggest_criteria},
-    course::{self, Lesson, drill::Level},
-    host::Preset,
-    lab::{CustomLesson, Input, Lab, Start},
     results::{ExamEnd, ResultFile},
 };
+use dojo_lab::{
+    course::{self, drill::Level},
+    lab::{CustomLesson, Input, Lab, Start},
+};
+use dojo_lesson::Lesson;
+use dojo_world::host::Preset;
 use serde_json::{Value, json};
 
 use super::{

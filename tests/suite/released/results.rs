@@ -3,7 +3,7 @@
 //! A sample has a `case` that says what the learner did, the `credit` that the release gave, and the
 //! `result`.
 
-use hsm_dojo::results::{self, CheckedResult, ResultFile, Verdict};
+use dojo_classroom::results::{self, CheckedResult, ResultFile, Verdict};
 use serde_json::{Value, json};
 
 use crate::support::{self, effort};

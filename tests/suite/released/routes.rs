@@ -1,11 +1,10 @@
 //! Lists the web app's URLs by the kind of page that they open. The router runs only in a browser,
 //! so `tests/browser/addresses.rs` checks that each released URL still opens that page.
 
-use hsm_dojo::{
-    course::{self, COURSES, Entry, Exercise, drill::Level},
-    host::{Flavour, Preset},
-    runbook::Runbook,
-};
+use dojo_lab::course::{self, COURSES, Entry, Exercise, drill::Level};
+use dojo_machine::Flavour;
+use dojo_view::runbook::Runbook;
+use dojo_world::host::Preset;
 
 use crate::support::{released::Names, runbook::all_runbooks};
 

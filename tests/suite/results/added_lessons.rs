@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use hsm_dojo::{
-    course::{Achievement, COURSES, Course, CourseLesson},
-    results::{self, CourseReport, CourseResult, CourseRow, LessonVersion, VERSION},
-    saved::{self, Value},
+use dojo_base::saved::{self, Value};
+use dojo_classroom::results::{
+    self, CourseReport, CourseResult, CourseRow, LessonVersion, VERSION,
 };
+use dojo_lab::course::{Achievement, COURSES, Course, CourseLesson};
 use serde_json::json;
 
 use super::course::{blank_exam, open, report, solved, verify};

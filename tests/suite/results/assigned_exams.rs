@@ -2,13 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use hsm_dojo::{
-    course::Course,
-    results::{
-        self, CourseReport, CourseResult, GradeOverride, LessonVersion, ResultFile, Submissions,
-        WarningKind::{self, NotAnExam, Retake},
-    },
+use dojo_classroom::results::{
+    self, CourseReport, CourseResult, GradeOverride, LessonVersion, ResultFile, Submissions,
+    WarningKind::{self, NotAnExam, Retake},
 };
+use dojo_lab::course::Course;
 
 use super::{
     common::solve,

@@ -1,6 +1,6 @@
 //! Tests for the class report and its CSV export.
 
-use hsm_dojo::results::{self, CheckedResult, ClassReport, ResultFile, Verdict};
+use dojo_classroom::results::{self, CheckedResult, ClassReport, ResultFile, Verdict};
 
 use super::common::two_attempts;
 use crate::support::learner::{Learner, verdict};

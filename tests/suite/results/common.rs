@@ -1,12 +1,11 @@
 //! Sample attempts and results for the tests in this module.
 
-use hsm_dojo::{
+use dojo_base::saved::{self, Value};
+use dojo_classroom::{
     authoring::script,
-    course::Exercise,
-    lab::Input,
     results::{self, CheckedResult, ResultFile},
-    saved::{self, Value},
 };
+use dojo_lab::{course::Exercise, lab::Input};
 use proptest::test_runner::TestRunner;
 
 use crate::support::{self, learner::Learner};

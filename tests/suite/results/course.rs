@@ -2,18 +2,22 @@
 
 use std::{collections::BTreeMap, fs, process::Command, rc::Rc};
 
-use hsm_dojo::{
+use dojo_base::{
+    saved::{self, Value},
+    text_file::BYTES_MAX,
+};
+use dojo_classroom::{
     authoring::script,
-    course::{self, Achievement, Course},
-    exchange_file::BYTES_MAX,
-    lab::{Input, RecordedInput},
     results::{
         self, ClassReport, CourseReport, CourseResult, ExerciseSummary, GradeOverride, ResultFile,
         Submissions,
     },
-    saved::{self, Value},
-    view,
 };
+use dojo_lab::{
+    course::{self, Achievement, Course},
+    lab::{Input, RecordedInput},
+};
+use dojo_view::view;
 
 use crate::support::{
     self, effort,
@@ -167,7 +171,7 @@ fn five_learners_get_one_table_and_gradebook() {
     assert!(matches!(report.rows[4].lessons[0].percent, Some(1..100)));
 
     let questions = course::built_in("activate-linux").unwrap().questions;
-    let text = |index: usize| view::plain_sentence(&questions[index].text);
+    let text = |index: usize| dojo_lesson::plain_sentence(&questions[index].text);
     let missed: Vec<_> = report
         .missed_questions
         .iter()

@@ -1,9 +1,12 @@
 //! Tests for exam mode and how exam attempts are graded.
 
-use hsm_dojo::{
+use dojo_base::console::Effect;
+use dojo_classroom::results::{
+    self, CheckedResult, DatedAttempt, GradeOutcome, ResultFile, Verdict, WarningKind,
+};
+use dojo_lab::{
     course::Counter,
-    lab::{Effect, FIRST_TERMINAL, Input},
-    results::{self, CheckedResult, DatedAttempt, GradeOutcome, ResultFile, Verdict, WarningKind},
+    lab::{FIRST_TERMINAL, Input},
 };
 
 use crate::support::learner::{DATE, Learner, verdict};

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
+use dojo_classroom::results::{self, Grade, ResultFile, WarningKind};
+use dojo_lab::{
     course::Achievement::{Completed, Unaided},
     lab::Input,
-    results::{self, Grade, ResultFile, WarningKind},
 };
 
 use super::common::{solve, submit};

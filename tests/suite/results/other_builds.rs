@@ -3,11 +3,12 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
-    course::{self, Achievement, Exercise, Fact, Goal},
+use dojo_classroom::results::{self, Claim, ResultFile, Verdict, WarningKind};
+use dojo_lab::{
+    course::{self, Achievement, Exercise},
     lab::{Input, Lab, Start},
-    results::{self, Claim, ResultFile, Verdict, WarningKind},
 };
+use dojo_lesson::{Fact, Goal};
 
 use crate::support::{
     self,
@@ -32,7 +33,10 @@ const WITH_SECOND_OFFICER: [&str; 9] = [
 fn strict_learner() -> Learner {
     let mut lesson = course::built_in(TICKET).unwrap();
     let no_others = Goal::Fact(Fact::NoOtherUsers(vec!["admin".to_owned()]));
-    let no_others = Goal::WithMessage(Box::new(no_others), vec![course::Inline::Text("No".into())]);
+    let no_others = Goal::WithMessage(
+        Box::new(no_others),
+        vec![dojo_lesson::Inline::Text("No".into())],
+    );
     lesson.steps[0].goal = Goal::AllOf(vec![lesson.steps[0].goal.clone(), no_others]);
     let start = Start::lesson(Exercise::find(TICKET).unwrap(), 1).unwrap();
     let mut learner = Learner::new(Lab::new(start, Some(Rc::new(lesson))));

@@ -2,13 +2,15 @@
 
 use std::{process::Command, rc::Rc};
 
-use hsm_dojo::{
-    assets::Certificates,
+use dojo_base::{console::Effect, saved};
+use dojo_classroom::{
     authoring::script,
-    course::{self, Counter},
-    lab::{Effect, Input, Lab, RecordedInput},
     results::{self, ResultFile, VERSION, Verdict},
-    saved,
+};
+use dojo_cluster::assets::Certificates;
+use dojo_lab::{
+    course::{self, Counter},
+    lab::{Input, Lab, RecordedInput},
 };
 
 use super::common::{for_random_results, result_json, two_attempts};
@@ -193,7 +195,7 @@ fn unrecorded_input_is_reported_as_not_replayed() {
 #[test]
 fn stray_password_is_recorded_as_a_digest_that_cannot_be_used_to_log_in() {
     let mut learner = Learner::start("users", 1, None);
-    let digest = hsm_dojo::secret::stand_in(&learner.lab.world().salt, "co12345");
+    let digest = dojo_cluster::secret::stand_in(&learner.lab.world().salt, "co12345");
     learner.play(&[
         "^connect",
         "^start",

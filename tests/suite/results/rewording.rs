@@ -3,12 +3,13 @@
 
 use std::rc::Rc;
 
-use hsm_dojo::{
-    course::{self, Exercise, Lesson},
+use dojo_base::saved::{self, Value};
+use dojo_classroom::results::{self, CheckedResult, ClassReport, ResultFile, Verdict};
+use dojo_lab::{
+    course::{self, Exercise},
     lab::{Input, Lab, Start},
-    results::{self, CheckedResult, ClassReport, ResultFile, Verdict},
-    saved::{self, Value},
 };
+use dojo_lesson::Lesson;
 use serde_json::json;
 
 use crate::support::{

@@ -3,10 +3,8 @@
 //! The checksum catches a simple edit. If the checksum is recomputed too, replaying the recorded
 //! input has to catch the edit.
 
-use hsm_dojo::{
-    results::{self, ResultFile, VERSION, Verdict},
-    saved::{self, Value},
-};
+use dojo_base::saved::{self, Value};
+use dojo_classroom::results::{self, ResultFile, VERSION, Verdict};
 use proptest::{
     strategy::{Strategy, ValueTree},
     test_runner::TestRunner,

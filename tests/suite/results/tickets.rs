@@ -1,12 +1,11 @@
 //! Tests partial credit for unaided lessons.
 
-use hsm_dojo::{
+use dojo_base::saved;
+use dojo_classroom::{
     authoring::{self, script},
-    course::Entry,
-    lab::Input,
     results::{self, ExerciseSummary, Grade, GradeOverride, StoredOverride, WarningKind},
-    saved,
 };
+use dojo_lab::{course::Entry, lab::Input};
 
 use super::common::{solve, submit};
 use crate::support::{self, assert_contains, effort, learner::Learner, lessons};

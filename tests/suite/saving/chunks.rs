@@ -3,15 +3,13 @@
 
 use std::{cell::Cell, collections::BTreeMap, rc::Rc};
 
-use hsm_dojo::{
-    host::Preset,
-    hsm::CHUNK_EVENTS,
-    lab::{
-        ChunkKey, ChunkReader, ChunkWriter, ChunkedSave, Input, Lab, LoadError, SAVE_FORMAT,
-        SavedLab, is_chunked, referenced_chunks,
-    },
-    saved,
+use dojo_base::saved;
+use dojo_cluster::hsm::CHUNK_EVENTS;
+use dojo_lab::lab::{
+    ChunkKey, ChunkReader, ChunkWriter, ChunkedSave, Input, Lab, LoadError, SAVE_FORMAT, SavedLab,
+    is_chunked, referenced_chunks,
 };
+use dojo_world::host::Preset;
 
 use crate::support::Terminal;
 

@@ -5,11 +5,10 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use hsm_dojo::{
-    cloud::Fault,
-    host::{Flavour, Preset},
-    lab::{FIRST_TERMINAL, Input},
-};
+use dojo_cluster::cloud::Fault;
+use dojo_lab::lab::{FIRST_TERMINAL, Input};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use serde_json::{Value, json};
 
 use crate::support::{
@@ -257,7 +256,7 @@ fn command_with_mismatched_saved_answers_terminates() {
 
 #[test]
 fn modified_world_is_rejected_or_usable() {
-    let world = hsm_dojo::saved::write(Terminal::cmu(Preset::Single).lab.world());
+    let world = dojo_base::saved::write(Terminal::cmu(Preset::Single).lab.world());
     assert_survives(&world, fuzz::world);
 }
 
@@ -280,7 +279,7 @@ fn modified_account_is_rejected_or_usable() {
                 return;
             };
             let mut terminal = Terminal::from_lab(lab);
-            drop(hsm_dojo::view::diagram(&terminal.lab));
+            drop(dojo_view::view::diagram(&terminal.lab));
             terminal.play(&[
                 "for one in clusters backups; do aws cloudhsmv2 describe-$one; done; \
                  aws ec2 describe-security-groups; aws ec2 describe-subnets; sleep 400",
@@ -312,7 +311,7 @@ fn modified_keys_are_rejected_or_usable() {
             return;
         };
         let mut terminal = Terminal::from_lab(lab);
-        drop(hsm_dojo::view::keys(
+        drop(dojo_view::view::keys(
             terminal.lab.world().cluster.current(),
             "",
             99,

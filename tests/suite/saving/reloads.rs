@@ -3,12 +3,12 @@
 
 use std::fs;
 
-use hsm_dojo::{
+use dojo_lab::{
     course::StepState,
-    files::QUOTA,
-    host::Preset,
     lab::{FIRST_TERMINAL, Input},
 };
+use dojo_machine::files::QUOTA;
+use dojo_world::host::Preset;
 
 use crate::support::{
     CMU_START_COMMANDS, Terminal, load_lab,

@@ -6,13 +6,14 @@
 //! task), `draft-start` (its lab), `result`, and `attempt`. A `name` line labels the record below
 //! it. When a format changes, add records in the earlier format. Never edit an existing record.
 
-use hsm_dojo::{
-    host::{Flavour, Preset, World},
-    lab::{FIRST_TERMINAL, Input, Lab, Start, TerminalId},
+use dojo_base::{
     program::{FileRequest, InputKind, Waiting},
     saved,
-    view::{Screen, Settings},
 };
+use dojo_lab::lab::{FIRST_TERMINAL, Input, Lab, Start, TerminalId};
+use dojo_machine::Flavour;
+use dojo_view::view::{Screen, Settings};
+use dojo_world::host::{Preset, World};
 use serde_json::{Value, json};
 
 use crate::support::{

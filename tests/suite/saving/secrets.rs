@@ -1,14 +1,11 @@
 //! Tests that a password entered in an HSM tool never appears in saved data, and that nothing else
 //! is masked.
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    lab::Start,
-    program::InputKind,
-    saved,
-    text::MASK,
-    view::{self, AuditFilter},
-};
+use dojo_base::{program::InputKind, saved, text::MASK};
+use dojo_lab::lab::Start;
+use dojo_machine::Flavour;
+use dojo_view::view::{self, AuditFilter};
+use dojo_world::host::Preset;
 
 use crate::support::Terminal;
 

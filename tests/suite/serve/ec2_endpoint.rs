@@ -8,8 +8,8 @@ use std::{
     thread,
 };
 
-use hsm_dojo::{
-    clock::Era,
+use dojo_base::clock::Era;
+use dojo_cluster::{
     secret::Salt,
     service::{Account, network::SubnetList},
 };

@@ -6,7 +6,8 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use hsm_dojo::review::{self, ReviewCheck, ReviewStatus};
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_world::review;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 

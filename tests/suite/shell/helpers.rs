@@ -1,9 +1,8 @@
 //! Helpers that run commands on the client instance and capture their output.
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    lab::Start,
-};
+use dojo_lab::lab::Start;
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 pub use crate::support::BASH_PROMPT as PROMPT;
 use crate::support::Terminal;

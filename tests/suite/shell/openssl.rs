@@ -2,11 +2,9 @@
 
 mod passphrases;
 
-use hsm_dojo::{
-    clock::LabTime,
-    host::Preset,
-    lab::{Effect, FIRST_TERMINAL, Input},
-};
+use dojo_base::{clock::LabTime, console::Effect};
+use dojo_lab::lab::{FIRST_TERMINAL, Input};
+use dojo_world::host::Preset;
 
 use crate::support::{
     Terminal,

@@ -1,6 +1,7 @@
 //! Shell commands from published CloudHSM procedures, which must either work or get a notice.
 
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::aws_shell::Shell;
 

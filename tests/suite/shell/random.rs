@@ -3,11 +3,10 @@
 //! Whatever the input, the lab must not panic or hang. Saving and reloading the lab after every
 //! input must not change how it behaves.
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, Start},
-    program::FileFailure,
-};
+use dojo_base::{console::Effect, program::FileFailure};
+use dojo_lab::lab::{Driver, FIRST_TERMINAL, Input, Lab, Start};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use proptest::prelude::*;
 
 use crate::support::{CMU_START_COMMANDS, Terminal, effort, load_lab};

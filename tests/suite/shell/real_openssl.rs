@@ -1,10 +1,10 @@
 //! Compares `openssl` with the recording of the real program. It needs a lab to run its
 //! cryptographic jobs. The machine crate's tests cover the other recordings.
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    lab::{Driver, Effect, FIRST_TERMINAL, Lab, Start},
-};
+use dojo_base::console::Effect;
+use dojo_lab::lab::{Driver, FIRST_TERMINAL, Lab, Start};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::{
     self,

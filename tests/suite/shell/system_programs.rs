@@ -2,12 +2,13 @@
 //! editors, or disk (`docs/reference/host.md` §4, 5, 8 and 10). That output can't be recorded on a
 //! developer's machine.
 
-use hsm_dojo::{
+use dojo_base::{
     clock::LabTime,
-    host::Preset,
-    lab::{EditRequest, Effect, FIRST_TERMINAL, Input},
+    console::{EditRequest, Effect},
     program::FileFailure,
 };
+use dojo_lab::lab::{FIRST_TERMINAL, Input};
+use dojo_world::host::Preset;
 
 use super::helpers::{PROMPT, last_output};
 use crate::support::{Terminal, assert_contains, load_lab};

@@ -9,14 +9,14 @@ mod rejected_files;
 
 use std::rc::Rc;
 
-use hsm_dojo::{
+use dojo_base::{event::ToolEvent, program::InputKind};
+use dojo_cluster::{
     cloud::{Cluster, Fault},
     cmu::{COMMANDS, CmuCommand, ParamKind},
-    event::ToolEvent,
-    host::{Flavour, Preset, World},
     hsm::{Client, HsmError, User},
-    program::InputKind,
 };
+use dojo_machine::Flavour;
+use dojo_world::host::{Preset, World};
 
 use crate::{
     support::{

@@ -3,17 +3,17 @@
 
 use std::collections::BTreeSet;
 
-use hsm_dojo::{
-    cloud::Fault,
-    host::{ClientPaths, Flavour, Preset},
-    hsm::UserType,
-    lab::{Effect, FIRST_TERMINAL, Input, Start},
+use dojo_base::{
+    console::Effect,
     saved::{self, Value},
 };
+use dojo_cluster::{cloud::Fault, hsm::UserType};
+use dojo_lab::lab::{FIRST_TERMINAL, Input, Start};
+use dojo_machine::Flavour;
+use dojo_world::host::{ClientPaths, Preset};
 
-use crate::support::{assert_contains, assert_not_contains};
 use crate::{
-    support::Terminal,
+    support::{Terminal, assert_contains, assert_not_contains},
     tools::helpers::{cli_error, output_of, set_fault},
 };
 

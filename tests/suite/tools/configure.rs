@@ -1,15 +1,13 @@
 //! Tests repairing a client instance with `configure` and by copying files into place
 //! (`docs/reference/host.md` §5, 9 and 14.4).
 
-use hsm_dojo::{
-    cloud::Fault,
-    host::{ClientFiles, Flavour, MachineId, Preset},
-    lab::{Input, Start},
-};
+use dojo_cluster::cloud::Fault;
+use dojo_lab::lab::{Input, Start};
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::{ClientFiles, Preset};
 
-use crate::support::assert_contains;
 use crate::{
-    support::Terminal,
+    support::{Terminal, assert_contains},
     tools::helpers::{output_of, set_fault},
 };
 

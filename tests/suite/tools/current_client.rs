@@ -1,10 +1,8 @@
 //! Rules and output of the 2026 CloudHSM CLI that scripts depend on.
 
-use hsm_dojo::{
-    host::Preset,
-    saved,
-    secret::{Salt, Secret, stand_in},
-};
+use dojo_base::saved;
+use dojo_cluster::secret::{Salt, Secret, stand_in};
+use dojo_world::host::Preset;
 use serde_json::json;
 
 use crate::support::{assert_contains, aws_shell::Shell};

@@ -1,15 +1,13 @@
 //! Tests CMU's end-to-end encryption and its handling of lost connections (`docs/reference/cmu.md`
 //! §3.4 and 9.6, `docs/reference/errors.md` §4 and 6).
 
-use hsm_dojo::{
-    cloud::Fault,
-    host::{MachineId, Preset},
-    lab::Input,
-};
+use dojo_cluster::cloud::Fault;
+use dojo_lab::lab::Input;
+use dojo_machine::MachineId;
+use dojo_world::host::Preset;
 
-use crate::support::assert_contains;
 use crate::{
-    support::Terminal,
+    support::{Terminal, assert_contains},
     tools::helpers::{output_of, set_fault},
 };
 

@@ -4,12 +4,13 @@
 
 use std::fs;
 
-use hsm_dojo::{
+use dojo_cluster::{
     cloud::Fault,
-    host::{Flavour, Preset, World},
     hsm::{AuditEvent, Client, HsmError},
     hsm_text::RawRecord,
 };
+use dojo_machine::Flavour;
+use dojo_world::host::{Preset, World};
 
 use crate::{
     support::{

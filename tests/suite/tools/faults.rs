@@ -4,12 +4,12 @@
 mod fault_command;
 mod membership;
 
-use hsm_dojo::{
+use dojo_cluster::{
     cloud::{Fault, Faults},
-    host::Preset,
     hsm::{Client, Hsm, HsmError, Opcode, User, UserType},
-    lab::{Driver, FIRST_TERMINAL, Input, Lab, NodeChange, TerminalId},
 };
+use dojo_lab::lab::{Driver, FIRST_TERMINAL, Input, Lab, TerminalId};
+use dojo_world::host::{NodeChange, Preset};
 
 use crate::support::{Terminal, assert_contains, load_lab, native::CMU_CONFIG_PATH};
 

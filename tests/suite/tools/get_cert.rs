@@ -3,14 +3,15 @@
 
 use std::{fs, rc::Rc};
 
-use hsm_dojo::{
+use dojo_base::{clock::LabTime, console::Effect};
+use dojo_cluster::{
     assets::Certificates,
-    clock::LabTime,
     cloud::Fault,
-    host::{Flavour, Preset},
     hsm::{CertificateKind, Hsm},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, SavedLab, Start},
 };
+use dojo_lab::lab::{FIRST_TERMINAL, Input, Lab, SavedLab, Start};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::{
     Terminal,

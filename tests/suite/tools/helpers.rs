@@ -1,10 +1,8 @@
 //! Helpers shared by the tool tests.
 
-use hsm_dojo::{
-    cloud::Fault,
-    host::World,
-    lab::{Input, NodeChange},
-};
+use dojo_cluster::cloud::Fault;
+use dojo_lab::lab::Input;
+use dojo_world::host::{NodeChange, World};
 
 use crate::support::{StandaloneTool, Terminal};
 

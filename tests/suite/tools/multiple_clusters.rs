@@ -1,7 +1,8 @@
 //! Tests CloudHSM CLI with more than one configured cluster: choosing a cluster, and replicating
 //! keys and users between clusters.
 
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::{
     Terminal,

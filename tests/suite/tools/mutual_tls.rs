@@ -1,10 +1,8 @@
 //! Tests CloudHSM CLI's mutual TLS commands: registering trust anchors and enforcing client
 //! certificates (`docs/reference/cloudhsm-cli-keys.md` §4.14, 6, 7.1 and 8).
 
-use hsm_dojo::{
-    host::Preset,
-    review::{self, ReviewCheck, ReviewStatus},
-};
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_world::{host::Preset, review};
 
 use crate::support::{
     aws_shell::Shell,

@@ -115,7 +115,7 @@ fn every_cmu_command_works_or_fails_in_strict_mode() {
         let run = native.bash(&format!(
             "HSM_DOJO_STRICT=1 cloudhsm_mgmt_util {CMU_CONFIG_PATH} <<<$'server 0\\n{name}'"
         ));
-        let is_simulated = hsm_dojo::cmu::COMMANDS
+        let is_simulated = dojo_cluster::cmu::COMMANDS
             .iter()
             .any(|command| command.name == name);
         let expected = if is_simulated { 0 } else { NOT_SIMULATED };

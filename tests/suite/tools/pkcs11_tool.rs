@@ -1,11 +1,9 @@
 //! Tests the emulated `pkcs11-tool`. The expected output is what OpenSC 0.23.0 prints when it loads
 //! `libcloudhsm_pkcs11.so`.
 
-use hsm_dojo::{
-    clock::{Era, LabTime},
-    lab::{FIRST_TERMINAL, Input},
-    view,
-};
+use dojo_base::clock::{Era, LabTime};
+use dojo_lab::lab::{FIRST_TERMINAL, Input};
+use dojo_view::view;
 
 use crate::support::Terminal;
 

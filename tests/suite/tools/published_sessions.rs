@@ -6,12 +6,14 @@
 
 use std::fs;
 
-use hsm_dojo::{
+use dojo_base::{
     clock::LabTime,
-    host::{Flavour, Preset, World},
-    hsm::{Hsm, PublicKey, UserType},
-    lab::{Driver, Effect, FIRST_TERMINAL, Input, PromptKind, TerminalId},
+    console::{Effect, PromptKind},
 };
+use dojo_cluster::hsm::{Hsm, PublicKey, UserType};
+use dojo_lab::lab::{Driver, FIRST_TERMINAL, Input, TerminalId};
+use dojo_machine::Flavour;
+use dojo_world::host::{Preset, World};
 
 use crate::{
     support::{

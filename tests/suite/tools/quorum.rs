@@ -7,11 +7,9 @@ mod cli;
 mod two_factor;
 
 use base64::{Engine, prelude::BASE64_STANDARD};
-use hsm_dojo::{
-    course::{Fact, Goal},
-    host::Preset,
-    hsm::{Client, Token},
-};
+use dojo_cluster::hsm::{Client, Token};
+use dojo_lesson::{Fact, Goal};
+use dojo_world::host::Preset;
 use serde_json::Value;
 
 use crate::{

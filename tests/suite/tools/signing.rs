@@ -2,7 +2,7 @@
 //!
 //! Each crypto officer's key is seeded from that officer's number, so it's the same in every test.
 
-use hsm_dojo::{
+use dojo_base::{
     bytes::Bytes,
     crypto::{Job, JobOutput, KeyFormat, RsaKeySearch},
 };

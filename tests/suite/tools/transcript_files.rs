@@ -14,14 +14,16 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use hsm_dojo::{
+use dojo_base::console::PromptKind;
+use dojo_cluster::{
     cloud::Fault,
-    host::{Flavour, MachineId, Preset, World},
     hsm::{Client, CloseReason, Operation, SessionHandle},
     hsm_text::parse_user_type,
-    lab::{PromptKind, Start},
     secret::Secret,
 };
+use dojo_lab::lab::Start;
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::{Preset, World};
 
 use crate::support::{
     Terminal, read_instance_file,

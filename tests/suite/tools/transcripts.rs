@@ -1,10 +1,10 @@
 //! Tests CMU's exact output against the AWS activation page and the transcripts in the reference.
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    hsm::Client,
-    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, Start, TerminalId},
-};
+use dojo_base::console::Effect;
+use dojo_cluster::hsm::Client;
+use dojo_lab::lab::{Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::{Terminal, read_instance_file};
 

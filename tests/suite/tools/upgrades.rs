@@ -1,6 +1,6 @@
 //! Tests upgrading and downgrading CloudHSM CLI with `dnf`.
 
-use hsm_dojo::host::Preset;
+use dojo_world::host::Preset;
 
 use crate::support::{Terminal, assert_contains, assert_not_contains};
 

@@ -8,7 +8,10 @@ use std::{
     process::{Child, ChildStdin, ChildStdout, Command, Stdio},
 };
 
-use hsm_dojo::{course, host::World, hsm::Opcode, saved};
+use dojo_base::saved;
+use dojo_cluster::hsm::Opcode;
+use dojo_lab::course;
+use dojo_world::host::World;
 use tempfile::TempDir;
 
 use crate::{executable, root};
@@ -266,7 +269,7 @@ pub fn lesson_listing(lesson: &str, start: &str) -> String {
         .flat_map(|step| step.explanation.iter().chain([&step.text]))
         .flat_map(|text| &text.0);
     let listing = blocks.find_map(|block| match block {
-        course::Block::Code(code) => code.find(start).map(|offset| &code[offset..]),
+        dojo_lesson::Block::Code(code) => code.find(start).map(|offset| &code[offset..]),
         _ => None,
     });
     listing

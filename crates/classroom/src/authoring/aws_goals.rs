@@ -4,8 +4,9 @@
 //! An ID must be in the starting state, because a learner's new resources get different IDs.
 
 use dojo_cluster::service::ClusterRecord;
-use dojo_lab::course::{Fact, Goal};
-use dojo_lesson::{AwsFact, BackupState, Count, Resource, ResourceKind, Traffic, parse_value};
+use dojo_lesson::{
+    AwsFact, BackupState, Count, Fact, Goal, Resource, ResourceKind, Traffic, parse_value,
+};
 use dojo_world::host::World;
 
 pub(super) fn hsms(values: &[String], _: &World) -> Result<Goal, String> {

@@ -4,10 +4,10 @@ use std::num::NonZeroU32;
 
 use dojo_base::text::escape_control;
 use dojo_cluster::hsm::is_valid_user_name;
-use dojo_lab::course::{Fact, Goal, Quantifier, Scene};
+use dojo_lab::course::Scene;
 use dojo_lesson::{
-    BackupState, Comparison, DamagePattern, KeyPurpose, KeyStoreState,
-    Quantifier::{Everywhere, Somewhere},
+    BackupState, Comparison, DamagePattern, Fact, Goal, KeyPurpose, KeyStoreState,
+    Quantifier::{self, Everywhere, Somewhere},
     UserKind, parse_value,
 };
 use dojo_world::{

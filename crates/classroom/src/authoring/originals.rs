@@ -7,8 +7,7 @@ use std::{
 };
 
 use dojo_cluster::hsm::{Hsm, Key, is_valid_user_name};
-use dojo_lab::course::{Fact, Goal};
-use dojo_lesson::{Comparison, Resource, ResourceKind};
+use dojo_lesson::{Comparison, Fact, Goal, Resource, ResourceKind};
 use dojo_world::host::{World, resources};
 
 /// Returns a snapshot of `later` that has the same current cluster as `start`, so that the two can

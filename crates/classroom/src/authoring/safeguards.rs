@@ -6,11 +6,8 @@ use dojo_cluster::{
     hsm::{Attribute, UserType},
     service::ClusterRecord,
 };
-use dojo_lab::{
-    course::{Fact, Goal, Scene},
-    lab::Lab,
-};
-use dojo_lesson::{AwsFact, Quantifier, Resource};
+use dojo_lab::{course::Scene, lab::Lab};
+use dojo_lesson::{AwsFact, Fact, Goal, Quantifier, Resource};
 use dojo_world::{
     damage::Damage,
     host::{World, keys, resources},

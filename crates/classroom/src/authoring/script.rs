@@ -5,10 +5,11 @@
 //! `^` is a shortcut, such as `^start`. `docs/lesson-format.md` lists the shortcuts.
 
 use dojo_lab::{
-    course::{self, Fact, Scene},
+    course::{self, Scene},
     lab::{FIRST_TERMINAL, Input, Lab, TerminalId},
 };
-use dojo_world::host::Flavour;
+use dojo_lesson::Fact;
+use dojo_machine::Flavour;
 
 /// The dummy password that scripts enter when a lesson asks the learner to choose one.
 pub const LEARNER_PASSWORD: &str = "Own-Passw0rd";

@@ -3,11 +3,11 @@
 
 use dojo_base::{saved::Value, text::escape_control};
 use dojo_lab::{
-    course::{Block, Document, Goal, Lesson, Step, drill::parse_inline},
+    course::drill::parse_inline,
     lab::{CustomLesson, Lab, TaskOptions, UNMET_PREFIX},
 };
 use dojo_lesson::{
-    DamageRules, DrillScoring,
+    Block, DamageRules, Document, DrillScoring, Goal, Lesson, Step,
     loader::markdown::{self, Parsed},
 };
 use dojo_world::host::World;

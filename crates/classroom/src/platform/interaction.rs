@@ -1,13 +1,11 @@
 //! The mistakes, answers, and outcomes that are reported to the LMS along with the score.
 
 use dojo_lab::{
-    course::{Achievement, Counter, Lesson},
+    course::{Achievement, Counter},
     lab::Lab,
 };
-use dojo_view::view::{
-    self,
-    quiz::{self, Question, QuestionKind},
-};
+use dojo_lesson::{Lesson, Question, QuestionKind};
+use dojo_view::view::{self, quiz};
 use serde::{Deserialize, Serialize};
 
 use crate::results::Claim;
@@ -72,7 +70,7 @@ impl Interaction {
         let findings: Vec<_> = lesson
             .findings
             .iter()
-            .map(|finding| view::plain_sentence(finding))
+            .map(|finding| dojo_lesson::plain_sentence(finding))
             .collect();
         Self {
             id: lesson.id.clone(),
@@ -99,13 +97,13 @@ impl Interaction {
             // The options are shuffled for each learner, so a number would mean nothing.
             QuestionKind::MultipleChoice(options) => {
                 let index = answer.parse::<usize>().ok()?.checked_sub(1)?;
-                view::plain_sentence(&options.get(index)?.text)
+                dojo_lesson::plain_sentence(&options.get(index)?.text)
             }
             QuestionKind::ShortAnswer { .. } => answer.to_owned(),
         };
         Some(Self {
             id: format!("{QUESTION_PREFIX}{lesson_id}-{}", question.id),
-            description: truncate(&view::plain_sentence(&question.text)),
+            description: truncate(&dojo_lesson::plain_sentence(&question.text)),
             response: truncate(&response),
             is_correct: quiz::check(question, answer)?.correct,
         })

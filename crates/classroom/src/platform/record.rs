@@ -9,7 +9,7 @@ use dojo_lab::{
     course::{Achievement, Counter, StepState},
     lab::Lab,
 };
-use dojo_view::view::quiz::Question;
+use dojo_lesson::Question;
 use serde::{Deserialize, Serialize};
 
 use super::{Interaction, abbreviation, packing};

@@ -3,11 +3,12 @@
 use std::{collections::BTreeMap, iter};
 
 use dojo_lab::{
-    course::{Achievement, Counter, Lesson, Step, Tally},
+    course::{Achievement, Counter, Tally},
     lab::{GoalResult, Outcome},
 };
+use dojo_lesson::{Lesson, ReviewCheck, ReviewStatus, Step};
 use dojo_view::view;
-use dojo_world::review::{ReviewCheck, ReviewStatus, check_label};
+use dojo_world::review::check_label;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use strum::VariantArray;
@@ -180,7 +181,10 @@ impl Claim {
                 ReviewStatus::Passed => format!("{count} passed"),
                 ReviewStatus::NotApplicable => format!("{count} skipped"),
                 ReviewStatus::Warning => {
-                    format!("{} ({labels})", view::pluralize(count, "warning"))
+                    format!(
+                        "{} ({labels})",
+                        dojo_base::text::pluralize(count, "warning")
+                    )
                 }
                 ReviewStatus::MustFix => format!("{count} to fix ({labels})"),
             })
@@ -335,9 +339,9 @@ impl Claim {
     /// Formats the time and counts, as in `4 min 5 s, 12 commands, 1 hint, 0 mistakes`.
     pub fn stats(&self) -> String {
         let counts = [
-            view::pluralize(self.commands, "command"),
-            view::pluralize(self.hints, "hint"),
-            view::pluralize(self.mistake_count(), "mistake"),
+            dojo_base::text::pluralize(self.commands, "command"),
+            dojo_base::text::pluralize(self.hints, "hint"),
+            dojo_base::text::pluralize(self.mistake_count(), "mistake"),
         ]
         .join(", ");
         let undone = if self.undone > 0 {

@@ -7,9 +7,10 @@ use dojo_base::{
     text::escape_control,
 };
 use dojo_lab::{
-    course::{Achievement, Lesson},
+    course::Achievement,
     lab::{Attempt, CustomLesson, RecordedInput, RecordingEntry, Start},
 };
+use dojo_lesson::Lesson;
 use serde::{Deserialize, Serialize};
 
 use super::{Claim, checksum, related::RelatedAttempt};

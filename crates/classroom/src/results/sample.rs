@@ -3,10 +3,12 @@
 
 use std::rc::Rc;
 
-use dojo_lab::lab::{CustomLesson, Driver, Effect, FIRST_TERMINAL, Input, Lab, Start};
-use dojo_world::host::{Flavour, Preset};
+use dojo_base::console::Effect;
+use dojo_lab::lab::{CustomLesson, Driver, FIRST_TERMINAL, Input, Lab, ReplayRunner, Start};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
-use super::{DatedAttempt, ExamEnd, ReplayRunner, ResultFile, VERSION};
+use super::{DatedAttempt, ExamEnd, ResultFile, VERSION};
 use crate::authoring::{Draft, suggest_criteria};
 
 const EXAM_MINUTES: u32 = 20;

@@ -3,16 +3,17 @@
 
 use std::{collections::BTreeMap, rc::Rc};
 
-use dojo_base::text::escape_control;
-use dojo_cluster::secret;
-use dojo_lab::{
-    course::Lesson,
-    lab::{Effect, FIRST_TERMINAL, Prompt, PromptKind, RecordedInput, TerminalId},
+use dojo_base::{
+    console::{Effect, Prompt, PromptKind},
+    text::escape_control,
 };
+use dojo_cluster::secret;
+use dojo_lab::lab::{FIRST_TERMINAL, RecordedInput, ReplayRunner, TerminalId};
+use dojo_lesson::Lesson;
 use dojo_view::view;
 
 use super::{
-    AttemptEntry, ReplayRunner, ResultFile,
+    AttemptEntry, ResultFile,
     verify::{CatchUp, replay_input, start_lab},
 };
 

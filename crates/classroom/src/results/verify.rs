@@ -5,13 +5,12 @@ use std::{fmt, rc::Rc};
 
 #[cfg(not(target_arch = "wasm32"))]
 use dojo_base::crypto::{Job, JobOutput};
-use dojo_base::text::escape_control;
+use dojo_base::{console::Effect, text::escape_control};
 use dojo_lab::{
-    course::{Achievement, Exercise, Lesson},
-    lab::{
-        Attempt, Effect, FIRST_TERMINAL, Lab, RecordedInput, RecordingEntry, ReplayRunner, Start,
-    },
+    course::{Achievement, Exercise},
+    lab::{Attempt, FIRST_TERMINAL, Lab, RecordedInput, RecordingEntry, ReplayRunner, Start},
 };
+use dojo_lesson::Lesson;
 use dojo_view::view;
 
 use super::{
@@ -480,7 +479,7 @@ fn unmet_goals(lab: &Lab, claim: &Claim) -> Vec<String> {
     }
     lab.unmet_conditions(FIRST_TERMINAL, true)
         .iter()
-        .map(|sentence| view::plain_sentence(sentence))
+        .map(|sentence| dojo_lesson::plain_sentence(sentence))
         .collect()
 }
 
@@ -498,7 +497,7 @@ pub fn check_blocking(
     run: fn(&Job) -> JobOutput,
 ) -> CheckedResult {
     let lesson = dojo_lab::course::built_in(&parsed.result.exercise).map(Rc::new);
-    super::run_blocking(run, async |runner| {
+    dojo_lab::lab::run_blocking(run, async |runner| {
         check(file, parsed, lesson, runner).await
     })
 }

@@ -9,10 +9,10 @@ use dojo_classroom::{
     results::{CheckedResult, ClassReport, DatedAttempt, ParsedResult, ResultFile, Verdict},
 };
 use dojo_cluster::cloud::Fault;
-use dojo_lab::{
-    course::{Block, Inline},
-    lab::{ChunkReader, ChunkWriter, CustomLesson, FIRST_TERMINAL, Input, Lab, SavedLab, Start},
+use dojo_lab::lab::{
+    ChunkReader, ChunkWriter, CustomLesson, FIRST_TERMINAL, Input, Lab, SavedLab, Start,
 };
+use dojo_lesson::{Block, Inline};
 use dojo_view::view;
 use dojo_world::host::{NodeChange, Preset};
 use serde_json::json;
@@ -205,7 +205,7 @@ fn task_completes_when_its_goal_is_met_and_the_result_is_verified() {
         panic!("expected a paragraph and a code block")
     };
     assert_eq!(
-        view::plain_sentence(instructions),
+        dojo_lesson::plain_sentence(instructions),
         "Unlock bob. Remove the intern."
     );
     assert_eq!(code, "listUsers");
@@ -530,7 +530,7 @@ fn instructions_are_markdown() {
         panic!("expected a numbered list and a table")
     };
     assert_eq!(items[0], [Inline::Strong("Unlock".to_owned())]);
-    assert_eq!(view::plain_sentence(&rows[0][0]), "bob");
+    assert_eq!(dojo_lesson::plain_sentence(&rows[0][0]), "bob");
 
     let error = build("Unlock bob.\n\nUse <password>.").unwrap_err();
     assert!(

@@ -474,7 +474,8 @@ fn translate_error(error: &clap::Error, args: &[OsString]) -> Failure {
 
 #[cfg(test)]
 mod tests {
-    use dojo_world::host::{Flavour, Preset, Tool};
+    use dojo_machine::Flavour;
+    use dojo_world::host::{Preset, Tool};
 
     use super::*;
 

@@ -2,12 +2,13 @@
 
 use std::{fs, os::unix::fs::PermissionsExt, path::Path};
 
+use dojo_machine::Machine;
 use dojo_store::{
     client_directory::ClientDirectory,
     local_file::{LocalFile, locate},
 };
 use dojo_world::{
-    host::{ClientConfig, ClientEntry, Machine, World},
+    host::{ClientConfig, ClientEntry, World},
     probe::Component,
 };
 

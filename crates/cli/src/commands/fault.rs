@@ -7,9 +7,10 @@ use dojo_cluster::{
     hsm_text::{self, user_type_name},
     service::ClusterIndex,
 };
-use dojo_lab::lab::{Input, Lab, NodeChange};
+use dojo_lab::lab::{Input, Lab};
+use dojo_machine::Flavour;
 use dojo_store::{handle::WorldHandle, settings::Settings};
-use dojo_world::host::{Flavour, Unchanged, World};
+use dojo_world::host::{NodeChange, Unchanged, World};
 use serde::Serialize;
 
 use crate::{

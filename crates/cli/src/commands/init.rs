@@ -5,6 +5,7 @@
 use std::path::PathBuf;
 
 use dojo_cluster::service::network::SubnetList;
+use dojo_machine::Flavour;
 use dojo_store::{
     Origin, SharedWorld, State, StateError, StateFile,
     client_directory::{ClientDirectory, TRUST_ANCHOR, etc_files},
@@ -12,7 +13,6 @@ use dojo_store::{
     paths::absolute,
     settings::{Settings, describe_state},
 };
-use dojo_world::host::Flavour;
 
 use super::{certificate, input_file};
 use crate::{

@@ -4,13 +4,13 @@ use std::{fs::File, io::Read, path::Path};
 
 use dojo_classroom::exchange_file;
 
-/// Reads a text file, giving up as soon as its size exceeds `exchange_file::BYTES_MAX`.
+/// Reads a text file, giving up as soon as its size exceeds `dojo_base::text_file::BYTES_MAX`.
 ///
 /// # Errors
 ///
 /// Returns a message for the user if the file can't be read, is too large, or isn't text.
 pub(crate) fn read(path: &Path) -> Result<String, String> {
-    exchange_file::decode_text(&read_bytes(path)?)
+    dojo_base::text_file::decode_text(&read_bytes(path)?)
 }
 
 /// Like [`read`], but leaves decoding, and rejecting a file that's too large, to the caller.
@@ -18,7 +18,7 @@ pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
     File::open(path)
         .and_then(|file| {
-            file.take(exchange_file::BYTES_MAX as u64 + 1)
+            file.take(dojo_base::text_file::BYTES_MAX as u64 + 1)
                 .read_to_end(&mut bytes)
         })
         .map_err(|error| format!("the file can't be read: {error}"))?;

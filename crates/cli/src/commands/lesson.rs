@@ -134,7 +134,7 @@ fn answer_key(id: &str) -> Result<String, Failure> {
     let findings: String = drill
         .findings
         .iter()
-        .map(|finding| format!("  {}\n", view::plain_sentence(finding)))
+        .map(|finding| format!("  {}\n", dojo_lesson::plain_sentence(finding)))
         .collect();
     Ok(format!("{id}: {}\n{findings}", drill.title))
 }

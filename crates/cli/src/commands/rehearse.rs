@@ -6,14 +6,13 @@ use dojo_base::{
     saved,
     text::{escape_bidi, escape_control},
 };
-use dojo_classroom::results::run_blocking;
-use dojo_lab::lab::Lab;
+use dojo_lab::lab::{Lab, run_blocking};
+use dojo_machine::Flavour;
 use dojo_rehearsal::{
     Action, Assumption, Choices, Launch, Plan, Rehearsal, Report, Section, StepReport, Tally,
     Verdict,
 };
 use dojo_store::{handle::WorldHandle, settings::Settings};
-use dojo_world::host::Flavour;
 use serde::Serialize;
 
 use super::{input_file, review};

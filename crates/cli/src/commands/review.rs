@@ -1,7 +1,8 @@
 //! `hsm-dojo review`: prints the production readiness review, as text or JSON.
 
 use dojo_base::{saved, text::escape_control};
-use dojo_world::review::{Finding, Review, ReviewCheck, ReviewStatus, status_label};
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_world::review::{Finding, Review, status_label};
 use serde::Serialize;
 
 use super::{check::describe_unsupported, client_files::with_real_files};

@@ -1,11 +1,12 @@
 //! Read-only access to the state file that a subcommand such as `audit` or `check` inspects.
 
 use dojo_cluster::cloud::Cluster;
+use dojo_machine::Flavour;
 use dojo_store::{
     State, StateError, StateFile, client_directory::ClientDirectory, lab_clock::unix_now,
     settings::Settings,
 };
-use dojo_world::host::{Flavour, World};
+use dojo_world::host::World;
 
 use crate::{
     args::{

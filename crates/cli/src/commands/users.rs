@@ -127,7 +127,8 @@ fn format_users(cluster: &Cluster, only_hsm: Option<usize>, json: bool) -> Strin
 
 #[cfg(test)]
 mod tests {
-    use dojo_world::host::{Flavour, NodeChange, Preset};
+    use dojo_machine::Flavour;
+    use dojo_world::host::{NodeChange, Preset};
 
     use super::*;
 

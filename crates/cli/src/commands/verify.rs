@@ -238,9 +238,12 @@ fn grade_lines(grade: &Grade) -> Vec<String> {
     let mut summary = format!("  result: {}", grade.outcome.label());
     if let Some(((met, total), seconds)) = grade.score.zip(grade.seconds) {
         let time = view::format_duration(seconds);
-        summary += &format!(", {met} of {} in {time}", view::pluralize(total, "goal"));
+        summary += &format!(
+            ", {met} of {} in {time}",
+            dojo_base::text::pluralize(total, "goal")
+        );
         if let Some(points) = grade.points.filter(|points| *points != met) {
-            summary += &format!(" ({})", view::pluralize(points, "point"));
+            summary += &format!(" ({})", dojo_base::text::pluralize(points, "point"));
         }
     }
     let missed = grade.goals.iter().filter(|goal| !goal.met);

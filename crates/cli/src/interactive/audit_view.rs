@@ -53,7 +53,8 @@ fn summary_line(cluster: &Cluster, row: &AuditRow) -> String {
 
 #[cfg(test)]
 mod tests {
-    use dojo_world::host::{Flavour, Preset};
+    use dojo_machine::Flavour;
+    use dojo_world::host::Preset;
 
     use super::*;
 

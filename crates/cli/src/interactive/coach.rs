@@ -5,10 +5,12 @@
 
 use std::collections::BTreeSet;
 
+use dojo_base::console::PromptKind;
 use dojo_lab::{
-    course::{Document, Hint, HintLadder, Hints, Inline, Lesson, Step, StepState},
-    lab::{FailedCommand, Lab, PromptKind, TerminalId},
+    course::{Hint, HintLadder, Hints, StepState},
+    lab::{FailedCommand, Lab, TerminalId},
 };
+use dojo_lesson::{Document, Inline, Lesson, Step};
 use dojo_store::{handle::WorldHandle, lab_clock::unix_now};
 use dojo_view::{reference::Diagnosis, view};
 use dojo_world::review::Review;
@@ -173,7 +175,7 @@ impl Coach {
             let heading = format!(
                 "{} ({})",
                 view::quiz::HEADING,
-                view::pluralize(count, "question")
+                dojo_base::text::pluralize(count, "question")
             );
             if count > 0 && self.asks_questions {
                 lines.push(format!("\n{heading}, or run :skip to finish."));

@@ -5,8 +5,10 @@
 
 use std::thread;
 
+use dojo_base::console::Effect;
 use dojo_cluster::cloudhsm_cli::Environment;
-use dojo_lab::lab::{Effect, FIRST_TERMINAL};
+use dojo_lab::lab::FIRST_TERMINAL;
+use dojo_machine::Flavour;
 use dojo_pkcs11::config as pkcs11_config;
 use dojo_store::{
     client_directory::TRUST_ANCHOR,
@@ -16,7 +18,7 @@ use dojo_store::{
     local_file::locate,
     settings::Settings,
 };
-use dojo_world::host::{ClientPaths, Flavour, Tool};
+use dojo_world::host::{ClientPaths, Tool};
 
 use super::tool_errors::Explainer;
 use crate::{

@@ -11,12 +11,13 @@ use std::{
 };
 
 use dojo_lab::lab::Lab;
+use dojo_machine::Flavour;
 use dojo_store::{
     handle::WorldHandle,
     local_file::{LocalFile, locate},
     settings::Settings,
 };
-use dojo_world::host::{Flavour, StandaloneDaemon};
+use dojo_world::host::StandaloneDaemon;
 use signal_hook::{
     consts::{SIGINT, SIGTERM},
     iterator::Signals,

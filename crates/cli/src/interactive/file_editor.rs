@@ -6,7 +6,7 @@ use std::{
     process::{Command, ExitStatus},
 };
 
-use dojo_lab::lab::EditRequest;
+use dojo_base::console::EditRequest;
 
 use crate::{args::environment, terminal::screen::print_notice};
 

@@ -9,12 +9,19 @@ use std::{
     rc::Rc,
 };
 
-use dojo_base::{clock::LabTime, program::FileFailure, text::escape_control};
+use dojo_base::{
+    clock::LabTime,
+    console::{EditRequest, Effect, Prompt, PromptKind},
+    program::FileFailure,
+    text::escape_control,
+};
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
-    course::{self, Exercise, Lesson, drill::DrillId},
-    lab::{EditRequest, Effect, FIRST_TERMINAL, Input, Lab, Prompt, PromptKind, Start, TerminalId},
+    course::{self, Exercise, drill::DrillId},
+    lab::{FIRST_TERMINAL, Input, Lab, Start, TerminalId},
 };
+use dojo_lesson::Lesson;
+use dojo_machine::Flavour;
 use dojo_store::{
     FileLock, State, StateError, StateFile,
     handle::WorldHandle,
@@ -22,7 +29,6 @@ use dojo_store::{
     settings::{Settings, describe_state},
 };
 use dojo_view::view::{self, PendingEntry, paste::WaitingLines};
-use dojo_world::host::Flavour;
 
 use super::{
     audit_view,

@@ -1,6 +1,7 @@
 //! Asks a completed step's question, and holds its explanation back meanwhile.
 
-use dojo_view::view::quiz::{self, Question};
+use dojo_lesson::Question;
+use dojo_view::view::quiz;
 
 use super::quiz::feedback_lines;
 use crate::terminal::prose;

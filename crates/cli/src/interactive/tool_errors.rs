@@ -2,10 +2,10 @@
 
 use std::io::{IsTerminal, stderr};
 
-use dojo_base::console::TIME_SKIPPED;
+use dojo_base::console::{Effect, TIME_SKIPPED};
 use dojo_lab::{
     course::Scene,
-    lab::{Effect, FIRST_TERMINAL, Lab},
+    lab::{FIRST_TERMINAL, Lab},
 };
 use dojo_view::reference::diagnose;
 

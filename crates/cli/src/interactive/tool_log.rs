@@ -6,9 +6,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use dojo_lab::lab::Effect;
+use dojo_base::console::Effect;
+use dojo_machine::Flavour;
 use dojo_store::{client_directory::ClientDirectory, paths::directory_of};
-use dojo_world::host::{ClientPaths, Flavour};
+use dojo_world::host::ClientPaths;
 
 /// Where the real client is installed. HSM Dojo's lines must never end up in its logs.
 const REAL_CLIENT: &str = "/opt/cloudhsm";

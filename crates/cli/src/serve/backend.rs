@@ -5,13 +5,14 @@ use std::path::PathBuf;
 
 use dojo_cluster::service::{self, Account, ApiFaultKind, Call, Stop};
 use dojo_lab::lab::Lab;
+use dojo_machine::Flavour;
 use dojo_store::{
     StateError, StateFile, StoreError,
     handle::WorldHandle,
     lab_clock::{Pace, micros_since_change, unix_now},
     settings::Settings,
 };
-use dojo_world::host::{Flavour, World};
+use dojo_world::host::World;
 use hyper::StatusCode;
 use serde_json::Value;
 

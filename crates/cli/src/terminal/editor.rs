@@ -5,7 +5,8 @@
 
 use std::{cell::RefCell, fmt::Write, mem, rc::Rc};
 
-use dojo_lab::lab::{FIRST_TERMINAL, Lab, Prompt, TerminalId};
+use dojo_base::console::Prompt;
+use dojo_lab::lab::{FIRST_TERMINAL, Lab, TerminalId};
 use dojo_view::view::{
     History, PendingEntry,
     editing::{self, Edit, Readline, TextBuffer},

@@ -27,7 +27,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-use dojo_lab::lab::{LINE_MAX, LineError, Prompt};
+use dojo_base::console::Prompt;
+use dojo_lab::lab::{LINE_MAX, LineError};
 use filedescriptor::{POLLIN, poll, pollfd};
 use rustix::{
     process::{getpgrp, getsid},
@@ -41,7 +42,7 @@ use signal_hook::{
     low_level,
 };
 
-use super::{screen, screen::Screen};
+use super::screen::{self, Screen};
 use crate::failure::Failure;
 
 /// The maximum number of bytes buffered for one line. A longer line is truncated, but what's left

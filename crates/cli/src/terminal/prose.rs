@@ -1,6 +1,6 @@
 //! Formats lesson text for a terminal. Prose is word-wrapped, and code blocks are left as is.
 
-use dojo_lab::course::{Block, Document, Inline};
+use dojo_lesson::{Block, Document, Inline};
 
 use super::screen::CODE_INDENT;
 

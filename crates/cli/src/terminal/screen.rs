@@ -11,9 +11,9 @@ use std::{
 
 use dojo_base::{
     clock::LabTime,
+    console::{Effect, Prompt},
     text::{escape_bidi, escape_control},
 };
-use dojo_lab::lab::{Effect, Prompt};
 use dojo_store::notice::{columns, width_after_prefix, wrap};
 
 use crate::failure::Failure;

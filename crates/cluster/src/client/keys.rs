@@ -9,11 +9,11 @@ use dojo_base::{
         Job, JobOutput, RsaKeySearch,
         keys::{Algorithm, ImportFormat, KeyMaterial, Task, TaskOutput},
     },
-    event::{EventKey, HsmChange, ToolEvent},
+    event::{EventKey, EventOrigin, HsmChange, ToolEvent},
     replay::{Need, RecordedResponse, Replay},
 };
 
-use super::{Connections, EventOrigin, Network, Server};
+use super::{Connections, Network, Server};
 use crate::{
     cloud::Cluster,
     hsm::{Change, Class, Flag, Hsm, HsmError, Key, KeyOperation, Operation, Reply, Source},

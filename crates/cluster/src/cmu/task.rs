@@ -21,6 +21,7 @@ use std::fmt;
 use dojo_base::{
     clock::LabTime,
     crypto::Job,
+    event::EventOrigin,
     program::InputKind,
     reason::Reason,
     replay::{self, Need, Replay},
@@ -36,7 +37,7 @@ use super::{
     wording,
 };
 use crate::{
-    client::{Connections, EventOrigin, Server},
+    client::{Connections, Server},
     hsm::{Hsm, HsmError, Operation, Reply, User, UserType},
     hsm_text,
     secret::Secret,

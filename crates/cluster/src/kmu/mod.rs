@@ -38,7 +38,7 @@ use serde::{Deserialize, Serialize};
 use table::{Parsed, Request};
 pub use wording::Wording;
 
-pub use crate::client::DaemonState;
+use crate::client::DaemonState;
 use crate::{
     client::{Connections, Network, Server},
     cloud::Cluster,

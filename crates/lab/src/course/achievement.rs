@@ -1,8 +1,9 @@
 //! How much help a learner had in finishing a lesson.
 
+use dojo_lesson::{Goal, Lesson, Step};
 use serde::{Deserialize, Serialize};
 
-use super::{Counter, Goal, Lesson, Step, Tally};
+use super::{Counter, Tally};
 
 /// What a finished attempt shows about the learner, from least to most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

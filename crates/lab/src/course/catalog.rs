@@ -6,12 +6,11 @@
 use std::{borrow::Cow, fmt};
 
 use dojo_base::saved;
-use dojo_lesson::loader::library::LessonKind;
+use dojo_lesson::{Lesson, loader::library::LessonKind};
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
 use super::{
-    Lesson,
     drill::{self, DrillId},
     practice,
 };

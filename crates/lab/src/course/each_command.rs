@@ -6,8 +6,9 @@
 use std::collections::BTreeSet;
 
 use dojo_base::{console::Console, event::ToolEvent};
+use dojo_lesson::{Goal, Lesson, Step};
 
-use super::{Goal, Lesson, MatchableEvent, Progress, Scene, Step};
+use super::{MatchableEvent, Progress, Scene};
 
 /// What the current input's earlier commands did. It's empty between inputs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

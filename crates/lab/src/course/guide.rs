@@ -2,8 +2,9 @@
 //! current state.
 
 use dojo_base::program::InputKind;
+use dojo_lesson::{Lesson, Step};
 
-use super::{Lesson, Scene, Step, placeholders};
+use super::{Scene, placeholders};
 
 /// The maximum number of recovery scripts that a guide types before the solution. The limit
 /// prevents an endless loop if recovering from one situation leads to another.

@@ -3,7 +3,9 @@
 //! If the lab is in a state where the usual solution won't work (a *situation*), the first hint
 //! explains that. The step's own hints follow, from a gentle nudge to the exact command.
 
-use super::{Document, Lesson, Scene, Situation, Step};
+use dojo_lesson::{Document, Lesson, Situation, Step};
+
+use super::Scene;
 
 /// The hints that currently apply to a step, as seen from one terminal.
 #[derive(Clone, Debug, Default)]

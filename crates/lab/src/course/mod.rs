@@ -33,7 +33,7 @@ pub use catalog::{
 #[cfg(not(target_arch = "wasm32"))]
 pub use catalog::{built_in, lessons};
 pub use courses::{COURSES, Course, CourseLesson};
-pub use dojo_lesson::{
+use dojo_lesson::{
     Block, Change, Checkpoint, ConditionalText, Document, EventPattern, Fact, Goal, Inline, Lesson,
     Note, Quantifier, Situation, Step, Stream, UserState, WorldChange,
 };

@@ -27,9 +27,10 @@ use dojo_cluster::{
     hsm::{AuditEvent, HsmError, Opcode, UserType},
     secret::Secret,
 };
+use dojo_lesson::{Block, Document, Inline};
 use dojo_world::host::account;
 
-use super::{Block, Document, Inline, Scene};
+use super::Scene;
 
 /// The text shown in place of a user ID when the user doesn't exist on the HSM.
 const UNKNOWN_ID: &str = "<id>";
@@ -182,7 +183,8 @@ pub fn expand_sentence(sentence: &[Inline], scene: &Scene) -> Vec<Inline> {
 #[cfg(test)]
 mod tests {
     use dojo_cluster::hsm::Client;
-    use dojo_world::host::{ClientFiles, Flavour, MachineId, Preset, Session, World};
+    use dojo_machine::{Flavour, MachineId};
+    use dojo_world::host::{ClientFiles, Preset, Session, World};
 
     use super::*;
 

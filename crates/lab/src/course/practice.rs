@@ -1,9 +1,9 @@
 //! Identifies the runbooks' practice labs. Each one borrows its starting world from the lesson that
 //! teaches the procedure, and `dojo_view::runbook::practice` adds the runbook's steps.
 
-use dojo_lesson::{DrillScoring, LESSONS_WITH_RUNBOOKS};
+use dojo_lesson::{Document, DrillScoring, LESSONS_WITH_RUNBOOKS, Lesson};
 
-use super::{Course, Document, Entry, Exercise, Lesson, drill};
+use super::{Course, Entry, Exercise, drill};
 
 pub(crate) const ID_PREFIX: &str = "practice-";
 

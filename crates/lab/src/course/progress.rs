@@ -3,16 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_base::event::ToolEvent;
-use dojo_world::{
-    host::registry,
-    review::{ReviewCheck, ReviewStatus},
-};
+use dojo_lesson::{Checkpoint, Goal, Inline, Lesson, Note, ReviewCheck, ReviewStatus, Step};
+use dojo_world::host::registry;
 use serde::{Deserialize, Serialize};
 
-use super::{
-    Checkpoint, Goal, Inline, Lesson, MatchableEvent, Note, Scene, Step,
-    each_command::EarlierCommands, revised_goals::is_compatible,
-};
+use super::{MatchableEvent, Scene, each_command::EarlierCommands, revised_goals::is_compatible};
 
 /// A learner's progress through one lesson. A completed step stays completed, even if its goal is
 /// no longer met.
@@ -570,7 +565,8 @@ fn without_overridden(mut notes: Vec<&Note>) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use dojo_world::host::{Flavour, Preset};
+    use dojo_machine::Flavour;
+    use dojo_world::host::Preset;
 
     use super::*;
     use crate::course;

@@ -4,7 +4,7 @@
 //! discards it. That would strand a learner who can't repeat the action, such as creating an HSM at
 //! an IP address that's now in use.
 
-use super::Lesson;
+use dojo_lesson::Lesson;
 
 /// Pairs of `(released, current)` digests. Add one only if each index in a goal still stands for the
 /// same action, or for nothing.

@@ -2,7 +2,8 @@
 
 use dojo_base::{copying::CopyMistake, program::InputKind};
 use dojo_cluster::secret;
-use dojo_world::host::{Flavour, Session, World};
+use dojo_machine::Flavour;
+use dojo_world::host::{Session, World};
 
 /// The prompts in AWS's examples that don't depend on the user or the directory.
 const FIXED_PROMPTS: [&str; 7] = [

@@ -10,12 +10,14 @@ use dojo_base::{
     saved::{self, Value},
 };
 use dojo_cluster::hsm::Client;
-use dojo_world::host::{Flavour, MachineId, Preset, Session};
+use dojo_lesson::{Lesson, WorldChange};
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::{Preset, Session};
 use serde::{Deserialize, Serialize, Serializer};
 use sha2::{Digest, Sha256};
 
 use super::{FIRST_TERMINAL, Lab, Start, state::State};
-use crate::course::{Lesson, Progress, WorldChange};
+use crate::course::Progress;
 
 /// The prefix of every custom lesson's ID. It's followed by 12 hex digits.
 pub const CUSTOM_ID_PREFIX: &str = "own-";

@@ -1,10 +1,10 @@
 //! Scores each of a repair drill's problems separately, for partial credit.
 
-use dojo_lesson::{FactSource, ReviewCheck, plain_sentence};
+use dojo_lesson::{Fact, FactSource, Goal, ReviewCheck, plain_sentence};
 use dojo_world::damage::Damage;
 
 use super::{FIRST_TERMINAL, GoalResult, Lab};
-use crate::course::{Fact, Goal, Scene};
+use crate::course::Scene;
 
 const NO_USER_DELETED: &str = "Don't delete a listed user from every HSM.";
 const NO_NEW_PROBLEMS: &str = "Don't cause new problems.";

@@ -1,8 +1,8 @@
 //! Runs a terminal's program without waiting for real time to pass.
 
-use dojo_base::clock::LabTime;
+use dojo_base::{clock::LabTime, console::Effect};
 
-use super::{Effect, Input, Lab, TerminalId};
+use super::{Input, Lab, TerminalId};
 
 /// Stands in for a front end's timer by answering each [`Effect::WakeAt`] with a tick.
 ///

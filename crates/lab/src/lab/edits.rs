@@ -1,8 +1,7 @@
 //! Changes that bypass the terminals: direct file edits, and simulated changes to HSMs.
 
 use dojo_base::console::Console;
-use dojo_machine::files::FileError;
-use dojo_world::host::MachineId;
+use dojo_machine::{MachineId, files::FileError};
 
 use super::{Input, Lab};
 

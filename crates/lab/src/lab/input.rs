@@ -7,7 +7,8 @@ use dojo_base::{
     crypto::{Job, JobOutput},
     program::FileFailure,
 };
-use dojo_world::host::{MachineId, NodeChange, World};
+use dojo_machine::MachineId;
+use dojo_world::host::{NodeChange, World};
 
 use crate::course::InputSource;
 
@@ -68,7 +69,7 @@ pub enum Input {
     Interrupt,
     /// The learner pressed Ctrl-D, or piped input ran out.
     EndOfInput,
-    /// The time requested by an [`Effect::WakeAt`](super::Effect::WakeAt) has arrived.
+    /// The time requested by an [`Effect::WakeAt`](dojo_base::console::Effect::WakeAt) has arrived.
     Tick,
     /// Advances the lab's clock to the given time, to avoid waiting for an AWS operation to finish.
     /// The skipped time isn't added to the learner's elapsed time.

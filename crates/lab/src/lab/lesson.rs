@@ -4,14 +4,14 @@ use dojo_base::{
     console::{Console, Effect, PromptKind},
     event::{Rejection, ToolEvent},
 };
-use dojo_lesson::ReviewCheck;
+use dojo_lesson::{Document, Fact, Inline, Lesson, Note, Quantifier, ReviewCheck, Situation, Step};
 use dojo_world::host::registry;
 use strum::VariantArray;
 
 use super::{FIRST_TERMINAL, Input, Lab, TerminalId, staging, state::State};
 use crate::course::{
-    self, Achievement, Counter, Document, Fact, Guide, Hints, Inline, InputSource, Lesson, Note,
-    Observation, Progress, Quantifier, Scene, Situation, Step, StepState, Tally,
+    self, Achievement, Counter, Guide, Hints, InputSource, Observation, Progress, Scene, StepState,
+    Tally,
 };
 
 const USERNAME_RULES: &str = "Usernames must be 1 to 31 characters long and contain only letters, \

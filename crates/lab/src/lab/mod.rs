@@ -45,7 +45,7 @@ pub use blocking::{BlockingRunner, run_blocking};
 pub use chunked::{ChunkedSave, is_chunked, referenced_chunks};
 pub use chunks::{ChunkKey, ChunkReader, ChunkWriter};
 pub use custom_lesson::{CUSTOM_ID_PREFIX, CustomLesson, TaskOptions};
-pub use dojo_base::console::{EditRequest, Effect, Prompt, PromptKind};
+use dojo_base::console::{EditRequest, Effect, Prompt, PromptKind};
 use dojo_base::{
     clock::LabTime,
     console::Console,
@@ -54,7 +54,7 @@ use dojo_base::{
     record::Record,
 };
 use dojo_cluster::assets::Certificates;
-pub use dojo_cluster::cloud::Fault;
+use dojo_cluster::cloud::Fault;
 pub use driver::Driver;
 pub use edits::FILE_MAX;
 pub use failure::FailedCommand;
@@ -67,11 +67,11 @@ pub use story::{needs_cluster_setup, needs_only_first_stages};
 pub use task_goals::GoalResult;
 pub use task_goals::UNMET_PREFIX;
 
-use self::{damage::DamageCache, failure::FailureLog, state::State, undo::UndoHistory};
-pub use dojo_world::host::NodeChange;
-use dojo_world::host::World;
+use dojo_lesson::Lesson;
+use dojo_world::host::{NodeChange, World};
 
-use crate::course::{Counter, Lesson, Tally};
+use self::{damage::DamageCache, failure::FailureLog, state::State, undo::UndoHistory};
+use crate::course::{Counter, Tally};
 
 /// Identifies a terminal within a lab. IDs count up from [`FIRST_TERMINAL`].
 pub type TerminalId = u32;

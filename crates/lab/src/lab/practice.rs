@@ -1,10 +1,11 @@
 //! What's different in a runbook's practice lab, where the learner judges their own work.
 
 use dojo_base::console::{Console, Effect};
+use dojo_lesson::Step;
 use dojo_world::host::World;
 
 use super::{Lab, state::State, terminals::CONNECT_LABEL};
-use crate::course::{Exercise, Step, practice::ID_PREFIX};
+use crate::course::{Exercise, practice::ID_PREFIX};
 
 impl Lab {
     /// Returns `true` in a runbook's practice lab. It isn't recorded or checked for damage,

@@ -14,11 +14,12 @@ use dojo_base::{
     saved::is_default,
 };
 use dojo_cluster::{assets::Certificates, hsm::Client};
-use dojo_world::host::{MachineId, Session};
+use dojo_machine::MachineId;
+use dojo_world::host::{NodeChange, Session};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    FIRST_TERMINAL, GoalResult, Input, Lab, NodeChange, Start, TerminalId, terminals::first_line,
+    FIRST_TERMINAL, GoalResult, Input, Lab, Start, TerminalId, terminals::first_line,
     undo::Snapshot,
 };
 use crate::course::{Counter, Tally};

@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
+use dojo_lesson::Lesson;
+
 use super::{
     Lab, Start,
     damage::DamageCache,
     state::State,
     story::{self, Chapter},
 };
-use crate::course::Lesson;
 
 /// Returns the revision of a new attempt at `lesson`.
 pub(super) fn latest(lesson: &Lesson) -> Option<u32> {

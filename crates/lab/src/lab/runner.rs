@@ -4,8 +4,9 @@ use std::rc::Rc;
 
 use dojo_base::crypto::{Job, JobOutput};
 use dojo_cluster::assets::Certificates;
+use dojo_lesson::Lesson;
 
-use crate::course::{Exercise, LESSON_FILES, Lesson};
+use crate::course::{Exercise, LESSON_FILES};
 
 /// The services that a front end provides while an attempt's recorded inputs are replayed.
 #[allow(

@@ -7,6 +7,7 @@ use dojo_base::{
     text::{MASK, has_mask},
 };
 use dojo_cluster::hsm::Client;
+use dojo_lesson::Lesson;
 use dojo_world::host::World;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
@@ -15,7 +16,7 @@ use super::{
     state::State,
     undo::{Snapshot, UndoHistory},
 };
-use crate::course::{Exercise, Lesson, Tally};
+use crate::course::{Exercise, Tally};
 
 /// The format version of a lab that's saved as a single JSON document without chunks.
 pub const SAVE_FORMAT: u32 = 1;

@@ -13,10 +13,9 @@ use dojo_cluster::{
     hsm_text::{parse_user_type, user_type_name},
     secret::{Salt, Secret},
 };
-use dojo_lesson::{CertificateProblem, Stage};
-use dojo_world::host::{ClientFiles, MachineId, NodeChange, Session, World, keys, registry};
-
-use crate::course::{Change, Lesson, UserState, WorldChange};
+use dojo_lesson::{CertificateProblem, Change, Lesson, Stage, UserState, WorldChange};
+use dojo_machine::MachineId;
+use dojo_world::host::{ClientFiles, NodeChange, Session, World, keys, registry};
 
 /// Simulated time between scripted commands, in microseconds.
 const TYPING_MICROS: u64 = 20_000_000;
@@ -354,7 +353,8 @@ fn run_script(lines: &[String], world: &mut World) {
 
 #[cfg(test)]
 mod tests {
-    use dojo_world::host::{Flavour, Preset};
+    use dojo_machine::Flavour;
+    use dojo_world::host::Preset;
 
     use super::*;
     use crate::course;

@@ -8,11 +8,13 @@ use dojo_base::{
     program::{FileRequest, Waiting},
 };
 use dojo_cluster::hsm::Client;
-use dojo_world::host::{Flavour, MachineId, Preset, Session, Software, World};
+use dojo_lesson::Lesson;
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::{Preset, Session, Software, World};
 use serde::{Deserialize, Serialize};
 
 use super::{FIRST_TERMINAL, TerminalId, damage::Ledger, revision, staging, story::Chapter};
-use crate::course::{Exercise, Lesson, Progress, Scene};
+use crate::course::{Exercise, Progress, Scene};
 
 /// The parameters that determine a lab's starting state. Equal values produce identical labs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,11 +4,12 @@
 //! Only the resource IDs are shared. Passwords and keys still depend on the lab's own seed.
 
 use dojo_cluster::secret::Salt;
-use dojo_lesson::Stage;
-use dojo_world::host::{Flavour, MachineId, Preset, Software, World, account, registry};
+use dojo_lesson::{Lesson, Stage, WorldChange};
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::{Preset, Software, World, account, registry};
 
 use super::staging;
-use crate::course::{Course, Exercise, Lesson, WorldChange};
+use crate::course::{Course, Exercise};
 
 /// The revision in which the lessons began to share a cluster.
 pub(super) const REVISION: u32 = 2;

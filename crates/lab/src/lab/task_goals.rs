@@ -1,10 +1,10 @@
 //! Scores each of a task's goal conditions separately, for partial credit.
 
-use dojo_lesson::plain_sentence;
+use dojo_lesson::{Fact, Goal, Inline, plain_sentence};
 use serde::{Deserialize, Serialize};
 
 use super::{FIRST_TERMINAL, Lab};
-use crate::course::{Fact, Goal, Inline, Scene};
+use crate::course::Scene;
 
 /// The text before each condition's description in a task's messages for unmet goals.
 pub const UNMET_PREFIX: &str = "Goal not met: ";

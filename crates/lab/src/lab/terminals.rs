@@ -7,7 +7,8 @@ use dojo_base::{
     text::{self, Meaning, Text},
 };
 use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
-use dojo_world::host::{MachineId, Session, Tool, World};
+use dojo_machine::MachineId;
+use dojo_world::host::{Session, Tool, World};
 
 use super::{
     FIRST_TERMINAL, Input, Lab, RecordedInput, TerminalId, copy_mistakes::copy_mistake,

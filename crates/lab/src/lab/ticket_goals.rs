@@ -3,10 +3,10 @@
 //! Only replay calls this, which keeps it out of the web app's first download and keeps the misses
 //! out of a running exam's saved data.
 
-use dojo_lesson::{DamageKind, plain_sentence};
+use dojo_lesson::{DamageKind, Goal, Step, plain_sentence};
 
 use super::{FIRST_TERMINAL, GoalResult, Lab, task_goals::NO_DAMAGE};
-use crate::course::{self, Goal, Progress, Scene, Step};
+use crate::course::{self, Progress, Scene};
 
 impl Lab {
     /// Grades an unaided lesson's current state, without counting as a check. The list is empty for

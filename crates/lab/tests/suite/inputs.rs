@@ -3,7 +3,8 @@
 
 use dojo_base::clock::LabTime;
 use dojo_lab::lab::{FILE_MAX, FIRST_TERMINAL, Input, LINE_MAX, Lab, Start};
-use dojo_world::host::{Flavour, MachineId, Preset};
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::Preset;
 
 use crate::support::{Terminal, assert_contains, assert_not_contains};
 

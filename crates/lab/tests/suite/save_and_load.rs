@@ -2,12 +2,13 @@
 
 use std::{panic::catch_unwind, rc::Rc};
 
-use dojo_base::{clock::LabTime, saved};
+use dojo_base::{clock::LabTime, console::Effect, saved};
 use dojo_lab::{
     course::{self, Exercise},
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start},
+    lab::{FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start},
 };
-use dojo_world::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::{Terminal, load_lab};
 

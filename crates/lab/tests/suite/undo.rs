@@ -1,6 +1,7 @@
 //! Tests undo and redo.
 
-use dojo_lab::lab::{Input, PromptKind};
+use dojo_base::console::PromptKind;
+use dojo_lab::lab::Input;
 use dojo_world::host::Preset;
 
 use crate::support::Terminal;

@@ -1,9 +1,8 @@
 //! Calls that succeed here but are logged because they might not work on CloudHSM.
 
-use dojo_cluster::hsm::HsmType;
+use dojo_cluster::{client::log::Level, hsm::HsmType};
 use dojo_pkcs11::{
-    Direction, attribute::AttributeType as A, config::option, log::Level,
-    mechanism::MechanismType as M,
+    Direction, attribute::AttributeType as A, config::option, mechanism::MechanismType as M,
 };
 
 use crate::{

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, iter::Peekable, ops::Range};
 
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 
 use super::{
     COMMANDS_MAX, Distribution, Form, Kind, Step, prose,

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use dojo_base::clock::Era;
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 
 use super::{Command, Document};
 

@@ -23,7 +23,7 @@ use std::{
 };
 
 use dojo_base::clock::Era;
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 use serde::{Deserialize, Serialize};
 
 use self::distribution::Distribution;

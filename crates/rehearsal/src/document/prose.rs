@@ -1,6 +1,6 @@
 //! Finds cues in the English prose around a code block.
 
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 
 use super::Place;
 

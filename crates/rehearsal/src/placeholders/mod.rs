@@ -7,7 +7,7 @@ use std::{
     ops::Range,
 };
 
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 
 use crate::{
     Document,

@@ -1,8 +1,11 @@
 //! Answers a command's prompts, from the runbook if it says what to enter.
 
-use dojo_base::program::InputKind;
+use dojo_base::{
+    console::{Prompt, PromptKind},
+    program::InputKind,
+};
 use dojo_cluster::secret::Secret;
-use dojo_lab::lab::{Prompt, PromptKind, ReplayRunner};
+use dojo_lab::lab::ReplayRunner;
 
 use super::{StepRun, needs};
 use crate::{

@@ -5,7 +5,7 @@ use std::{
     rc::Rc,
 };
 
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 
 use super::needs::{self, Need};
 use crate::{Finding, Kind, Status, Step, secrets, syntax};

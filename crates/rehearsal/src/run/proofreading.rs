@@ -6,7 +6,8 @@ use dojo_lab::{
     course::Scene,
     lab::{Driver, FIRST_TERMINAL, Lab, ReplayRunner, Start},
 };
-use dojo_world::host::{Flavour, Preset, Tool};
+use dojo_machine::Flavour;
+use dojo_world::host::{Preset, Tool};
 
 use super::{StepRun, coach, routing::start_command, site::Site};
 use crate::{Status, invocation::Invocation};

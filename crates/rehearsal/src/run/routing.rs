@@ -4,7 +4,8 @@ use std::rc::Rc;
 
 use dojo_cluster::{cloudhsm_cli, cmu, hsm::Client, kmu, service::network::REGION};
 use dojo_lab::lab::{Driver, FIRST_TERMINAL, ReplayRunner, TerminalId};
-use dojo_world::host::{Flavour, MachineId, Tool};
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::Tool;
 
 use super::{Need, State, StepRun};
 use crate::{

@@ -3,12 +3,13 @@
 use std::rc::Rc;
 
 use dojo_base::{
+    console::Effect,
     event::ToolEvent,
     program::{FileFailure, InputKind},
     record::Record,
     text::{Meaning, escape_control},
 };
-use dojo_lab::lab::{Driver, Effect, Input, ReplayRunner};
+use dojo_lab::lab::{Driver, Input, ReplayRunner};
 use dojo_world::host::Session;
 
 use super::{StepRun, tree};

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use dojo_cluster::{hsm::is_valid_user_name, service::network::is_region};
-use dojo_world::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use serde::{Deserialize, Serialize};
 
 use crate::spelling::{is_near, is_series};

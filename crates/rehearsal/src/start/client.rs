@@ -4,13 +4,15 @@ use dojo_base::clock::Era;
 use dojo_cluster::service::identity;
 use dojo_lab::lab::staging;
 use dojo_lesson::{Change, ClientKind, Stage, WorldChange};
-use dojo_machine::files::Contents;
-use dojo_world::host::{
-    ClientFiles, ClientPaths, Flavour, MachineId, Preset, Software, Tool, World,
-    account::{ROOTS, complete_stage},
-    set_up_openssl_module,
+use dojo_machine::{Flavour, MachineId, files::Contents};
+use dojo_world::{
+    host::{
+        ClientFiles, ClientPaths, Preset, Software, Tool, World,
+        account::{ROOTS, complete_stage},
+        set_up_openssl_module,
+    },
+    probe::Component,
 };
-use dojo_world::probe::Component;
 
 use super::{
     choices::Decisions,

@@ -8,7 +8,8 @@ use dojo_cluster::{
     service::{Account, BackupList, network::SUBNETS},
 };
 use dojo_lesson::Stage;
-use dojo_world::host::{Flavour, Preset, Software, Tool, World, account::complete_stage, keys};
+use dojo_machine::Flavour;
+use dojo_world::host::{Preset, Software, Tool, World, account::complete_stage, keys};
 
 use super::{
     choices::{Decisions, Guess},

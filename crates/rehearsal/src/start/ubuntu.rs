@@ -1,7 +1,7 @@
 //! Lets AWS's Ubuntu packages stand for the Amazon Linux ones that the lab can install.
 
 use dojo_base::clock::Era;
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 use regex_lite::{Captures, Regex};
 
 use super::choices::Decisions;

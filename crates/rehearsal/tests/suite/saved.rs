@@ -1,10 +1,11 @@
 //! A saved action stays with its step, even if a later release finds other steps.
 
+use dojo_machine::Flavour;
 use dojo_rehearsal::{
     Action::{self, Run, Skip},
     Plan, Rehearsal,
 };
-use dojo_world::host::{Flavour, Preset};
+use dojo_world::host::Preset;
 
 use crate::{block, world};
 

@@ -1,7 +1,8 @@
 //! Placeholders and passwords.
 
+use dojo_machine::Flavour;
 use dojo_rehearsal::{Report, Status};
-use dojo_world::host::{Flavour, Preset};
+use dojo_world::host::Preset;
 
 use crate::{block, open, rehearse, set, statuses, transcript, world};
 

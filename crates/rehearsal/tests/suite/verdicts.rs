@@ -1,11 +1,12 @@
 //! Good steps run, bad steps fail, and nothing else is reported as either.
 
+use dojo_machine::Flavour;
 use dojo_rehearsal::{
     Correction, Report, SAMPLE,
     Status::{Failed, Inconclusive, Manual, NotSimulated, Ran, Skipped},
     Verdict,
 };
-use dojo_world::host::{Flavour, Preset};
+use dojo_world::host::Preset;
 
 use crate::{block, finish, open, rehearse, statuses, transcript, world};
 

@@ -6,7 +6,8 @@ mod backups;
 use std::{fs, path::PathBuf};
 
 use dojo_cluster::{hsm::UserType, secret::Secret};
-use dojo_world::host::{Flavour, MachineId, Preset};
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::Preset;
 use tempfile::TempDir;
 
 use super::*;

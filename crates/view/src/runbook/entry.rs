@@ -1,6 +1,6 @@
 //! The commands, answers, and terminal changes that make up a step.
 
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 use serde::Deserialize;
 
 use super::{Values, Variable, library};

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, sync::LazyLock};
 
 use dojo_base::saved;
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 use serde::Deserialize;
 
 use super::{

@@ -1,6 +1,6 @@
 //! Formats a runbook as a Markdown file.
 
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 
 use super::{
     CHANGED_STEP, IAM_POLICY_NOTICE, RESUME_INTRODUCTION, RESUME_TITLE, Runbook, RunbookStep,

@@ -20,8 +20,9 @@ pub use self::{
     secrets::Secret,
     variables::{Values, Variable},
 };
-use dojo_lab::course::{Course, Exercise, Lesson, catalog, practice::has_surprises};
-use dojo_world::host::Flavour;
+use dojo_lab::course::{Course, Exercise, catalog, practice::has_surprises};
+use dojo_lesson::Lesson;
+use dojo_machine::Flavour;
 
 /// The warning at the top of every runbook.
 pub const NOTICE: &str = "This runbook was tested on HSM Dojo's simulator, not on AWS. Compare it \

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use dojo_base::text::escape_bidi;
 use dojo_cluster::hsm::LABEL_MAX;
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 use serde::Deserialize;
 
 const VALUE_LENGTH_MAX: usize = 500;

@@ -4,7 +4,7 @@ use dojo_lab::{
     course::{Entry, Exercise},
     lab::Lab,
 };
-pub use dojo_lesson::LessonCredential;
+use dojo_lesson::LessonCredential;
 
 /// Lists the logins that the lab's lesson gives the learner. The passwords are the starting ones,
 /// even if the learner has since changed them.

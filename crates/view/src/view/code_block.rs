@@ -1,6 +1,6 @@
 //! Prepares a lesson's code blocks for display and for inserting into the terminal.
 
-use dojo_world::host::Flavour;
+use dojo_machine::Flavour;
 
 /// The number of characters that fit on one line of a code block in the lesson pane.
 const LINE_WIDTH: usize = 56;

@@ -1,13 +1,8 @@
 //! What the coach says about damage in a guided lesson.
 
-use dojo_lab::{
-    course::{Inline, drill::parse_inline},
-    lab::Lab,
-};
-use dojo_world::{
-    damage::{Damage, DamageKind},
-    review::{Review, ReviewCheck, ReviewStatus},
-};
+use dojo_lab::{course::drill::parse_inline, lab::Lab};
+use dojo_lesson::{DamageKind, Inline, ReviewCheck, ReviewStatus};
+use dojo_world::{damage::Damage, review::Review};
 
 /// The damage that a learner has done, and how to take it back.
 #[derive(Clone, Debug, PartialEq)]

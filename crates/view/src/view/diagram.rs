@@ -15,7 +15,8 @@ use dojo_cluster::{
     },
 };
 use dojo_lab::lab::Lab;
-use dojo_world::host::{MachineId, World, account::is_signed, keys};
+use dojo_machine::MachineId;
+use dojo_world::host::{World, account::is_signed, keys};
 
 use super::{commands::tool_name, hsm_card::HsmCard};
 

@@ -3,7 +3,8 @@
 //! This history is never saved, because commands for the HSM tools can contain passwords. Bash's
 //! own history is part of the lab.
 
-use dojo_lab::lab::{Lab, LineError, PromptKind, TerminalId};
+use dojo_base::console::PromptKind;
+use dojo_lab::lab::{Lab, LineError, TerminalId};
 
 const MAX_LINES: usize = 1_000;
 

@@ -1,9 +1,10 @@
 //! Headings and other lesson text that the web app and the `hsm-dojo` command share.
 
 use dojo_lab::{
-    course::{Achievement, Block, Document, Entry, Exercise, Step, StepState},
+    course::{Achievement, Entry, Exercise, StepState},
     lab::Lab,
 };
+use dojo_lesson::{Block, Document, Step};
 
 /// The heading for a hint that explains why the current step's solution won't work right now.
 pub const SITUATION_HEADING: &str = "Where things stand";

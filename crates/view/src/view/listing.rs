@@ -1,7 +1,6 @@
 //! Lists a machine's files for the Files tab, grouped by directory.
 
-use dojo_machine::files::Entry;
-use dojo_world::host::Machine;
+use dojo_machine::{Machine, files::Entry};
 
 /// A file in the Files tab.
 #[derive(Clone, Debug, PartialEq, Eq)]

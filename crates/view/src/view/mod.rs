@@ -39,13 +39,13 @@ mod users;
 mod why;
 
 pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw_audit_log};
-pub use briefing::{LessonCredential, current_tool_version, lesson_credentials};
+pub use briefing::{current_tool_version, lesson_credentials};
 pub use code_block::{break_long_commands, input_lines, is_long_line};
 pub use commands::{CommandRow, commands, installed_tools, reference_tools, tool_name};
 pub use damage::{DamageReport, damage_report, result_label, review_conclusion};
 pub use diagram::{ClusterCard, Diagram, Link, MachineCard, Zone, diagram, pending_change};
-pub use dojo_base::text::pluralize;
-pub use dojo_lesson::plain_sentence;
+use dojo_base::text::pluralize;
+use dojo_lesson::plain_sentence;
 pub use format::{format_duration, format_minutes, format_stopwatch};
 pub use glossary::{GLOSSARY, Term, mark_terms};
 pub use history::{History, PendingEntry};

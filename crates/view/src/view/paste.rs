@@ -5,8 +5,8 @@
 
 use std::collections::VecDeque;
 
-use dojo_base::text::pluralize;
-use dojo_lab::lab::{Effect, Lab, TerminalId};
+use dojo_base::{console::Effect, text::pluralize};
+use dojo_lab::lab::{Lab, TerminalId};
 
 /// The pasted lines that shells have received but haven't run yet.
 #[derive(Clone, Debug, Default)]

@@ -1,10 +1,10 @@
 //! Prepares a lesson's questions for one learner, and checks their answers.
 
 use dojo_lab::{
-    course::{Inline, Scene, Step, expand_placeholders, expand_sentence},
+    course::{Scene, expand_placeholders, expand_sentence},
     lab::{FIRST_TERMINAL, Lab},
 };
-pub use dojo_lesson::{Question, QuestionKind, QuestionOption};
+use dojo_lesson::{Inline, Question, QuestionKind, QuestionOption, Step};
 use sha2::{Digest, Sha256};
 
 /// The heading for a lesson's questions.

@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeSet, iter};
 
-use dojo_base::clock::LabTime;
+use dojo_base::{clock::LabTime, text::pluralize};
 use dojo_cluster::{
     cloud::{Cluster, ClusterState, Node},
     service::{Account, Backup, ClusterRecord, network::REGION},
@@ -17,7 +17,6 @@ use dojo_world::{
 use super::{
     ClusterCard, Link,
     diagram::{cluster_card, link_to},
-    pluralize,
 };
 
 /// The clients that can list every HSM, with their short names. The daemon only ever lists one.

@@ -38,7 +38,7 @@ pub fn spoken_output(earlier: &Screen, screen: &Screen) -> Vec<String> {
 
     let count = lines.len();
     if count > LINES_MAX || lines.iter().map(String::len).sum::<usize>() > BYTES_MAX {
-        let size = super::pluralize(count, "line");
+        let size = dojo_base::text::pluralize(count, "line");
         return vec![format!(
             "The output is too long to announce ({size}). You can read it in the terminal."
         )];

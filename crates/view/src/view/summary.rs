@@ -1,9 +1,10 @@
 //! Summarizes the learner's attempt once a lesson is complete.
 
 use dojo_lab::{
-    course::{Counter, Lesson, StepState, Tally},
+    course::{Counter, StepState, Tally},
     lab::Lab,
 };
+use dojo_lesson::Lesson;
 
 use super::format_minutes;
 

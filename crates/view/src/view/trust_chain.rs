@@ -1,14 +1,14 @@
 //! Describes the chain of trust from the learner's CA to the client, as far as they've built it.
 
 use dojo_cluster::cloud::Cluster;
-use dojo_lesson::Milestone;
+use dojo_lesson::{Milestone, ReviewCheck};
 use dojo_world::{
     host::{
         ClientFiles, World,
         account::has_reached,
         trust::{self, CertificateInfo},
     },
-    review::{self, ReviewCheck},
+    review,
 };
 
 /// One link in the chain of trust. Its text marks code with backticks.

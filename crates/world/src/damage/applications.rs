@@ -1,9 +1,9 @@
 //! Reports clients and custom key stores that stopped working.
 
 use dojo_cluster::cloud::{Cluster, ClusterState, Faults};
-use dojo_lesson::ClientKind;
+use dojo_lesson::{ClientKind, DamageKind};
 
-use super::{ClusterPair, Comparison, Damage, DamageKind};
+use super::{ClusterPair, Comparison, Damage};
 use crate::{
     host::{World, registry},
     probe::{Component, Report},

@@ -1,8 +1,9 @@
 //! Reports backups that were deleted before they expired.
 
 use dojo_cluster::service::Backup;
+use dojo_lesson::DamageKind;
 
-use super::{ClusterPair, Damage, DamageKind};
+use super::{ClusterPair, Damage};
 use crate::host::World;
 
 pub(super) fn damage(pair: &ClusterPair) -> Option<Damage> {

@@ -1,8 +1,9 @@
 //! Reports a CA whose private key was lost or decrypted.
 
 use dojo_cluster::cloud::Cluster;
+use dojo_lesson::DamageKind;
 
-use super::{ClusterPair, Damage, DamageKind, clusters::is_restored};
+use super::{ClusterPair, Damage, clusters::is_restored};
 use crate::host::{
     World, account, registry,
     trust::{self, CertificateInfo},

@@ -8,8 +8,9 @@ use dojo_cluster::{
     hsm::Hsm,
     service::{ClusterRecord, HsmPhase},
 };
+use dojo_lesson::DamageKind;
 
-use super::{Comparison, Damage, DamageKind, NeededItem};
+use super::{Comparison, Damage, NeededItem};
 use crate::host::{World, resources::clusters};
 
 /// One cluster in both states of a [`Comparison`].

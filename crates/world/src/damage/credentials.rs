@@ -5,8 +5,9 @@ use std::borrow::Cow;
 
 use dojo_base::crypto::Fingerprint;
 use dojo_cluster::hsm::{Hsm, PublicKey, TrustVerdict, User, first_certificate};
+use dojo_lesson::DamageKind;
 
-use super::{ClusterPair, Damage, DamageKind, clusters::is_restored};
+use super::{ClusterPair, Damage, clusters::is_restored};
 use crate::host::{World, trust::pem_certificates};
 
 pub(super) fn damage(pair: &ClusterPair, hsms: &[Cow<Hsm>]) -> Vec<Damage> {

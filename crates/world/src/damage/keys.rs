@@ -3,8 +3,9 @@
 use std::{borrow::Cow, rc::Rc};
 
 use dojo_cluster::hsm::{Flag, Hsm, Key, UserType};
+use dojo_lesson::DamageKind;
 
-use super::{ClusterPair, Damage, DamageKind, NeededItem};
+use super::{ClusterPair, Damage, NeededItem};
 
 /// The attributes that an application can depend on, by their names in CloudHSM CLI.
 const USES: [(Flag, &str); 7] = [

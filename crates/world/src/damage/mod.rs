@@ -16,7 +16,7 @@ mod review;
 mod users;
 
 use dojo_cluster::{cloud::Cluster, hsm::UserType};
-pub use dojo_lesson::DamageKind;
+use dojo_lesson::DamageKind;
 use dojo_lesson::DamagePattern;
 use serde::{Deserialize, Serialize};
 

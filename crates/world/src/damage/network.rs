@@ -9,9 +9,10 @@ use dojo_cluster::{
         network::{DEFAULT_GROUP, HSM_PORTS, RDP_PORT, Rule, SSH_PORT, cidr_contains},
     },
 };
+use dojo_lesson::DamageKind;
+use dojo_machine::Flavour;
 
-use super::{ClusterPair, Comparison, Damage, DamageKind};
-use crate::host::Flavour;
+use super::{ClusterPair, Comparison, Damage};
 
 /// The prefix length of the largest public block that's accepted as the learner's own network.
 const OFFICE_PREFIX: u8 = 24;

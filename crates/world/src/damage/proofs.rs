@@ -4,9 +4,9 @@ use dojo_cluster::{
     cloud::Cluster,
     hsm::{Class, Flag, UserType},
 };
-use dojo_lesson::ClientKind;
+use dojo_lesson::{ClientKind, DamageKind};
 
-use super::{ClusterPair, Damage, DamageKind, NeededItem};
+use super::{ClusterPair, Damage, NeededItem};
 use crate::{
     host::World,
     probe::{self, Component, Problem},

@@ -4,17 +4,14 @@ use dojo_cluster::{
     cloud::{Cluster, ClusterState},
     hsm::{Hsm, UserType},
 };
-use dojo_lesson::ClientKind;
+use dojo_lesson::{ClientKind, DamageKind, ReviewCheck};
 use strum::VariantArray;
 
-use super::{ClusterPair, Damage, DamageKind, applications::without_faults, proofs};
+use super::{ClusterPair, Damage, applications::without_faults, proofs};
 use crate::{
     host::{ClientConfig, World, registry, resources::clusters},
     probe::Component,
-    review::{
-        ReviewCheck,
-        problems::{self, Problem},
-    },
+    review::problems::{self, Problem},
 };
 
 /// `found` is the other damage, which isn't repeated in the review's words.

@@ -6,8 +6,9 @@ use dojo_cluster::{
     hsm::{Hsm, User, UserType},
     service::KMS_USER,
 };
+use dojo_lesson::DamageKind;
 
-use super::{ClusterPair, Damage, DamageKind, NeededItem};
+use super::{ClusterPair, Damage, NeededItem};
 
 /// Each user's copies across the HSMs, by lowercase name and whether they're an admin. An admin and
 /// a crypto user can have the same name.

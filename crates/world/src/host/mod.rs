@@ -31,7 +31,7 @@ pub use client::{
     ClientFiles, ClientPaths, StandaloneDaemon,
     install::{KEY_FILE, cli_package_version, cli_release},
 };
-pub use dojo_machine::{Flavour, LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRESS};
+use dojo_machine::{Flavour, LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRESS};
 pub use preset::Preset;
 pub use session::Session;
 pub use software::Software;

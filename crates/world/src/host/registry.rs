@@ -20,11 +20,12 @@ pub use self::lookup::register_first_stages;
 pub use self::lookup::{
     if_loaded, loaded_groups, register, register_comparison, register_review, register_staging,
 };
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+
 use super::{World, tools::openssl_module::OpensslModule};
 use crate::{
     damage::{self, ClusterPair, Comparison, Damage, Depth},
     probe::Report,
-    review::{ReviewCheck, ReviewStatus},
 };
 
 /// The code that starts clients or parses certificates, which loads together.

@@ -5,11 +5,11 @@
 
 use dojo_base::{clock::LabTime, crypto::Fingerprint, text::pluralize};
 use dojo_cluster::{cloud::Cluster, hsm::first_certificate, service::ClusterRecord};
-use dojo_machine::files::Entry;
+use dojo_machine::{Machine, files::Entry};
 use x509_cert::{Certificate, der::Decode, name::Name};
 
 use super::{
-    Machine, World,
+    World,
     account::{certifies_hsm_key, is_customer_ca},
 };
 

@@ -13,9 +13,10 @@ use dojo_cluster::{
     hsm::UserType,
     secret::Secret,
 };
+use dojo_machine::MachineId;
 
 use super::{Problem, Sandbox};
-use crate::host::{MachineId, client::daemon::connect};
+use crate::host::client::daemon::connect;
 
 pub(super) fn cmu(mut sandbox: Sandbox) -> Result<(), Problem> {
     let client = sandbox.client;

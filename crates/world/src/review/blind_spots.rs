@@ -1,8 +1,9 @@
 //! Says why a check that found nothing wrong still can't be reported as passed.
 
 use dojo_cluster::{aws_cli::NetworkChange, cloud::Cluster};
+use dojo_lesson::ReviewCheck;
 
-use super::{ReviewCheck, clients, network::live_record, resilience};
+use super::{clients, network::live_record, resilience};
 use crate::host::World;
 
 /// Returns what `check` couldn't see, as the title for a skipped finding.

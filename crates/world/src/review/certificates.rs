@@ -2,10 +2,11 @@
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::cloud::Cluster;
+use dojo_machine::MachineId;
 
 use super::{Finding, list_names};
 use crate::host::{
-    MachineId, World,
+    World,
     trust::{self, CertificateInfo},
 };
 

@@ -6,10 +6,11 @@ use dojo_cluster::{
     client::{CMU_PORT, ConnectError, SDK_PORT},
     cloud::Cluster,
 };
+use dojo_machine::Flavour;
 
 use super::{Finding, list_names, users::active_nodes};
 use crate::{
-    host::{ClientConfig, ClientPaths, Flavour, World, client::read_as},
+    host::{ClientConfig, ClientPaths, World, client::read_as},
     probe::{self, Client, Component, Problem},
 };
 

@@ -18,7 +18,7 @@ mod users;
 
 use dojo_base::text::pluralize;
 use dojo_cluster::cloud::{Cluster, ClusterState};
-pub use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_lesson::{ReviewCheck, ReviewStatus};
 pub use problems::new_findings;
 use strum::VariantArray;
 pub use users::KNOWN_PASSWORDS;

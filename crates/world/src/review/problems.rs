@@ -7,9 +7,10 @@ use dojo_cluster::cloud::Cluster;
 use dojo_lesson::ClientKind;
 
 pub(crate) use super::users::with_known_passwords;
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+
 use super::{
-    Finding, Review, ReviewCheck, ReviewStatus, backups, clients, examine, hardening, keys,
-    password_strength, users,
+    Finding, Review, backups, clients, examine, hardening, keys, password_strength, users,
 };
 use crate::host::World;
 

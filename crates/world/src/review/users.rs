@@ -8,8 +8,9 @@ use dojo_cluster::{
     hsm::{Hsm, Service, User, UserType},
     secret::{Salt, Secret},
 };
+use dojo_lesson::ReviewStatus;
 
-use super::{Finding, ReviewStatus, list_names};
+use super::{Finding, list_names};
 use crate::host::World;
 
 /// The HSM's default password, the examples in AWS's guide and HSM Dojo's lessons, and a few

@@ -1,8 +1,9 @@
 //! Compares the probe's reports with what the clients do when a learner starts them.
 
 use dojo_cluster::cloud::Fault;
+use dojo_machine::Flavour;
 use dojo_world::{
-    host::{ClientFiles, Flavour, Preset, Software, World},
+    host::{ClientFiles, Preset, Software, World},
     probe::{self, Component, Report},
 };
 

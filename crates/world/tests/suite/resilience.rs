@@ -1,10 +1,11 @@
 //! Compares the review's `survives-failure` check with what CloudHSM CLI does in the same outage.
 
 use dojo_cluster::cloud::Fault;
-use dojo_lab::lab::{Input, NodeChange};
+use dojo_lab::lab::Input;
+use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_world::{
-    host::Preset,
-    review::{self, Finding, Review, ReviewCheck, ReviewStatus},
+    host::{NodeChange, Preset},
+    review::{self, Finding, Review},
 };
 
 use crate::support::{Terminal, assert_contains};

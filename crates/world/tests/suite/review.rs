@@ -2,10 +2,11 @@
 
 use dojo_base::saved;
 use dojo_cluster::{cloud::Fault, hsm::UserType};
+use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_view::view::{self, LinkState};
 use dojo_world::{
     host::Preset,
-    review::{self, Finding, Review, ReviewCheck, ReviewStatus},
+    review::{self, Finding, Review},
 };
 
 use crate::{

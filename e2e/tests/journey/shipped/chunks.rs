@@ -5,8 +5,8 @@
 
 use std::fs;
 
+use dojo_cluster::service::identity;
 use dojo_e2e::download;
-use hsm_dojo::service::identity;
 use thirtyfour::Key;
 
 use crate::{

@@ -4,7 +4,7 @@
 
 use std::fs;
 
-use hsm_dojo::course;
+use dojo_lab::course;
 use tempfile::TempDir;
 
 use crate::{

@@ -2,13 +2,14 @@
 
 use std::{fs, path::PathBuf};
 
-use dojo_e2e::real_programs;
-use hsm_dojo::{
+use dojo_base::clock::LabTime;
+use dojo_cluster::{
     assets::{self, Certificates},
-    clock::LabTime,
-    host::{Flavour, Preset},
     hsm::{CertificateKind, Hsm, TrustVerdict},
 };
+use dojo_e2e::real_programs;
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use tempfile::TempDir;
 
 const YEAR_SECONDS: u64 = 365 * 24 * 60 * 60;

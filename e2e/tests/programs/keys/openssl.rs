@@ -3,12 +3,12 @@
 use std::fs;
 
 use base64::{Engine, prelude::BASE64_STANDARD};
-use dojo_e2e::real_programs;
-use hsm_dojo::{
+use dojo_base::{
     bytes::{Bytes, from_hex, to_hex},
     crypto::keys::{Algorithm, ImportFormat, KeyMaterial, Message, Scheme, Task, TaskOutput},
-    host::keys::sample_material,
 };
+use dojo_e2e::real_programs;
+use dojo_world::host::keys::sample_material;
 use serde_json::Value;
 use tempfile::TempDir;
 

@@ -4,10 +4,8 @@
 use std::rc::Rc;
 
 use dojo_e2e::real_programs;
-use hsm_dojo::{
-    host::Flavour,
-    runbook::{Entry, Runbook, RunbookStep, Terminal},
-};
+use dojo_machine::Flavour;
+use dojo_view::runbook::{Entry, Runbook, RunbookStep, Terminal};
 
 use crate::support::{
     native::NativeEnv,

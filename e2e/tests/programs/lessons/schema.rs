@@ -1,10 +1,8 @@
 //! Checks the lesson format's JSON Schema with an independent validator.
 
-use hsm_dojo::{
-    authoring::{CLI_TEMPLATE, TEMPLATE},
-    course,
-    saved::{self, Value},
-};
+use dojo_base::saved::{self, Value};
+use dojo_classroom::authoring::{CLI_TEMPLATE, TEMPLATE};
+use dojo_lab::course;
 
 use crate::support::{self, effort, native::NativeEnv};
 

@@ -7,8 +7,8 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use dojo_cluster::hsm::{Hsm, UserType};
 use dojo_e2e::real_programs;
-use hsm_dojo::hsm::{Hsm, UserType};
 
 use crate::support::{
     native::{NativeEnv, RunOutput, assert_status, lesson_listing, run, set_environment},

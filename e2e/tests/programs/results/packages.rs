@@ -8,7 +8,7 @@ use std::{
 };
 
 use dojo_e2e::real_programs;
-use hsm_dojo::course::{
+use dojo_lab::course::{
     COURSES, catalog,
     drill::{self, Level},
 };

@@ -1,7 +1,8 @@
 //! Checks the client instance's certificate file with a real OpenSSL.
 
 use dojo_e2e::real_programs;
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::aws_shell::Shell;
 

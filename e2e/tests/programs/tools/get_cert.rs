@@ -1,7 +1,7 @@
 //! Checks that a real OpenSSL accepts the certificate chain that `getCert` saves.
 
+use dojo_base::clock::LabTime;
 use dojo_e2e::real_programs;
-use hsm_dojo::clock::LabTime;
 
 use crate::support::native::{CMU_CONFIG_PATH, NativeEnv, run};
 

@@ -11,19 +11,19 @@ mod suggestions;
 
 use std::{cell::Cell, ptr};
 
-use dojo_view::guides::HelpTopic;
-use dojo_view::reference::{self, Article, Match, QUERY_BYTES_MAX};
+use dojo_base::text::pluralize;
+use dojo_view::{
+    guides::HelpTopic,
+    reference::{self, Article, Match, QUERY_BYTES_MAX},
+};
 use yew::prelude::*;
 
 use super::footer::footer;
-use crate::{
-    view::pluralize,
-    web::{
-        addresses::{self, Route, reference_hash},
-        browser,
-        elements::{list, marked_up, page},
-        ui::{Badge, EmptyState, Icon, Tone},
-    },
+use crate::web::{
+    addresses::{self, Route, reference_hash},
+    browser,
+    elements::{list, marked_up, page},
+    ui::{Badge, EmptyState, Icon, Tone},
 };
 
 const HELP: &str = "Paste an error, ask a question, or search for a command or term. What you type stays in your \

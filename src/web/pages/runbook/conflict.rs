@@ -1,14 +1,12 @@
 //! Asks which version to use when another tab has changed the same runbook.
 
+use dojo_view::runbook::Variable;
 use yew::prelude::*;
 
 use super::{Draft, Sheet};
-use crate::{
-    runbook::Variable,
-    web::{
-        elements::{button, safe_text},
-        ui::{Callout, Tone},
-    },
+use crate::web::{
+    elements::{button, safe_text},
+    ui::{Callout, Tone},
 };
 
 const EXPLANATION: &str = "This tab still shows its own values and check marks, but has stopped \

@@ -1,12 +1,10 @@
 //! A runbook's table of contents, which also shows how far the reader has gotten.
 
+use dojo_view::runbook::{RESUME_TITLE, RunbookPart, RunbookStep};
 use yew::prelude::*;
 
 use super::{Sheet, resume, step::element_id};
-use crate::{
-    runbook::{RESUME_TITLE, RunbookPart, RunbookStep},
-    web::browser,
-};
+use crate::web::browser;
 
 pub(super) fn render(sheet: &Sheet) -> Html {
     let runbook = &sheet.runbook;

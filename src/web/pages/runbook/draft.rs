@@ -2,7 +2,9 @@
 
 use std::rc::Rc;
 
-use crate::{runbook::Runbook, web::storage::RunbookRecord};
+use dojo_view::runbook::Runbook;
+
+use crate::web::storage::RunbookRecord;
 
 pub(super) struct Draft {
     runbook: Rc<Runbook>,

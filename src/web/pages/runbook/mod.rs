@@ -14,18 +14,17 @@ use gloo::events::EventListener;
 use yew::prelude::*;
 
 pub(crate) use self::surprise::{SurpriseButton, SurpriseOffer};
+use dojo_lab::course::{Exercise, practice::has_surprises};
+use dojo_view::runbook::{IAM_POLICY_NOTICE, RESUME_TITLE, Runbook, SIGN_OFF};
+
 use self::{draft::Draft, sheet::Sheet};
 use super::not_found;
-use crate::{
-    course::{Exercise, practice::has_surprises},
-    runbook::{IAM_POLICY_NOTICE, RESUME_TITLE, Runbook, SIGN_OFF},
-    web::{
-        addresses, browser,
-        elements::{button, group, link_button, marked_up, page, page_header},
-        lesson::CopyableCode,
-        storage::RunbookRecord,
-        ui::{Button, Callout, Dialog, Tone, Variant, open_dialog},
-    },
+use crate::web::{
+    addresses, browser,
+    elements::{button, group, link_button, marked_up, page, page_header},
+    lesson::CopyableCode,
+    storage::RunbookRecord,
+    ui::{Button, Callout, Dialog, Tone, Variant, open_dialog},
 };
 
 const LEAD: &str = "Every command in order, with a pass condition for each check. The values that \

@@ -1,9 +1,9 @@
 //! The section that helps a reader continue in a new shell.
 
+use dojo_view::runbook::{RESUME_INTRODUCTION, Runbook};
 use yew::prelude::*;
 
 use super::step::paragraph;
-use crate::runbook::{RESUME_INTRODUCTION, Runbook};
 
 pub(super) const ELEMENT_ID: &str = "resume-runbook";
 

@@ -5,13 +5,11 @@ use std::{
     rc::Rc,
 };
 
+use dojo_view::runbook::{Entry, Runbook, RunbookStep, Values, Variable};
 use yew::prelude::*;
 
 use super::Draft;
-use crate::{
-    runbook::{Entry, Runbook, RunbookStep, Values, Variable},
-    web::{browser, elements::bool_attribute, storage::RunbookRecord},
-};
+use crate::web::{browser, elements::bool_attribute, storage::RunbookRecord};
 
 const MARKS_CLEARED: &str = "The check marks for the previous value were cleared. To get them \
     back, change this value back before you leave the page or check another box.";

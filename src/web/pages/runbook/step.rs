@@ -1,16 +1,14 @@
 //! Renders a runbook's steps.
 
+use dojo_view::runbook::{CHANGED_STEP, Entry, RunbookPart, RunbookStep};
 use yew::prelude::*;
 
 use super::Sheet;
-use crate::{
-    runbook::{CHANGED_STEP, Entry, RunbookPart, RunbookStep},
-    web::{
-        browser,
-        elements::{group, marked_up, text_node},
-        lesson::CopyableCode,
-        ui::{Button, Callout, Tone},
-    },
+use crate::web::{
+    browser,
+    elements::{group, marked_up, text_node},
+    lesson::CopyableCode,
+    ui::{Button, Callout, Tone},
 };
 
 pub(super) fn element_id(step: &RunbookStep) -> String {

@@ -1,13 +1,11 @@
 //! Links to a random surprise.
 
+use dojo_lab::course::practice::surprise_id;
 use yew::prelude::*;
 
-use crate::{
-    course::practice::surprise_id,
-    web::{
-        addresses, browser,
-        ui::{Button, Variant},
-    },
+use crate::web::{
+    addresses, browser,
+    ui::{Button, Variant},
 };
 
 const LABEL: &str = "Practice with a surprise";

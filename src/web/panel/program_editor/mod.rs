@@ -6,7 +6,8 @@ mod modal;
 mod plain;
 mod text_area;
 
-use dojo_base::program::FileFailure;
+use dojo_base::{console::EditRequest, program::FileFailure};
+use dojo_lab::lab::Input;
 use yew::prelude::*;
 
 use self::{
@@ -14,10 +15,7 @@ use self::{
     plain::Exit,
 };
 use super::editor::{EDITOR_ID, file_button, file_title};
-use crate::{
-    lab::{EditRequest, Input},
-    web::{browser, effects::after_render, elements::group, state::LabHandle},
-};
+use crate::web::{browser, effects::after_render, elements::group, state::LabHandle};
 
 /// Renders the editor for a file that a program in the terminal has opened.
 pub fn program_editor(handle: &LabHandle, editing: &EditRequest) -> Vec<Html> {

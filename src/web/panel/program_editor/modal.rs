@@ -2,18 +2,19 @@
 
 use std::{cell::RefCell, rc::Rc};
 
+use dojo_base::console::EditRequest;
+use dojo_lab::lab::Input;
+use dojo_view::view::editing::{
+    EditorKey, EditorKeys, KeyResponse, Nano, OpenFile, TextBuffer, Vi,
+};
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 use yew::prelude::*;
 
 use super::{super::editor::EDITOR_ID, finish, text_area, toolbar};
-use crate::{
-    lab::{EditRequest, Input},
-    view::editing::{EditorKey, EditorKeys, KeyResponse, Nano, OpenFile, TextBuffer, Vi},
-    web::{
-        browser,
-        elements::text_node,
-        state::{Action, LabHandle},
-    },
+use crate::web::{
+    browser,
+    elements::text_node,
+    state::{Action, LabHandle},
 };
 
 const HELP_ID: &str = "editor-help";

@@ -1,6 +1,7 @@
 //! The plain editor, an ordinary text area. It has no modes, so it suits screen readers and
 //! on-screen keyboards.
 
+use dojo_base::console::EditRequest;
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 use yew::prelude::*;
 
@@ -11,13 +12,10 @@ use super::{
     },
     finish,
 };
-use crate::{
-    lab::EditRequest,
-    web::{
-        browser,
-        elements::text_element,
-        state::{Action, LabHandle},
-    },
+use crate::web::{
+    browser,
+    elements::text_element,
+    state::{Action, LabHandle},
 };
 
 const VIM_HELP: &str = "Unlike in vim, you don't need to press \"i\" before you type. To save and \

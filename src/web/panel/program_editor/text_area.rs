@@ -1,11 +1,9 @@
-//! Connects a `<textarea>` to the editor key bindings in [`crate::view::editing`].
+//! Connects a `<textarea>` to the editor key bindings in [`dojo_view::view::editing`].
 
+use dojo_view::view::editing::{EditorKey, TextBuffer};
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 
-use crate::{
-    view::editing::{EditorKey, TextBuffer},
-    web::browser,
-};
+use crate::web::browser;
 
 /// Returns the key that was pressed, or `None` if it's always left to the browser, as Tab is.
 pub fn editor_key(event: &KeyboardEvent) -> Option<EditorKey> {

@@ -1,17 +1,15 @@
 //! Lets the instructor say which of a course's exercises were exams, and remembers the choices.
 
 use dojo_base::saved;
+use dojo_classroom::results::{CourseReport, LessonVersion, Submissions};
+use dojo_lab::course::{COURSES, Course};
 use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 
 use super::files;
-use crate::{
-    course::{COURSES, Course},
-    results::{CourseReport, LessonVersion, Submissions},
-    web::{
-        elements::{group, text_element},
-        storage::{self, BrowserStorage, OVERRIDE_PREFIX},
-    },
+use crate::web::{
+    elements::{group, text_element},
+    storage::{self, BrowserStorage, OVERRIDE_PREFIX},
 };
 
 const HELP: &str = "Select the exercises that you assigned as exams. A learner who didn't submit \

@@ -3,18 +3,16 @@
 use std::rc::Rc;
 
 use dojo_base::text::escape_control;
+use dojo_classroom::results::{
+    self, CourseReport, CourseRow, LessonGrade, MissedQuestion, ScoreSource, WarningKind,
+};
 use yew::prelude::*;
 
 use super::{assigned_exams, details_hash, files::Class};
-use crate::{
-    results::{
-        self, CourseReport, CourseRow, LessonGrade, MissedQuestion, ScoreSource, WarningKind,
-    },
-    web::{
-        browser,
-        elements::{group, primary_button, text_element, text_node},
-        ui::{Badge, Card, Tone},
-    },
+use crate::web::{
+    browser,
+    elements::{group, primary_button, text_element, text_node},
+    ui::{Badge, Card, Tone},
 };
 
 /// How many missed questions are shown initially. The rest are collapsed.

@@ -3,23 +3,21 @@
 use std::rc::Rc;
 
 use dojo_base::text::escape_control;
+use dojo_classroom::results::{self, Grade, ResultFile, TranscriptEntry};
+use dojo_lab::lab::FIRST_TERMINAL;
+use dojo_view::view;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{
     files::{self, Class},
     override_form::OverrideForm,
 };
-use crate::{
-    lab::FIRST_TERMINAL,
-    results::{self, Grade, ResultFile, TranscriptEntry},
-    view,
-    web::{
-        browser,
-        effects::after_render,
-        elements::{bullet_list, safe_text, status, text_element},
-        pages::{outcome_badge, result_details},
-        ui::{Button, Callout, Card, ConfirmButton, Feedback, Icon, Tone, Variant},
-    },
+use crate::web::{
+    browser,
+    effects::after_render,
+    elements::{bullet_list, safe_text, status, text_element},
+    pages::{outcome_badge, result_details},
+    ui::{Button, Callout, Card, ConfirmButton, Feedback, Icon, Tone, Variant},
 };
 
 /// The element ID of the heading, which receives focus when the details open.
@@ -68,11 +66,11 @@ pub fn LearnerDetails(props: &LearnerDetailsProps) -> Html {
             if let Some((met, total)) = props.grade.score {
                 <p>
                     { safe_text(&escape_control(&checked.result.title)) }
-                    { format!(": {met} of {} met", view::pluralize(total, "goal")) }
+                    { format!(": {met} of {} met", dojo_base::text::pluralize(total, "goal")) }
                     if let Some(points) = props.grade.points.filter(|points| *points != met) {
                         { format!(
                             ", but only {} because a safeguard was broken",
-                            view::pluralize(points, "point")
+                            dojo_base::text::pluralize(points, "point")
                         ) }
                     }
                 </p>

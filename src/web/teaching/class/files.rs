@@ -5,6 +5,12 @@
 
 use std::{cell::RefCell, cmp::Ordering, collections::BTreeMap, rc::Rc};
 
+use dojo_classroom::results::{
+    self, ClassReport, CourseReport, ExerciseSummary, GradeOverride, LessonVersion, ResultFile,
+    Submissions,
+};
+use dojo_lab::course::Exercise;
+use dojo_lesson::Lesson;
 use gloo::events::{EventListener, EventListenerOptions};
 use js_sys::{Array, JsString, Object};
 use wasm_bindgen::JsCast;
@@ -12,14 +18,7 @@ use web_sys::StorageEvent;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::assigned_exams;
-use crate::{
-    course::{Exercise, Lesson},
-    results::{
-        self, ClassReport, CourseReport, ExerciseSummary, GradeOverride, LessonVersion, ResultFile,
-        Submissions,
-    },
-    web::{browser, network, storage, teaching::runner::BrowserRunner},
-};
+use crate::web::{browser, network, storage, teaching::runner::BrowserRunner};
 
 /// The verified results and the grades that were computed from them.
 #[derive(Default)]

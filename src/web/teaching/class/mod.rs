@@ -12,6 +12,8 @@ mod table;
 use std::rc::Rc;
 
 use dojo_base::text::{escape_bidi, escape_control};
+use dojo_classroom::results::{self, ExerciseSummary, ResultFile, VERIFICATION_DISCLAIMER};
+use dojo_view::view;
 use yew::prelude::*;
 
 use self::{
@@ -20,15 +22,11 @@ use self::{
     table::{GradeTable, Sort},
 };
 use super::{page_hash, subpage};
-use crate::{
-    results::{self, ExerciseSummary, ResultFile, VERIFICATION_DISCLAIMER},
-    view,
-    web::{
-        browser,
-        effects::after_render,
-        elements::{bullet_list, button, primary_button, select, status, text_element},
-        ui::{Callout, ConfirmButton, DropZone, Feedback, ProgressBar, Tone, Variant},
-    },
+use crate::web::{
+    browser,
+    effects::after_render,
+    elements::{bullet_list, button, primary_button, select, status, text_element},
+    ui::{Callout, ConfirmButton, DropZone, Feedback, ProgressBar, Tone, Variant},
 };
 
 const LEAD: &str = "Open the result files your learners submitted. You can select them all at \
@@ -114,7 +112,7 @@ fn progress_report(class: &Class, progress: Option<Progress>) -> Html {
     let feedback = match progress {
         Some(Progress { total, .. }) if total > 0 => Some(Feedback::new(
             Tone::Info,
-            format!("Verifying {}…", view::pluralize(total, "file")),
+            format!("Verifying {}…", dojo_base::text::pluralize(total, "file")),
         )),
         Some(_) => Some(Feedback::new(Tone::Info, "Creating the sample class…")),
         None if total == 0 => None,
@@ -126,7 +124,7 @@ fn progress_report(class: &Class, progress: Option<Progress>) -> Html {
             },
             format!(
                 "{verified} of {} verified.{}",
-                view::pluralize(total, "file"),
+                dojo_base::text::pluralize(total, "file"),
                 first_unverified(class).unwrap_or_default()
             ),
         )),
@@ -281,7 +279,7 @@ fn exercise_header(class: &Rc<Class>, selected: usize, set_id: UseStateSetter<St
         .iter()
         .enumerate()
         .map(|(index, exercise)| {
-            let mut count = view::pluralize(exercise.grades.len(), "result");
+            let mut count = dojo_base::text::pluralize(exercise.grades.len(), "result");
             if let flagged @ 1.. = exercise.needing_review() {
                 count += &format!(", {flagged} flagged");
             }

@@ -1,14 +1,12 @@
 //! The form for replacing a computed grade with the instructor's own.
 
+use dojo_classroom::results::GradeOverride;
 use yew::prelude::*;
 
 use super::files;
-use crate::{
-    results::GradeOverride,
-    web::{
-        elements::{button, primary_button, status, text_field},
-        ui::{Feedback, Tone},
-    },
+use crate::web::{
+    elements::{button, primary_button, status, text_field},
+    ui::{Feedback, Tone},
 };
 
 #[derive(PartialEq, Properties)]

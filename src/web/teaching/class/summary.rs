@@ -1,15 +1,13 @@
 //! The class's overall numbers and most common mistakes for one exercise.
 
 use dojo_base::text::escape_control;
+use dojo_classroom::results::{CommonMistake, ExerciseSummary};
+use dojo_view::view;
 use yew::prelude::*;
 
-use crate::{
-    results::{CommonMistake, ExerciseSummary},
-    view,
-    web::{
-        elements::{group, text_element},
-        ui::{Callout, Card, ProgressBar, Tone},
-    },
+use crate::web::{
+    elements::{group, text_element},
+    ui::{Callout, Card, ProgressBar, Tone},
 };
 
 /// How many common mistakes are shown initially. The rest are collapsed.
@@ -28,7 +26,7 @@ pub fn statistics(exercise: &ExerciseSummary) -> Html {
                 <p class="statistic">{ format!("{} of {verified}", exercise.completed()) }</p>
                 if excluded > 0 {
                     <p class="muted">
-                        { "Excludes " }{ view::pluralize(excluded, "unverified or copied file") }
+                        { "Excludes " }{ dojo_base::text::pluralize(excluded, "unverified or copied file") }
                     </p>
                 }
             </Card>

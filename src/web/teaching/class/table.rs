@@ -3,19 +3,17 @@
 use std::{cmp::Reverse, rc::Rc};
 
 use dojo_base::text::escape_control;
+use dojo_classroom::results::{Grade, WarningKind};
+use dojo_lab::course::Achievement;
+use dojo_view::view;
 use yew::prelude::*;
 
 use super::files::Class;
-use crate::{
-    course::Achievement,
-    results::{Grade, WarningKind},
-    view,
-    web::{
-        elements::{safe_text, text_element},
-        lesson::achievement_badge,
-        pages::outcome_badge,
-        ui::{Badge, Button, Icon, Tone, Variant},
-    },
+use crate::web::{
+    elements::{safe_text, text_element},
+    lesson::achievement_badge,
+    pages::outcome_badge,
+    ui::{Badge, Button, Icon, Tone, Variant},
 };
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]

@@ -1,26 +1,24 @@
 //! The task editor's third step. An instructor can capture conditions from the solved lab or
 //! pick them from a list.
 
+use dojo_classroom::authoring::{
+    CRITERION_KINDS, CriterionKind, Draft, TaskCriterion, new_passwords, suggest_criteria,
+    ungraded_changes,
+};
+use dojo_lab::course::drill::parse_inline;
+use dojo_view::view;
+use dojo_world::host::World;
 use yew::prelude::*;
 
-use crate::{
-    authoring::{
-        CRITERION_KINDS, CriterionKind, Draft, TaskCriterion, new_passwords, suggest_criteria,
-        ungraded_changes,
+use crate::web::{
+    browser,
+    elements::{
+        bullet_list, button, group, keyed, list, quiet_button, select, status, text_element,
+        text_field,
     },
-    course::drill::parse_inline,
-    host::World,
-    view,
-    web::{
-        browser,
-        elements::{
-            bullet_list, button, group, keyed, list, quiet_button, select, status, text_element,
-            text_field,
-        },
-        lesson::{paragraph, tools},
-        state::LabHandle,
-        ui::{Badge, Callout, Card, Feedback, Tone},
-    },
+    lesson::{paragraph, tools},
+    state::LabHandle,
+    ui::{Badge, Callout, Card, Feedback, Tone},
 };
 
 const GOAL_HELP: &str = "Solve the task in the terminal, then capture what you changed as goals. \
@@ -70,7 +68,7 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
                         draft.add_captured(criteria, &start, solved);
                         if let count @ 1.. = ungraded_changes(&start, solved, &draft.criteria).len()
                         {
-                            let changes = view::pluralize(count, "change");
+                            let changes = dojo_base::text::pluralize(count, "change");
                             feedback = Feedback::new(
                                 Tone::Warning,
                                 format!("{} {changes} won't be graded.", feedback.text),
@@ -139,7 +137,7 @@ pub fn GoalEditor(props: &GoalEditorProps) -> Html {
 
 fn added_message(added: &[TaskCriterion], start: &World) -> Feedback {
     let safeguards = added.iter().filter(|it| it.is_met(start, start)).count();
-    let goals = view::pluralize(added.len() - safeguards, "goal");
+    let goals = dojo_base::text::pluralize(added.len() - safeguards, "goal");
     match (added.len(), safeguards) {
         (0, _) => Feedback::new(Tone::Info, "There's nothing new to add."),
         (_, 0) => Feedback::success(format!("Added {goals}.")),
@@ -148,7 +146,7 @@ fn added_message(added: &[TaskCriterion], start: &World) -> Feedback {
             "Added a safeguard. The condition is already true at the start, so it earns no points.",
         ),
         _ => {
-            let safeguards = view::pluralize(safeguards, "safeguard");
+            let safeguards = dojo_base::text::pluralize(safeguards, "safeguard");
             Feedback::success(format!("Added {goals} and {safeguards}."))
         }
     }
@@ -208,7 +206,10 @@ fn criterion_item(props: &GoalEditorProps, criterion: &TaskCriterion) -> Html {
         .retain(|existing| existing != criterion);
     let remove_button = quiet_button(
         "Remove",
-        Some(format!("Remove: {}", view::plain_sentence(&sentence))),
+        Some(format!(
+            "Remove: {}",
+            dojo_lesson::plain_sentence(&sentence)
+        )),
         props.on_change.reform(move |_| draft_without.clone()),
     );
 

@@ -1,16 +1,14 @@
 //! The task editor's second step: the title, the instructions, and what learners can't see.
 
+use dojo_classroom::authoring::{Draft, HIDEABLE};
 use yew::prelude::*;
 
-use crate::{
-    authoring::{Draft, HIDEABLE},
-    web::{
-        browser,
-        elements::{bullet_list, group, text_element, text_field},
-        lesson::prose,
-        state::LabHandle,
-        ui::{Callout, Tone},
-    },
+use crate::web::{
+    browser,
+    elements::{bullet_list, group, text_element, text_field},
+    lesson::prose,
+    state::LabHandle,
+    ui::{Callout, Tone},
 };
 
 const MARKDOWN_HELP: &str = "Include any passwords that learners need. You can use Markdown for \

@@ -9,21 +9,19 @@ mod start;
 
 use std::rc::Rc;
 
+use dojo_classroom::authoring::Draft;
+use dojo_view::view;
 use yew::prelude::*;
 
 use self::goals::{GoalEditor, UngradedChanges};
-use crate::{
-    authoring::Draft,
-    view,
-    web::{
-        addresses, browser,
-        effects::after_render,
-        elements::{status, text_element},
-        lesson::{ShareForm, undo_controls},
-        state::{Action, LabHandle},
-        storage::{DraftId, TaskStart},
-        ui::{Button, Callout, ConfirmButton, EmptyState, Feedback, Icon, Tabs, Tone, Variant},
-    },
+use crate::web::{
+    addresses, browser,
+    effects::after_render,
+    elements::{status, text_element},
+    lesson::{ShareForm, undo_controls},
+    state::{Action, LabHandle},
+    storage::{DraftId, TaskStart},
+    ui::{Button, Callout, ConfirmButton, EmptyState, Feedback, Icon, Tabs, Tone, Variant},
 };
 
 const HEADING_ID: &str = "task-step-title";
@@ -318,7 +316,7 @@ fn share_step(
     let summary = format!(
         "\"{}\" is worth {}. Preview it as a learner, then share it as a file or a link.",
         work.draft.title.trim(),
-        view::pluralize(goals, "point")
+        dojo_base::text::pluralize(goals, "point")
     );
     html! {
         <>
@@ -328,7 +326,7 @@ fn share_step(
                     <p>{ format!(
                         "Your lab doesn't meet {}. Solve the task in the terminal or in a preview \
                          to make sure that learners can.",
-                        view::pluralize(unmet, "condition")
+                        dojo_base::text::pluralize(unmet, "condition")
                     ) }</p>
                 </Callout>
             }

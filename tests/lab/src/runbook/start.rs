@@ -1,8 +1,9 @@
 //! The state that each built-in runbook starts from.
 
+use dojo_base::console::Effect;
 use dojo_lab::{
     course,
-    lab::{Driver, Effect, FIRST_TERMINAL},
+    lab::{Driver, FIRST_TERMINAL},
 };
 use dojo_view::runbook::{Runbook, Values};
 

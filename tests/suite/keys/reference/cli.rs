@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    inferred,
-};
+use dojo_cluster::inferred;
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use regex_lite::{Captures, Regex};
 use serde_json::Value;
 

@@ -1,6 +1,7 @@
 //! Compares KMU's output with `docs/reference/kmu.md`.
 
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 use regex_lite::Regex;
 
 use crate::{

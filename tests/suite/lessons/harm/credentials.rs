@@ -1,7 +1,8 @@
 //! Harms that lose a file that the cluster depends on.
 
 use dojo_cluster::hsm::{PublicKey, TrustVerdict, User};
-use hsm_dojo::host::{MachineId, World};
+use dojo_machine::MachineId;
+use dojo_world::host::World;
 
 use super::{Done, current, done, hsms, run};
 

@@ -7,11 +7,10 @@ use dojo_cluster::{
     hsm::{Flag, Key, UserType},
     secret::Secret,
 };
-use hsm_dojo::{
-    host::{ClientPaths, MachineId, World},
-    lab::{FIRST_TERMINAL, Input},
-    view,
-};
+use dojo_lab::lab::{FIRST_TERMINAL, Input};
+use dojo_machine::MachineId;
+use dojo_view::view;
+use dojo_world::host::{ClientPaths, World};
 
 use super::{
     Failures, SEED, close_remote_access, exercises, on_each_hsm, run, share_key, solution, states,

@@ -16,12 +16,13 @@ use dojo_cluster::{
     secret::Secret,
     service::network::{DEFAULT_GROUP, HSM_PORTS, Rule},
 };
-use dojo_lesson::DamageKind;
-use hsm_dojo::{
+use dojo_lab::{
     course::drill::Level,
-    host::{ClientPaths, MachineId, Preset, World, trust},
     lab::{Input, Lab, Start},
 };
+use dojo_lesson::DamageKind;
+use dojo_machine::MachineId;
+use dojo_world::host::{ClientPaths, Preset, World, trust};
 
 use super::common::Failures;
 use crate::support::{

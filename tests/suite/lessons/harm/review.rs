@@ -6,12 +6,13 @@ use dojo_cluster::{
     hsm::{Service, UserType},
     secret::Secret,
 };
-use dojo_lesson::DamageKind;
+use dojo_lesson::{DamageKind, ReviewCheck, ReviewStatus};
+use dojo_machine::{Flavour, MachineId};
 use dojo_world::{
     damage::Comparison,
-    review::{self, ReviewCheck, ReviewStatus},
+    host::{ClientPaths, World},
+    review,
 };
-use hsm_dojo::host::{ClientPaths, Flavour, MachineId, World};
 use strum::VariantArray;
 
 use super::{
@@ -208,7 +209,7 @@ fn a_lesson_intends_only_the_must_fix_findings_that_its_solution_has() {
         .flat_map(|entry| entry.with_unaided());
     // A guided activation accepts any password.
     for entry in entries.filter(|entry| !is_activation(entry.id)) {
-        let lesson = hsm_dojo::course::built_in(entry.id).unwrap();
+        let lesson = dojo_lab::course::built_in(entry.id).unwrap();
         let intended = lesson.damage.unwrap_or_default().intended;
         for pattern in intended
             .iter()

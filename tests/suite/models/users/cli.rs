@@ -2,10 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use hsm_dojo::{
-    hsm::{HsmError, UserType},
-    saved::{self, Value},
-};
+use dojo_base::saved::{self, Value};
+use dojo_cluster::hsm::{HsmError, UserType};
 use proptest::{prelude::*, sample::select};
 
 use crate::models::users::{

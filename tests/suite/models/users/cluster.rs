@@ -2,7 +2,7 @@
 
 use std::mem;
 
-use hsm_dojo::hsm::{HsmError, UserType};
+use dojo_cluster::hsm::{HsmError, UserType};
 
 use crate::models::users::{
     CLI_CLIENT, CLIENT_COUNT, CMU_COUNT,

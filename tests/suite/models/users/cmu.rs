@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use hsm_dojo::{
+use dojo_cluster::{
     hsm::{HsmError, UserType},
     hsm_text::{error_text, parse_user_type, user_type_name},
 };

@@ -1,6 +1,6 @@
 //! Generates random HSM faults and predicts which fault each operation will trigger.
 
-use hsm_dojo::{cloud::Fault, hsm::HsmError};
+use dojo_cluster::{cloud::Fault, hsm::HsmError};
 use proptest::{prelude::*, sample::select};
 
 use crate::models::users::NAMES;

@@ -1,6 +1,6 @@
 //! A model of one HSM: its users, sessions, faults, and audit log.
 
-use hsm_dojo::hsm::{HsmError, UserType};
+use dojo_cluster::hsm::{HsmError, UserType};
 
 use crate::models::users::{
     CLIENT_COUNT, PASSWORDS,

@@ -12,13 +12,14 @@ mod faults;
 mod hsm;
 mod invariants;
 
-use hsm_dojo::{
-    host::{Flavour, World},
+use dojo_base::saved;
+use dojo_cluster::{
     hsm::{Client, Hsm, UserType},
     hsm_text::user_type_name,
-    saved,
     secret::Secret,
 };
+use dojo_machine::Flavour;
+use dojo_world::host::World;
 use proptest::{prelude::*, sample::select, test_runner::TestCaseResult};
 
 use self::{

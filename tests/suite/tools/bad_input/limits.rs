@@ -6,7 +6,8 @@ use std::{
     process::{Command, Stdio},
 };
 
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::support::{
     aws_shell::Shell,

@@ -1,7 +1,8 @@
 //! Tests that a file in the wrong encoding or format produces the real tool's error, plus one
 //! notice that explains the cause.
 
-use hsm_dojo::host::{Flavour, Preset};
+use dojo_machine::Flavour;
+use dojo_world::host::Preset;
 
 use crate::{
     support::{
@@ -149,7 +150,7 @@ fn cloudhsm_cli_explains_rejected_token_files() {
         ] {
             assert_eq!(
                 shell.error(&format!("{command} token")),
-                hsm_dojo::inferred::CLI_BAD_TOKEN_FILE
+                dojo_cluster::inferred::CLI_BAD_TOKEN_FILE
             );
             assert_notice(&mut shell, notice);
         }

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use hsm_dojo::{
-    host::{Flavour, Preset},
-    hsm::{Opcode, UserType},
-    lab::{Input, NodeChange},
-};
+use dojo_cluster::hsm::{Opcode, UserType};
+use dojo_lab::lab::Input;
+use dojo_machine::Flavour;
+use dojo_world::host::{NodeChange, Preset};
 
 use super::{SECOND, change_hsm, enter_in_terminal};
 use crate::support::{

@@ -1,10 +1,8 @@
 //! Tests quorum authentication in CloudHSM CLI.
 
-use hsm_dojo::{
-    event::ToolEvent,
-    host::{Preset, World},
-    hsm::Client,
-};
+use dojo_base::event::ToolEvent;
+use dojo_cluster::hsm::Client;
+use dojo_world::host::{Preset, World};
 use serde_json::{Value, json};
 
 use super::{

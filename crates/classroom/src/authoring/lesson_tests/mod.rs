@@ -11,7 +11,7 @@ use dojo_base::{
     text::escape_control,
 };
 use dojo_cluster::assets::Certificates;
-use dojo_lab::lab::Lab;
+use dojo_lab::lab::{Lab, ReplayRunner};
 use dojo_view::view;
 
 use self::{
@@ -19,7 +19,6 @@ use self::{
     test_lab::{Jobs, TestLab, TestResult},
 };
 use super::LessonFile;
-use crate::results::ReplayRunner;
 
 /// A function that runs a cryptographic job to completion.
 pub type RunJob = fn(&Job) -> JobOutput;
@@ -128,8 +127,8 @@ impl<'a> LessonTests<'a> {
 
     /// Summarizes the results, as in "3 steps, 12 tests passed."
     pub fn summary(&self) -> String {
-        let steps = view::pluralize(self.loaded.authored.lesson.steps.len(), "step");
-        let tests = view::pluralize(self.test_count, "test");
+        let steps = dojo_base::text::pluralize(self.loaded.authored.lesson.steps.len(), "step");
+        let tests = dojo_base::text::pluralize(self.test_count, "test");
         match self.failures.len() {
             0 => format!("{steps}, {tests} passed."),
             failed => format!("{steps}, {failed} of {tests} failed."),

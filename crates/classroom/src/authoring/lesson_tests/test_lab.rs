@@ -4,15 +4,16 @@ use std::{cell::RefCell, net::Ipv4Addr, rc::Rc};
 
 use dojo_base::{
     clock::LabTime,
+    console::Effect,
     crypto::{Job, JobOutput},
     saved,
     text::escape_control,
 };
 use dojo_lab::{
-    course::{self, Change, Goal, Lesson, Situation, Step},
-    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, TerminalId},
+    course,
+    lab::{Driver, FIRST_TERMINAL, Input, Lab, TerminalId},
 };
-use dojo_lesson::{did_you_mean, loader::Route};
+use dojo_lesson::{Change, Goal, Lesson, Situation, Step, did_you_mean, loader::Route};
 use dojo_view::view;
 
 use crate::authoring::{
@@ -198,7 +199,7 @@ impl TestLab {
         {
             for sentence in self.lab.step_feedback(FIRST_TERMINAL, true) {
                 message += " ";
-                message += &view::plain_sentence(&sentence);
+                message += &dojo_lesson::plain_sentence(&sentence);
             }
         }
         Err(message)
@@ -428,7 +429,7 @@ impl TestLab {
             let sentences = self.lab.step_feedback(FIRST_TERMINAL, true);
             let feedback: Vec<_> = sentences
                 .iter()
-                .map(|it| view::plain_sentence(it))
+                .map(|it| dojo_lesson::plain_sentence(it))
                 .collect();
             if !feedback.iter().any(|sentence| sentence.contains(expected)) {
                 return Err(format!(

@@ -5,13 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use dojo_base::{
     saved::{self, PROGRAM, Value},
     text::escape_control,
+    text_file::BYTES_MAX,
 };
 use dojo_lab::course::{Achievement, Course, CourseLesson};
 use serde::{Deserialize, Serialize};
 
 use super::{LessonVersion, original_lessons::is_original};
 use crate::{
-    exchange_file::{self, BYTES_MAX, COURSE_RESULT_KIND},
+    exchange_file::{self, COURSE_RESULT_KIND},
     results::{NAME_MAX, ResultFile, VERSION, checksum, file::clean_name},
 };
 

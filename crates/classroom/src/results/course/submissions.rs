@@ -6,13 +6,16 @@ use std::{
 };
 
 use dojo_base::text::escape_control;
-use dojo_lab::course::{Achievement, Course, Exercise, Lesson};
+use dojo_lab::{
+    course::{Achievement, Course, Exercise},
+    lab::ReplayRunner,
+};
+use dojo_lesson::Lesson;
 use dojo_view::view;
 
 use super::{CourseResult, LessonVersion};
 use crate::results::{
-    CheckedResult, ClassReport, ParsedResult, ReplayRunner, ResultFile, check,
-    exam_warnings::graded_exam,
+    CheckedResult, ClassReport, ParsedResult, ResultFile, check, exam_warnings::graded_exam,
 };
 
 /// The contents of any number of files, after verification.
@@ -150,7 +153,7 @@ impl Submissions {
                 .map(Rc::new)
                 .ok_or_else(|| "its lesson couldn't be loaded".to_owned())
         };
-        crate::results::run_blocking(run, async |runner| {
+        dojo_lab::lab::run_blocking(run, async |runner| {
             Self::check(file, text, load, runner).await
         })
     }
@@ -342,7 +345,7 @@ fn first_answers(
         Some(FirstAnswer {
             correct: *answers.get(&question.id)?,
             question_id: question.id.clone(),
-            question: view::plain_sentence(&question.text),
+            question: dojo_lesson::plain_sentence(&question.text),
         })
     })
 }

@@ -10,11 +10,11 @@ use dojo_cluster::{
     secret::Secret,
 };
 use dojo_lab::course::Scene;
-use dojo_lesson::{Comparison, Fact, Quantifier};
+use dojo_lesson::{Comparison, Fact, Quantifier, ReviewStatus};
 use dojo_world::{
     host::{ClientConfig, ClientEntry, ClientFiles, ClientPaths, World, keys},
     probe::Component,
-    review::{Review, ReviewStatus},
+    review::Review,
 };
 
 use super::{Condition, found_in_account};

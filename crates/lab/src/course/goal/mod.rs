@@ -9,19 +9,21 @@ mod event;
 
 use std::rc::Rc;
 
-use dojo_base::bytes::to_hex;
-use dojo_base::program::InputKind;
+use dojo_base::{bytes::to_hex, program::InputKind};
 use dojo_cluster::{
     cloud::Cluster,
     hsm::{Hsm, Service, User, UserType},
     secret::Secret,
 };
-use dojo_lesson::{Comparison, Fact, KeyPurpose, Place, PromptName, Quantifier, UserKind};
+use dojo_lesson::{
+    Comparison, Fact, KeyPurpose, Place, PromptName, Quantifier, ReviewCheck, ReviewStatus,
+    UserKind,
+};
 use dojo_world::{
     host::{
         ClientFiles, KEY_FILE, Session, World, account, cli_release, keys, registry, resources,
     },
-    review::{KNOWN_PASSWORDS, ReviewCheck, ReviewStatus},
+    review::KNOWN_PASSWORDS,
 };
 use sha2::{Digest, Sha256};
 use strum::VariantArray;

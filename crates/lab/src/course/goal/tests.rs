@@ -12,7 +12,8 @@ use dojo_cluster::{
     hsm::{Client, Operation, Policy, PublicKey, UserType},
 };
 use dojo_lesson::{CmuMode, EventPattern, Goal, Place, PromptName, Stream, UserKind};
-use dojo_world::host::{Flavour, MachineId, Preset};
+use dojo_machine::{Flavour, MachineId};
+use dojo_world::host::Preset;
 use strum::IntoEnumIterator;
 
 use super::*;

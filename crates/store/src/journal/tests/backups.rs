@@ -3,11 +3,12 @@
 
 use std::{fs, rc::Rc};
 
+use dojo_base::console::Effect;
 use dojo_cluster::{
     hsm::{Key, UserType},
     secret::Secret,
 };
-use dojo_lab::lab::{ChunkReader, Driver, Effect, FIRST_TERMINAL, Lab, SavedLab, Start};
+use dojo_lab::lab::{ChunkReader, Driver, FIRST_TERMINAL, Lab, SavedLab, Start};
 use proptest::{prelude::*, test_runner::RngSeed};
 
 use super::*;

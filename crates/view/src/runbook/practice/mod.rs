@@ -14,9 +14,10 @@ use std::collections::BTreeMap;
 
 use dojo_cluster::{cloud::Node, hsm::UserType, secret::Secret as Password};
 use dojo_lab::{
-    course::{Change, Document, Exercise, Goal, Lesson, Step, StepState, UserState, WorldChange},
+    course::{Exercise, StepState},
     lab::Lab,
 };
+use dojo_lesson::{Change, Document, Goal, Lesson, Step, UserState, WorldChange};
 use serde::Deserialize;
 
 pub use self::{

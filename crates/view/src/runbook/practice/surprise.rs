@@ -1,9 +1,10 @@
 //! Decides which steps a surprise has, and which problem it hides.
 
 use dojo_lab::{
-    course::{Change, Exercise, WorldChange, drill::Prng},
+    course::{Exercise, drill::Prng},
     lab::Lab,
 };
+use dojo_lesson::{Change, WorldChange};
 
 use super::{
     change,

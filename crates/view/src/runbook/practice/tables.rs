@@ -4,8 +4,8 @@
 use std::{collections::BTreeMap, sync::LazyLock};
 
 use dojo_base::saved;
-use dojo_lab::course::{Checkpoint, Goal, WorldChange};
-use dojo_world::host::Flavour;
+use dojo_lesson::{Checkpoint, Goal, WorldChange};
+use dojo_machine::Flavour;
 use serde::Deserialize;
 
 use crate::runbook::Terminal;

@@ -10,7 +10,8 @@ use dojo_cluster::{
     cloudhsm_cli::{self, STARTUP_ONLY_OPTIONS, table},
     cmu, kmu,
 };
-use dojo_world::host::{Flavour, World};
+use dojo_machine::Flavour;
+use dojo_world::host::World;
 
 const OPENSSL: &str = "openssl";
 const PKCS11_TOOL: &str = "pkcs11-tool";

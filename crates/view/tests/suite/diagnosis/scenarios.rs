@@ -1,8 +1,9 @@
 //! Reproduces each troubleshooting scenario's error, and compares `:why` with its debrief.
 
-use dojo_lab::course::{self, Block, Lesson};
+use dojo_lab::course;
+use dojo_lesson::{Block, Lesson, plain_sentence};
 use dojo_test_lab::Terminal;
-use dojo_view::view::{plain_sentence, why};
+use dojo_view::view::why;
 
 use super::name;
 

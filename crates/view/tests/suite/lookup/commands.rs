@@ -7,7 +7,8 @@ use dojo_base::{
     clock::Era,
 };
 use dojo_cluster::{cloudhsm_cli, cmu};
-use dojo_lab::course::{self, Entry, Lesson};
+use dojo_lab::course::{self, Entry};
+use dojo_lesson::Lesson;
 use dojo_view::reference::{Command, commands};
 use dojo_world::host::configure_tables;
 use regex_lite::Regex;

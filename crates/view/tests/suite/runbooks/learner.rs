@@ -2,15 +2,16 @@
 
 use std::rc::Rc;
 
+use dojo_base::console::{Effect, PromptKind};
 use dojo_lab::{
     course::{self, Exercise, practice::id},
-    lab::{Driver, Effect, FIRST_TERMINAL, Input, Lab, PromptKind, SavedLab, Start, TerminalId},
+    lab::{Driver, FIRST_TERMINAL, Input, Lab, SavedLab, Start, TerminalId},
 };
+use dojo_machine::MachineId;
 use dojo_view::runbook::{
     Entry, Runbook, RunbookStep, Terminal,
     practice::{self, Prompt},
 };
-use dojo_world::host::MachineId;
 
 use crate::support::paste::Place;
 

@@ -12,13 +12,12 @@ mod simulation;
 mod surprises;
 mod text;
 
+use dojo_base::console::Effect;
 use dojo_cluster::cloud::Fault;
-use dojo_lab::{
-    course::{Change, WorldChange},
-    lab::{Driver, Effect, FIRST_TERMINAL, Lab, TerminalId, staging},
-};
+use dojo_lab::lab::{Driver, FIRST_TERMINAL, Lab, TerminalId, staging};
+use dojo_lesson::{Change, ReviewCheck, ReviewStatus, WorldChange};
 use dojo_view::runbook::{self, Runbook, RunbookStep};
-use dojo_world::review::{self, Review, ReviewCheck, ReviewStatus};
+use dojo_world::review::{self, Review};
 
 use self::mistakes::{MISTAKES, Mistake};
 use crate::support::runbook::{Reader, Terminals, all_runbooks, starting_point};

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use dojo_base::bytes::to_hex;
 use dojo_lab::course::{self, Entry};
+use dojo_machine::Flavour;
 use dojo_view::runbook::{Runbook, Secret, Terminal, Values};
-use dojo_world::host::Flavour;
 use sha2::{Digest, Sha256};
 
 use super::{BUILD, all_runbooks, learner::Learner, new_reader};

@@ -3,8 +3,9 @@
 
 use dojo_base::crypto::Fingerprint;
 use dojo_cluster::{cloud::Cluster, hsm::first_certificate};
+use dojo_machine::Machine;
 
-use crate::host::{Machine, World};
+use crate::host::World;
 
 /// Returns each certificate in a PEM file, in DER format.
 pub(super) fn certificates(file: &[u8]) -> Vec<Vec<u8>> {

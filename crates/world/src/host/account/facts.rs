@@ -11,12 +11,11 @@ use dojo_cluster::{
     },
 };
 use dojo_lesson::{ClientKind, ClientSetting, Milestone};
-use dojo_machine::files::Entry;
+use dojo_machine::{Flavour, files::Entry};
 
 use super::ca_files::{certificates, is_ca_copied, is_certificate_copied, is_key_kept};
 use crate::host::{
-    ClientConfig, ClientEntry, ClientPaths, Flavour, World, client::install::PKCS11_LIBRARY,
-    registry,
+    ClientConfig, ClientEntry, ClientPaths, World, client::install::PKCS11_LIBRARY, registry,
 };
 
 /// Returns `true` if the cluster setup `milestone` is currently met. A milestone can become unmet

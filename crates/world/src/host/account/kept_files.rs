@@ -1,9 +1,9 @@
 //! Writes the files that a learner keeps from cluster setup but that no
 //! [`Stage`](dojo_lesson::Stage) writes.
 
-use dojo_machine::files::record_encrypted_key;
+use dojo_machine::{MachineId, files::record_encrypted_key};
 
-use crate::host::{MachineId, World, registry};
+use crate::host::{World, registry};
 
 /// Saves the certificates that prove the first HSM's identity in the home directory on the client
 /// instance. Returns `None` if the cluster has never had an HSM.

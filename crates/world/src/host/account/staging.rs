@@ -5,17 +5,19 @@ use dojo_base::{
     replay::Need,
     saved::Value,
 };
-use dojo_cluster::hsm::Key;
-use dojo_cluster::service::{
-    Call, ClusterRecord, HsmPhase, Service, identity,
-    network::{DEFAULT_GROUP, INSTANCE, REGION, SUBNETS, ZONES},
-    table::{CREATE_CLUSTER, CREATE_HSM, MODIFY_INSTANCE_ATTRIBUTE, OPERATIONS, Operation},
+use dojo_cluster::{
+    hsm::Key,
+    service::{
+        Call, ClusterRecord, HsmPhase, Service, identity,
+        network::{DEFAULT_GROUP, INSTANCE, REGION, SUBNETS, ZONES},
+        table::{CREATE_CLUSTER, CREATE_HSM, MODIFY_INSTANCE_ATTRIBUTE, OPERATIONS, Operation},
+    },
 };
 use dojo_lesson::Stage;
-use dojo_machine::files::record_encrypted_key;
+use dojo_machine::{MachineId, files::record_encrypted_key};
 use serde_json::json;
 
-use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
+use crate::host::{ClientFiles, ClientPaths, World, client::install};
 
 /// Performs one stage of cluster setup and waits for it to finish. Returns `None` if a prerequisite
 /// is missing.

@@ -3,9 +3,8 @@
 
 use dojo_base::saved;
 use dojo_cluster::{
-    client::{ConnectError, SDK_PORT, Server},
+    client::{ConnectError, DaemonState, SDK_PORT, Server},
     cloud::Cluster,
-    kmu::DaemonState,
 };
 use dojo_machine::{Daemon, Flavour, Machine, MachineId, Service, files::Contents};
 

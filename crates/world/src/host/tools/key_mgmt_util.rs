@@ -34,8 +34,8 @@ impl Run for KeyMgmtUtil {
         // A script that runs KMU directly has no emulated shell to start the daemon from, so assume
         // that the daemon is running.
         let daemon = daemon::state(world, has_no_shell);
-        let cannot_start =
-            matches!(event, Event::Started(_)) && daemon == kmu::DaemonState::Disconnected;
+        let cannot_start = matches!(event, Event::Started(_))
+            && daemon == dojo_cluster::client::DaemonState::Disconnected;
 
         let hosts = daemon::kmu_hosts(world, self.kmu.servers());
         let mut network = Network::new(

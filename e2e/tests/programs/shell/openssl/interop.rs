@@ -3,13 +3,14 @@
 
 use std::fs;
 
-use dojo_e2e::real_programs;
-use hsm_dojo::{
+use dojo_base::{
     bytes::Bytes,
     crypto::{Job, JobOutput, KeyKind},
-    host::{MachineId, Preset},
-    lab::Input,
 };
+use dojo_e2e::real_programs;
+use dojo_lab::lab::Input;
+use dojo_machine::MachineId;
+use dojo_world::host::Preset;
 use tempfile::TempDir;
 
 use crate::support::{

@@ -6,9 +6,11 @@ use dojo_cluster::{
     cloud::Cluster,
     hsm::{Hsm, Key},
 };
+use dojo_lesson::DamageKind;
+use dojo_machine::MachineId;
 use dojo_world::{
-    damage::{Comparison, DamageKind},
-    host::{ClientPaths, MachineId, World},
+    damage::Comparison,
+    host::{ClientPaths, World},
     probe::{self, Component},
 };
 
