@@ -45,13 +45,13 @@ pub mod clock {
 /// The environments that a lab can start with.
 pub mod host {
     pub use dojo_machine::Flavour;
-    pub use dojo_world::host::Preset;
+    pub use dojo_world::Preset;
 }
 
 /// A running simulation, its inputs, and its effects.
 pub mod lab {
     pub use dojo_base::console::Effect;
-    pub use dojo_lab::lab::{FIRST_TERMINAL, Input, Lab, Start};
+    pub use dojo_lab::{FIRST_TERMINAL, Input, Lab, Start};
 }
 
 #[cfg(target_arch = "wasm32")]

@@ -23,6 +23,8 @@ const SOURCES: &[&str] = &[
     "crates/lesson",
     "crates/machine",
     "crates/pkcs11",
+    "crates/reference",
+    "crates/runbook",
     "crates/view",
     "crates/world",
     "static/answers",

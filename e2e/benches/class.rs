@@ -17,8 +17,8 @@ use dojo_classroom::{
 use dojo_cluster::assets::Certificates;
 use dojo_e2e::page::Page;
 use dojo_lab::{
+    Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId,
     course::{self, Achievement, Course, Exercise},
-    lab::{Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId},
 };
 
 const DRILL: &str = "drill-hard-4711";

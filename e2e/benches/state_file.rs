@@ -23,7 +23,7 @@ use std::{
 use dojo_cluster::hsm::{Class, Key};
 use dojo_machine::Flavour;
 use dojo_test_support::executable;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use nix::sys::resource::{UsageWho, getrusage};
 use serde_json::json;
 

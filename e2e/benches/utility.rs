@@ -13,10 +13,9 @@ use std::{hint::black_box, time::Instant};
 use criterion::{BatchSize, Criterion, Throughput, criterion_group, criterion_main};
 use dojo_base::{clock::LabTime, console::Effect, program::FileFailure};
 use dojo_cluster::hsm::Client;
-use dojo_lab::lab::{ChunkWriter, Driver, FIRST_TERMINAL, Input, Lab, Start};
+use dojo_lab::{Driver, FIRST_TERMINAL, Input, Lab, Start, save::chunks::ChunkWriter};
 use dojo_machine::Flavour;
-use dojo_view::view;
-use dojo_world::host::{ClientPaths, Preset, World};
+use dojo_world::{ClientPaths, Preset, World};
 
 /// Creates a lab from `preset`, starts CMU without a shell, and tries to log in as `admin`.
 fn start_cmu(preset: Preset) -> Lab {
@@ -267,10 +266,10 @@ fn many_keys(criterion: &mut Criterion) {
         });
     }
     group.bench_function("diagram", |bencher| {
-        bencher.iter(|| view::diagram(&lab));
+        bencher.iter(|| dojo_view::diagram(&lab));
     });
     group.bench_function("tab", |bencher| {
-        bencher.iter(|| view::keys(lab.world().cluster.current(), "key-30", 50).1);
+        bencher.iter(|| dojo_view::keys(lab.world().cluster.current(), "key-30", 50).1);
     });
 
     for mut lab in [lab_with_keys(330), lab] {

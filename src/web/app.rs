@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use dojo_cluster::assets::Certificates;
-use dojo_view::view::{self, SETTINGS, Settings, WIDTHS};
+use dojo_view::{SETTINGS, Settings, WIDTHS};
 use yew::prelude::*;
 
 use super::{
@@ -229,7 +229,7 @@ fn use_root_attributes(settings: Settings) {
             browser::set_root_data(setting.id, settings.value(setting.id));
         }
         for (id, percent) in WIDTHS.into_iter().zip(settings.widths()) {
-            browser::set_root_style(id, &view::percentage(percent));
+            browser::set_root_style(id, &dojo_view::percentage(percent));
         }
     });
 }

@@ -11,18 +11,13 @@ use std::{cell::Cell, rc::Rc};
 
 use dojo_base::console::EditRequest;
 use dojo_cluster::assets::Certificates;
-use dojo_lab::{
-    course::Exercise,
-    lab::{CustomLesson, Lab},
-};
+use dojo_lab::{CustomLesson, Lab, course::Exercise};
 use dojo_lesson::{Inline, Lesson};
 use dojo_machine::{Flavour, LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
-use dojo_view::{
-    reference::{self, Match},
-    runbook::practice,
-    view::{Pulses, Term},
-};
-use dojo_world::host::{CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, TOOL_CODE, registry};
+use dojo_reference::Match;
+use dojo_runbook::practice;
+use dojo_view::{Pulses, Term};
+use dojo_world::{CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, TOOL_CODE, registry};
 use yew::prelude::*;
 
 use super::{
@@ -142,7 +137,7 @@ static INSTRUCTOR_PAGES: InstructorPages = InstructorPages {
     page: teaching::page,
     rehearse: rehearse::page,
     guide: guides::page,
-    matching_sentences: reference::matching_sentences,
+    matching_sentences: dojo_reference::matching_sentences,
     task_editor: teaching::task_editor,
     load_lesson: teaching::load_lesson,
     practice_lesson: practice::lesson,

@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use dojo_lab::lab::{needs_cluster_setup, needs_only_first_stages};
+use dojo_lab::{needs_cluster_setup, needs_only_first_stages};
 use dojo_lesson::Lesson;
 use dojo_machine::Flavour;
 use gloo::{events::EventListener, timers::callback::Timeout};

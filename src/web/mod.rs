@@ -3,7 +3,7 @@
 //! An open lab's state is a single [`Model`](state::Model) with a single reducer. Components render
 //! the model and dispatch [`Action`](state::Action)s through a [`LabHandle`](state::LabHandle).
 //! Side effects, such as saving and timers, are hooks that run after rendering. Simulator rules
-//! don't belong here. Put them in [`dojo_view::view`], where native tests cover them.
+//! don't belong here. Put them in [`dojo_view`], where native tests cover them.
 //!
 //! Each module uses only the modules below it in this diagram. Code that loads in a later chunk is
 //! reached through [`deferred`].

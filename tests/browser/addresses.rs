@@ -1,9 +1,6 @@
 //! URL routing: which page each address opens, and that page's title.
 
-use hsm_dojo::web::{
-    addresses::{HOME, LabAddress, Route, SANDBOX},
-    loading,
-};
+use hsm_dojo::web::addresses::{HOME, LabAddress, Route, SANDBOX};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{TestPage, assert_contains, document, wait_until, window};

@@ -1,6 +1,6 @@
 //! Tests for taking and submitting an exam, and for the attempts recorded in a result file.
 
-use dojo_lab::lab::RecordedInput;
+use dojo_lab::RecordedInput;
 use hsm_dojo::web::{browser, settings::import_text};
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -420,7 +420,7 @@ async fn recovery_copies_can_be_listed_downloaded_and_deleted() {
     let list = page.text("[aria-label='Recovery copies']");
     assert_contains(&list, "couldn't be opened, 1 KB");
 
-    let title = format!("Sandbox: {}", dojo_world::host::Preset::Activation.title());
+    let title = format!("Sandbox: {}", dojo_world::Preset::Activation.title());
     page.click(&format!("Restore {title}")).await;
     assert_contains(&page.text(".saving"), "Couldn't restore the copy");
     let (name, text) = capture_download(&page, &format!("Download {title}")).await;

@@ -9,10 +9,11 @@ use dojo_classroom::{
 };
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
+    Driver, FIRST_TERMINAL, Input, Lab, TerminalId,
     course::{self, Exercise},
-    lab::{ChunkWriter, Driver, FIRST_TERMINAL, Input, Lab, TerminalId},
+    save::chunks::ChunkWriter,
 };
-use dojo_view::view::Screen;
+use dojo_view::Screen;
 use hsm_dojo::web::{
     addresses::{LabAddress, SANDBOX},
     browser,

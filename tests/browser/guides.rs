@@ -1,6 +1,6 @@
 //! The user guides in the Reference, and the Help links that open them.
 
-use dojo_view::guides::guides;
+use dojo_reference::guides::guides;
 use hsm_dojo::web::browser;
 use wasm_bindgen_test::wasm_bindgen_test;
 

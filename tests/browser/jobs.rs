@@ -7,7 +7,7 @@ use dojo_base::{
     crypto::{Job, JobOutput},
     saved,
 };
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use hsm_dojo::web::state::Action;
 use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};

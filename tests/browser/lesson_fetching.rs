@@ -2,10 +2,7 @@
 
 use std::rc::Rc;
 
-use dojo_lab::{
-    course::Exercise,
-    lab::{FIRST_TERMINAL, Input, Lab, Start},
-};
+use dojo_lab::{FIRST_TERMINAL, Input, Lab, Start, course::Exercise};
 use hsm_dojo::web::addresses::HOME;
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -1,8 +1,10 @@
 //! Tests what the app keeps in local storage, and how it recovers when an entry is damaged or
 //! storage is full or blocked.
 
-use dojo_lab::lab::{ChunkWriter, FIRST_TERMINAL, Input, Lab, SavedLab};
-use dojo_world::host;
+use dojo_lab::{
+    FIRST_TERMINAL, Input, Lab,
+    save::{SavedLab, chunks::ChunkWriter},
+};
 use hsm_dojo::web::{
     addresses::{Route, SANDBOX},
     storage::{self, BrowserStorage},

@@ -1,6 +1,6 @@
 //! The sandbox pane and its preset dialog.
 
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{TestPage, assert_contains};

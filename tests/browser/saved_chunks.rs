@@ -2,10 +2,10 @@
 //! and writes, and that the chunks reassemble into the same lab.
 
 use dojo_cluster::hsm::CHUNK_EVENTS;
-use dojo_lab::lab::{ChunkWriter, FIRST_TERMINAL, Input, Lab};
+use dojo_lab::{FIRST_TERMINAL, Input, Lab, save::chunks::ChunkWriter};
 use dojo_machine::Flavour;
-use dojo_view::view::Screen;
-use dojo_world::host::Preset;
+use dojo_view::Screen;
+use dojo_world::Preset;
 use hsm_dojo::web::{
     addresses::{LabAddress, Route, SANDBOX},
     state::ScreenHistory,

@@ -3,8 +3,8 @@
 
 use std::rc::{Rc, Weak};
 
-use dojo_lab::lab::{FIRST_TERMINAL, Lab};
-use dojo_view::view::{Block, Screen};
+use dojo_lab::{FIRST_TERMINAL, Lab};
+use dojo_view::{Block, Screen};
 use hsm_dojo::web::{
     addresses::Route,
     deferred,

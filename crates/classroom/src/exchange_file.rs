@@ -3,10 +3,7 @@
 
 use dojo_base::saved::{self, Error, Value};
 
-use dojo_base::{
-    saved::PROGRAM,
-    text_file::{BYTES_MAX, decode_text},
-};
+use dojo_base::saved::PROGRAM;
 
 /// The `kind` field of a [`CourseResult`](crate::results::CourseResult) file.
 pub const COURSE_RESULT_KIND: &str = "course-result";

@@ -45,7 +45,7 @@ use dojo_store::{
     installation::Installation,
     settings::{Settings, WorldOptions},
 };
-use dojo_world::host::Tool;
+use dojo_world::Tool;
 
 use crate::{
     args::{

@@ -12,8 +12,8 @@ use std::{rc::Rc, time::Instant};
 
 use dojo_cluster::hsm::Key;
 use dojo_lab::{
+    Driver, FIRST_TERMINAL, Input, Lab, Start,
     course::{self, Exercise},
-    lab::{Driver, FIRST_TERMINAL, Input, Lab, Start},
 };
 
 const RUNS: usize = 200;

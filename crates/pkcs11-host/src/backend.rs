@@ -14,7 +14,7 @@ use std::{
 
 use dojo_base::console::Console;
 use dojo_cluster::{client::Network, hsm::Client};
-use dojo_lab::lab::Lab;
+use dojo_lab::Lab;
 use dojo_machine::Flavour;
 use dojo_pkcs11::{
     Access, Code, Context, Error, Result, Token,
@@ -30,7 +30,7 @@ use dojo_store::{
     paths::{absolute, directory_of},
     settings::{Settings, WorldOptions},
 };
-use dojo_world::host::World;
+use dojo_world::World;
 
 use super::{config::default_config, file_stamp::FileStamp, original};
 

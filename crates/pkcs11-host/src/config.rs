@@ -1,10 +1,10 @@
 //! The library's configuration in an environment where `configure-pkcs11` hasn't been run.
 
 use dojo_cluster::cloudhsm_cli::ADDRESS_PLACEHOLDER;
-use dojo_lab::lab::Lab;
+use dojo_lab::Lab;
 use dojo_pkcs11::config::PATH;
 use dojo_store::Origin;
-use dojo_world::host::{ClientFiles, Preset, World};
+use dojo_world::{ClientFiles, Preset, World};
 
 /// Returns the contents that `cloudhsm-pkcs11.cfg` starts out with.
 ///

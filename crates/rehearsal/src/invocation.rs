@@ -1,10 +1,7 @@
 //! One command's words, whether they were read from a runbook or recorded by the shell.
 
 use dojo_machine::Extension;
-use dojo_world::{
-    host::{Tool, option_values},
-    probe::Component,
-};
+use dojo_world::{Tool, option_values, probe::Component};
 
 /// The SDK 3 commands that take a user type, a username, and possibly a password, in that order.
 const USER_COMMANDS: [&str; 4] = ["loginHSM", "createUser", "changePswd", "deleteUser"];

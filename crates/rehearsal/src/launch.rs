@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use dojo_lab::lab::LINE_MAX;
+use dojo_lab::LINE_MAX;
 use dojo_machine::Flavour;
 use serde::{Deserialize, Serialize};
 

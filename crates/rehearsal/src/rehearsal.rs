@@ -7,9 +7,9 @@ use std::{
 };
 
 use dojo_base::text::Meaning;
-use dojo_lab::lab::{LINE_MAX, Lab, ReplayRunner};
-use dojo_view::runbook::Values;
-use dojo_world::host::{Preset, World};
+use dojo_lab::{LINE_MAX, Lab, ReplayRunner};
+use dojo_runbook::Values;
+use dojo_world::{Preset, World};
 use serde::{Deserialize, Serialize};
 
 use crate::{

@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use dojo_base::text::MASK;
-use dojo_world::host::{option_values, password_arguments};
+use dojo_world::{option_values, password_arguments};
 
 use crate::{
     invocation::Invocation,

@@ -11,9 +11,9 @@ use std::{
 };
 
 use dojo_base::bytes::to_hex;
-use dojo_lab::lab::FILE_MAX;
+use dojo_lab::FILE_MAX;
 use dojo_machine::Flavour;
-use dojo_world::host::World;
+use dojo_world::World;
 use sha2::{Digest, Sha256};
 
 use crate::{

@@ -9,7 +9,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{StoreError, choices::unknown_message, lab_clock::Pace};
 

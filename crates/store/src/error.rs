@@ -3,7 +3,7 @@
 use std::{fmt, io, path::PathBuf};
 
 use dojo_base::saved;
-use dojo_lab::lab::LoadError;
+use dojo_lab::save::LoadError;
 
 /// A problem with the settings, the state file, or the installation.
 #[derive(Debug)]

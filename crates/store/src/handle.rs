@@ -4,9 +4,9 @@
 //! lock is never held while the process waits for input.
 
 use dojo_cluster::{hsm::Client, service::Account};
-use dojo_lab::lab::{FIRST_TERMINAL, Lab, Start};
+use dojo_lab::{FIRST_TERMINAL, Lab, Start};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{
     FileError, Origin, ProcessSlot, SharedWorld, State, StateError, StateFile, StoreError,

@@ -13,7 +13,7 @@ use std::{
 
 use dojo_base::saved;
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde::{Deserialize, Serialize};
 
 use crate::{

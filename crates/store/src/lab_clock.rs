@@ -9,7 +9,7 @@ use std::{
 };
 
 use dojo_base::{clock::LabTime, console::Effect};
-use dojo_lab::lab::{Input, Lab, TerminalId};
+use dojo_lab::{Input, Lab, TerminalId};
 
 /// How many delays to skip at once, so that Ctrl-C can stop a loop that sleeps forever.
 const MAX_SKIPPED_DELAYS: usize = 200;

@@ -14,7 +14,7 @@ use dojo_base::{
     crypto::{Hasher, keys::Hash},
     program::FileFailure,
 };
-use dojo_world::host::World;
+use dojo_world::World;
 
 use crate::{
     client_directory::{self, ClientDirectory, ETC},

@@ -2,9 +2,9 @@
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::{cloud::HSMS_MAX, kmu::Wording, service::network::SubnetList};
-use dojo_lab::lab::Start;
+use dojo_lab::Start;
 use dojo_machine::Flavour;
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 use serde::{Deserialize, Serialize};
 
 /// The options used to create a world (a simulated environment).

@@ -7,9 +7,9 @@ use std::{
     process,
 };
 
-use dojo_lab::lab::Start;
+use dojo_lab::Start;
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{
     Origin, State, StateError, StateFile, StoreError, environment,

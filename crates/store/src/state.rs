@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use dojo_base::saved;
-use dojo_lab::lab::{LoadError, SavedLab};
-use dojo_world::host::World;
+use dojo_lab::save::{LoadError, SavedLab};
+use dojo_world::World;
 use serde::{Deserialize, Serialize};
 
 use crate::{Origin, StateError, journal};

@@ -35,7 +35,7 @@ use std::{
 
 use dojo_base::saved;
 use dojo_cluster::hsm::Client;
-use dojo_world::host::World;
+use dojo_world::World;
 use rustix::{
     fs::{Access, access},
     process::geteuid,
@@ -638,7 +638,7 @@ enum Contents {
 #[cfg(test)]
 mod tests {
     use dojo_machine::Flavour;
-    use dojo_world::host::Preset;
+    use dojo_world::Preset;
 
     use super::*;
     use crate::Origin;

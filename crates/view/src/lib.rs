@@ -1,9 +1,68 @@
-//! What the front ends display, computed from a lab as plain data.
+//! View models: what the front ends display, computed as plain data.
 //!
-//! [`view`] has the models behind the terminal, the lesson, and the cluster panel, and [`runbook`]
-//! has the procedures that learners take to a real cluster.
+//! Nothing here depends on a browser or a terminal, so both front ends can share it and native
+//! tests can cover it. Most items are functions that derive a view from a [`Lab`](dojo_lab::Lab)
+//! or its world, such as the cluster diagram ([`Diagram`]) and the [`users()`], [`keys()`], and
+//! [`audit()`] tables.
+//!
+//! A few types store front-end state that isn't part of the simulation: a terminal's [`Screen`] and
+//! [`History`], the diagram's animations ([`Pulses`]), and the web app's [`Settings`].
 
-pub mod guides;
-pub mod reference;
-pub mod runbook;
-pub mod view;
+mod audit;
+mod briefing;
+mod code_block;
+mod commands;
+mod damage;
+mod diagram;
+pub mod editing;
+mod format;
+mod glossary;
+mod history;
+mod hsm;
+mod hsm_card;
+mod keys;
+mod lesson;
+mod listing;
+pub mod paste;
+mod pulse;
+pub mod quiz;
+mod regions;
+mod roles;
+mod scenario;
+mod screen;
+mod settings;
+pub mod simulator_lines;
+mod spoken;
+mod summary;
+mod trust_chain;
+mod users;
+
+pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw_audit_log};
+pub use briefing::{current_tool_version, lesson_credentials};
+pub use code_block::{break_long_commands, input_lines, is_long_line};
+pub use commands::{CommandRow, commands, installed_tools, reference_tools, tool_name};
+pub use damage::{DamageReport, damage_report, result_label, review_conclusion};
+pub use diagram::{ClusterCard, Diagram, Link, MachineCard, Zone, diagram, pending_change};
+pub use format::{format_duration, format_minutes, format_stopwatch};
+pub use glossary::{GLOSSARY, Term, mark_terms};
+pub use history::{History, PendingEntry};
+pub use hsm::{hsm_description, important_users};
+pub use hsm_card::{HsmCard, HsmIcon, HsmStatus, Login, UserLine};
+pub use keys::{KeyRow, keys};
+pub use lesson::{
+    COMPLETED_EARLY_HEADING, CONCEALED_MESSAGE, DIAGNOSIS_HEADING, FINDINGS_HEADING,
+    MISSING_HEADING, MISTAKES_HEADING, OPTIONAL_STEP_REMAINS, RECAP_HEADING, SITUATION_HEADING,
+    achievement_reason, completion_heading, last_completed_step, offered_step, split_at_command,
+    step_position, unaided_version,
+};
+pub use listing::{FileRow, file, listing};
+pub use pulse::{Pulse, Pulses};
+pub use regions::{ClientGaps, ClusterSummary, RegionCard, current_cluster_name, regions};
+pub use roles::RoleNames;
+pub use scenario::{Credentials, credentials, purpose};
+pub use screen::{Block, PAGE_BLOCKS, Page, SAVED_LINES, SCREEN_LINES, Screen, ScreenPosition};
+pub use settings::{SETTINGS, Setting, SettingGroup, Settings, WIDTHS, percentage};
+pub use spoken::{spoken_output, spoken_prompt};
+pub use summary::{Summary, mistakes, summary};
+pub use trust_chain::{LinkState, TrustLink, trust_chain};
+pub use users::{UserCell, UserRow, users};

@@ -4,7 +4,7 @@
 //! line. The `quorum-first-time` test reloads after every third line, because that lesson has the
 //! widest variety of prompts.
 
-use dojo_lab::lab::FIRST_TERMINAL;
+use dojo_lab::FIRST_TERMINAL;
 
 use crate::{effort, page::Page, solution::solution};
 

@@ -1,6 +1,6 @@
 //! Links to the user guides, and the section that Help opens from each page.
 
-use dojo_view::guides::HelpTopic;
+use dojo_reference::guides::HelpTopic;
 
 use super::{LabAddress, Route};
 

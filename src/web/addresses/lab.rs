@@ -1,12 +1,9 @@
 //! Lab addresses, which identify labs in URLs and in browser storage.
 
 use dojo_classroom::authoring::EXAM_MINUTES;
-use dojo_lab::{
-    course::Exercise,
-    lab::{CUSTOM_ID_PREFIX, Start},
-};
+use dojo_lab::{CUSTOM_ID_PREFIX, Start, course::Exercise};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 /// Identifies a lab. Each address has its own URL and its own saved state.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -1,7 +1,7 @@
 //! DOM helpers for element lookup, focus, text selection, and form fields.
 
-use dojo_lab::lab::TerminalId;
-use dojo_view::view::Settings;
+use dojo_lab::TerminalId;
+use dojo_view::Settings;
 use js_sys::Reflect;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{

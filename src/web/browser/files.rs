@@ -1,6 +1,5 @@
 //! Helpers for uploading and downloading files.
 
-use dojo_classroom::exchange_file;
 use gloo::file::{Blob, File, ObjectUrl};
 use js_sys::Uint8Array;
 use wasm_bindgen::JsCast;

@@ -3,7 +3,7 @@
 //! For example, a click that removes its own button has to move focus afterward. Otherwise, the
 //! browser would reset focus to the top of the page.
 
-use dojo_lab::lab::TerminalId;
+use dojo_lab::TerminalId;
 use gloo::timers::callback::Timeout;
 use yew::{AppHandle, Renderer, platform::spawn_local, prelude::*};
 

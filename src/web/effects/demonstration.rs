@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
-use dojo_lab::lab::TerminalId;
-use dojo_view::view::Settings;
+use dojo_lab::TerminalId;
+use dojo_view::Settings;
 use gloo::{
     events::{EventListener, EventListenerOptions},
     timers::callback::Interval,

@@ -10,7 +10,7 @@ use dojo_base::{
     crypto::{Job, JobOutput},
     saved,
 };
-use dojo_lab::lab::{Input, TerminalId};
+use dojo_lab::{Input, TerminalId};
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! Renders a guide's Markdown.
 
-use dojo_view::guides::{Guide, GuideSection, LinkTarget, html_image};
+use dojo_reference::guides::{Guide, GuideSection, LinkTarget, html_image};
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag};
 use yew::prelude::*;
 

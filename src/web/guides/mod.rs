@@ -5,7 +5,7 @@
 
 mod markdown;
 
-use dojo_view::guides::{Guide, GuideSection};
+use dojo_reference::guides::{Guide, GuideSection};
 use yew::prelude::*;
 
 use super::{

@@ -1,10 +1,9 @@
 //! Shows what an attempt has earned.
 
 use dojo_lab::{
+    Lab,
     course::{Achievement, Exercise},
-    lab::Lab,
 };
-use dojo_view::view;
 use yew::prelude::*;
 
 use crate::web::{
@@ -26,11 +25,11 @@ pub(super) fn earned(lab: &Lab, score: Option<Html>) -> Option<Html> {
     let badge = if lab.announced_damage().is_empty() {
         achievement_badge(lab.achievement()?)
     } else {
-        html! { <Badge label={view::result_label(lab)?} tone={Tone::Warning} /> }
+        html! { <Badge label={dojo_view::result_label(lab)?} tone={Tone::Warning} /> }
     };
     Some(html! {
         <p class="earned">
-            { badge }{ " " }{ score }{ " " }{ view::achievement_reason(lab) }
+            { badge }{ " " }{ score }{ " " }{ dojo_view::achievement_reason(lab) }
         </p>
     })
 }

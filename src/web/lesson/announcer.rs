@@ -6,8 +6,8 @@
 
 use std::{cell::RefCell, mem, rc::Rc};
 
-use dojo_lab::lab::TerminalId;
-use dojo_view::view::{self, Screen};
+use dojo_lab::TerminalId;
+use dojo_view::Screen;
 use gloo::{events::EventListener, timers::callback::Timeout};
 use web_sys::Element;
 use yew::prelude::*;
@@ -129,7 +129,7 @@ impl Heard {
         let screen = &handle.terminal().screen;
         let earlier = mem::replace(&mut self.screen, screen.clone());
         let mut lines = if mem::replace(&mut self.terminal, id) == id {
-            view::spoken_output(&earlier, screen)
+            dojo_view::spoken_output(&earlier, screen)
         } else {
             vec![format!("Switched to terminal {id}.")]
         };
@@ -137,13 +137,13 @@ impl Heard {
         let is_at_prompt = browser::focus_is_within(&browser::terminal_input_id(id));
         let has_arrived = !mem::replace(&mut self.is_at_prompt, is_at_prompt) && is_at_prompt;
         if has_moved || has_arrived || !lines.is_empty() {
-            lines.extend(view::spoken_prompt(screen));
+            lines.extend(dojo_view::spoken_prompt(screen));
         }
         lines
     }
 
     fn lesson_changes(&mut self, handle: &LabHandle) -> Vec<String> {
-        let position = view::step_position(handle.model().lab());
+        let position = dojo_view::step_position(handle.model().lab());
         let selector = match browser::element("current-step-title") {
             Some(_) => STEP,
             None => QUESTIONS_AND_ENDING,

@@ -1,6 +1,5 @@
 //! A block of commands, with buttons for getting them into the terminal.
 
-use dojo_view::view;
 use yew::prelude::*;
 
 use crate::web::{
@@ -18,11 +17,11 @@ const CONTINUATIONS: [&str; 2] = [" \\", " ^"];
 ///
 /// A long shell command is displayed and copied with line continuations, but inserted as one line.
 pub fn code_block(handle: &LabHandle, code: &str) -> Html {
-    let displayed = view::break_long_commands(code, handle.model().lab().start().flavour);
+    let displayed = dojo_view::break_long_commands(code, handle.model().lab().start().flavour);
 
     let on_insert = {
         let handle = handle.clone();
-        let lines = view::input_lines(code);
+        let lines = dojo_view::input_lines(code);
         move |_| {
             handle.dispatch(Action::Insert(lines.clone()));
             browser::focus_terminal(handle.terminal_id());
@@ -49,11 +48,11 @@ pub(crate) fn code_with_action(handle: &LabHandle, code: &str, action: Html) -> 
             <pre translate="no"><code>{ for code.split_inclusive('\n').map(code_line) }</code></pre>
             <div class="row">
                 // The line may wrap on screen, and pressing Enter at the wrap would run half of it.
-                if view::is_long_line(code) {
+                if dojo_view::is_long_line(code) {
                     <span class="code-note">{ "Enter this as one command" }</span>
                 }
                 // A transcript's output must never be pasted as commands.
-                <CopyButton text={view::input_lines(code).join("\n")} {on_blocked} />
+                <CopyButton text={dojo_view::input_lines(code).join("\n")} {on_blocked} />
                 { action }
             </div>
         </div>

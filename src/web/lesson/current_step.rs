@@ -1,7 +1,6 @@
 //! Renders the current step in full in the lesson pane, and as a one-line banner above the terminal.
 
 use dojo_lesson::Step;
-use dojo_view::view;
 use yew::prelude::*;
 
 use super::{
@@ -25,7 +24,7 @@ pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
         return connect_shortcut;
     };
     let lab = handle.model().lab();
-    let (lead, rest) = view::split_at_command(lab.step_text(step, handle.terminal_id()));
+    let (lead, rest) = dojo_view::split_at_command(lab.step_text(step, handle.terminal_id()));
     html! {
         <section class="current-step" aria-labelledby="current-step-title">
             <div class="step-header">
@@ -37,7 +36,7 @@ pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
             </div>
             if lab.is_complete() {
                 <p class="already-complete">
-                    { view::completion_heading(lab) }{ ". " }{ view::OPTIONAL_STEP_REMAINS }
+                    { dojo_view::completion_heading(lab) }{ ". " }{ dojo_view::OPTIONAL_STEP_REMAINS }
                 </p>
             } else {
                 { damage_report(handle) }
@@ -99,7 +98,7 @@ fn unmet_conditions(handle: &LabHandle) -> Html {
             tone={Tone::Neutral}
             icon={Icon::List}
             class="unmet-conditions"
-            title={view::MISSING_HEADING}
+            title={dojo_view::MISSING_HEADING}
         >
             <ul>{ for sentences.iter().map(|sentence| list_item(sentence)) }</ul>
         </Callout>
@@ -135,11 +134,11 @@ pub fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
         return Html::default();
     }
 
-    let is_ending = view::offered_step(handle.model().lab()).is_some();
+    let is_ending = dojo_view::offered_step(handle.model().lab()).is_some();
     let (position, title) = match handle.model().current_step().filter(|_| !is_ending) {
         Some(step) => (progress_label(handle), step.title.as_str()),
         None => (
-            view::completion_heading(handle.model().lab()).to_owned(),
+            dojo_view::completion_heading(handle.model().lab()).to_owned(),
             "View your result",
         ),
     };
@@ -155,7 +154,7 @@ fn progress_label(handle: &LabHandle) -> String {
     let lab = handle.model().lab();
     let position = step_position(handle);
     if lab.is_complete() && !lab.is_runbook_practice() {
-        format!("{}. {position}", view::completion_heading(lab))
+        format!("{}. {position}", dojo_view::completion_heading(lab))
     } else {
         position
     }
@@ -163,5 +162,5 @@ fn progress_label(handle: &LabHandle) -> String {
 
 /// Returns the current step's position, such as "Step 2 of 6".
 fn step_position(handle: &LabHandle) -> String {
-    view::step_position(handle.model().lab()).unwrap_or_default()
+    dojo_view::step_position(handle.model().lab()).unwrap_or_default()
 }

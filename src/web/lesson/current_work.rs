@@ -3,7 +3,6 @@
 
 use dojo_lab::course::StepState;
 use dojo_lesson::Step;
-use dojo_view::view;
 use yew::prelude::*;
 
 use super::{
@@ -45,7 +44,7 @@ fn CurrentWork(
     }: &CurrentWorkProps,
 ) -> Html {
     let lab = handle.model().lab();
-    let offered = view::offered_step(lab);
+    let offered = dojo_view::offered_step(lab);
     let is_accepted = use_state_eq(|| false);
     let last_offered = use_mut_ref(|| None);
     if !lab.is_complete() {
@@ -92,7 +91,7 @@ fn offer(step: &Step, on_accept: Callback<MouseEvent>) -> Html {
     html! {
         <Callout tone={Tone::Info} class="offered-step">
             <p class="spoken">
-                { view::OPTIONAL_STEP_REMAINS }{ " " }
+                { dojo_view::OPTIONAL_STEP_REMAINS }{ " " }
                 <Button
                     label={step.title.clone()}
                     variant={Variant::Quiet}
@@ -113,7 +112,7 @@ fn result(handle: &LabHandle, offer: Option<Html>) -> Html {
     html! {
         <section class="lesson-summary">
             <h2 id="lesson-result-title" class={classes!("spoken", tone)} tabindex="-1">
-                { icon.render() }{ view::completion_heading(lab) }
+                { icon.render() }{ dojo_view::completion_heading(lab) }
             </h2>
             { offer }
             // An exam's takeaways could give away answers to others who are still taking it.

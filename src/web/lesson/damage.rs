@@ -1,7 +1,6 @@
 //! Tells the learner what they've damaged in a guided lesson, and offers to go back.
 
-use dojo_lab::lab::Input;
-use dojo_view::view;
+use dojo_lab::Input;
 use yew::prelude::*;
 
 use super::prose::list_item;
@@ -20,7 +19,7 @@ pub(super) fn undo(commands: usize) -> Action {
 }
 
 pub(super) fn damage_report(handle: &LabHandle) -> Option<Html> {
-    let report = view::damage_report(handle.model().lab())?;
+    let report = dojo_view::damage_report(handle.model().lab())?;
     let (tone, variant) = if report.is_dead_end {
         (Tone::Danger, Variant::Primary)
     } else {

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, sync::OnceLock};
 
 use dojo_lesson::Question;
-use dojo_view::view::quiz;
+use dojo_view::quiz;
 use yew::prelude::*;
 
 use super::{

@@ -1,11 +1,10 @@
 //! The current step's hints, along with the "Hint," "I'm done," and "Show me" buttons.
 
 use dojo_lab::{
+    Input,
     course::{Hint, Hints},
-    lab::Input,
 };
 use dojo_lesson::Step;
-use dojo_view::view;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -52,7 +51,7 @@ pub fn hints(handle: &LabHandle, step: &Step, extra_button: Html) -> Html {
     let mut items = Vec::new();
     if let Some(situation) = ladder.explained_situation(&available) {
         let text = lesson_prose(handle, &situation.text);
-        items.push(hint_item(Some(view::SITUATION_HEADING), text));
+        items.push(hint_item(Some(dojo_view::SITUATION_HEADING), text));
     }
     for hint in ladder.revealed(&available) {
         items.push(hint_item(None, lesson_prose(handle, hint)));

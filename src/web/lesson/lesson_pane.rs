@@ -3,7 +3,7 @@
 
 use dojo_lab::course::{Course, SHELL_BASICS, StepState};
 use dojo_lesson::Lesson;
-use dojo_view::{runbook::Runbook, view};
+use dojo_runbook::Runbook;
 use yew::prelude::*;
 
 use super::{
@@ -107,8 +107,8 @@ pub(crate) fn header(handle: &LabHandle, title: &str, parent: Option<(&str, Stri
     } else {
         "Complete"
     };
-    let position = view::step_position(lab)
-        .filter(|_| view::offered_step(lab).is_none())
+    let position = dojo_view::step_position(lab)
+        .filter(|_| dojo_view::offered_step(lab).is_none())
         .unwrap_or_else(|| end.to_owned());
     // This can't be an anchor link, because the app uses the URL fragment for routing.
     let show_steps = |_| {

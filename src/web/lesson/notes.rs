@@ -1,9 +1,8 @@
 //! Coach notes and simulator notices, which appear below the terminal so that they can't be
 //! mistaken for a tool's output.
 
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use dojo_lesson::Document;
-use dojo_view::view;
 use yew::prelude::*;
 
 use super::{damage, prose::prose};
@@ -150,7 +149,8 @@ fn coach_note(handle: &LabHandle, text: &Document, is_dead_end: bool) -> Vec<Htm
     if is_dead_end {
         let mut buttons = Vec::new();
         let lab = handle.model().lab();
-        if let Some((commands @ 2.., _)) = view::damage_report(lab).and_then(|report| report.cause)
+        if let Some((commands @ 2.., _)) =
+            dojo_view::damage_report(lab).and_then(|report| report.cause)
         {
             buttons.push(button(
                 damage::GO_BACK,

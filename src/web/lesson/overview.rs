@@ -1,8 +1,7 @@
 //! What the learner needs before the first step: the situation, and the passwords that they're given.
 
-use dojo_lab::lab::Lab;
+use dojo_lab::Lab;
 use dojo_lesson::Lesson;
-use dojo_view::view;
 use yew::prelude::*;
 
 use super::{lesson_pane::course, prose::lesson_prose};
@@ -31,7 +30,7 @@ pub(super) fn overview(handle: &LabHandle, lesson: &Lesson) -> Html {
 
 /// Links from a CMU lesson to the version for new clusters, if it has one.
 pub(super) fn current_tool_link(lab: &Lab) -> Option<Html> {
-    let entry = view::current_tool_version(lab).filter(|_| !lab.is_exam())?;
+    let entry = dojo_view::current_tool_version(lab).filter(|_| !lab.is_exam())?;
     Some(html! {
         <p class="help current-tool">
             { "New clusters use CloudHSM CLI, not CMU. " }
@@ -43,7 +42,7 @@ pub(super) fn current_tool_link(lab: &Lab) -> Option<Html> {
 /// Renders the lesson's usernames and passwords, which stay in view until there are no steps left.
 pub(super) fn logins(lab: &Lab) -> Option<Html> {
     lab.current_step()?;
-    let items: Vec<_> = view::lesson_credentials(lab)
+    let items: Vec<_> = dojo_view::lesson_credentials(lab)
         .iter()
         .map(|login| {
             html! {

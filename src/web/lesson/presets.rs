@@ -1,8 +1,7 @@
 //! The dialog for choosing the sandbox's preset and operating system.
 
 use dojo_machine::Flavour;
-use dojo_view::view;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use yew::prelude::*;
 
 use crate::web::{
@@ -117,7 +116,7 @@ fn preset_card(props: &PresetPickerProps, preset: Preset, flavour: Flavour) -> H
     let class = classes!(is_current.then_some("current"));
     html! {
         <Card tag="li" heading="h4" title={preset.title()} {href} {class}>
-            <p class="help">{ view::purpose(preset) }</p>
+            <p class="help">{ dojo_view::purpose(preset) }</p>
             if is_current {
                 <Badge label="Current" tone={Tone::Info} icon={Icon::Check} />
             }

@@ -1,7 +1,7 @@
 //! The form for answering one question.
 
 use dojo_lesson::{Question, QuestionKind, plain_sentence};
-use dojo_view::view::quiz::{self, Feedback};
+use dojo_view::quiz::{self, Feedback};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 

@@ -1,10 +1,9 @@
 //! The sandbox pane, which describes the preset and shows how to start each tool.
 
 use dojo_cluster::{aws_cli, cloudhsm_cli, cmu, kmu};
-use dojo_lab::lab::Start;
+use dojo_lab::Start;
 use dojo_machine::Flavour;
-use dojo_view::view;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use yew::prelude::*;
 
 use super::{code_block::code_block, presets::system_name, undo_controls::undo_controls};
@@ -53,7 +52,7 @@ pub fn preset_section(handle: &LabHandle, in_task_editor: bool) -> Html {
                 <Badge label={system_name(flavour)} />
                 { deferred::learner_pages().map(|pages| (pages.preset_picker)(handle, in_task_editor)) }
             </div>
-            <p>{ view::purpose(preset) }</p>
+            <p>{ dojo_view::purpose(preset) }</p>
             { credentials(preset) }
             if !handle.address().is_storable() {
                 <Callout tone={Tone::Warning}>
@@ -66,7 +65,7 @@ pub fn preset_section(handle: &LabHandle, in_task_editor: bool) -> Html {
 }
 
 fn credentials(preset: Preset) -> Html {
-    let rows: Vec<_> = view::credentials(preset)
+    let rows: Vec<_> = dojo_view::credentials(preset)
         .into_iter()
         .map(|user| {
             [user.name, user.user_type, user.password]
@@ -85,7 +84,7 @@ fn credentials(preset: Preset) -> Html {
 pub fn tools(handle: &LabHandle) -> Html {
     let lab = handle.model().lab();
     let flavour = lab.start().flavour;
-    let mut tools = view::installed_tools(lab.world());
+    let mut tools = dojo_view::installed_tools(lab.world());
     let has_both_sdks = tools.contains(&cmu::PROGRAM) && tools.contains(&cloudhsm_cli::PROGRAM);
     if lab.start().preset.empty_account_era().is_some() {
         tools.insert(0, aws_cli::PROGRAM);
@@ -93,7 +92,7 @@ pub fn tools(handle: &LabHandle) -> Html {
     let blocks = tools.into_iter().map(|tool| {
         html! {
             <div class="prose">
-                <h3>{ view::tool_name(tool) }</h3>
+                <h3>{ dojo_view::tool_name(tool) }</h3>
                 { code_block(handle, start_command(tool, flavour)) }
             </div>
         }

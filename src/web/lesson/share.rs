@@ -3,8 +3,7 @@
 use std::rc::Rc;
 
 use dojo_classroom::authoring::{EXAM_MINUTES, Handout};
-use dojo_lab::lab::CustomLesson;
-use dojo_view::view;
+use dojo_lab::CustomLesson;
 use yew::prelude::*;
 
 use crate::web::{

@@ -1,6 +1,6 @@
 //! Asks about a step's output before the lesson explains it. The answer isn't recorded.
 
-use dojo_view::view::{self, quiz};
+use dojo_view::quiz;
 use yew::prelude::*;
 
 use super::{
@@ -18,7 +18,7 @@ use crate::web::{
 /// includes the next step, whose instructions often depend on the answer.
 pub(crate) fn ask_before(handle: &LabHandle, rest: Html) -> Html {
     let lab = handle.model().lab();
-    let Some(step) = view::last_completed_step(lab) else {
+    let Some(step) = dojo_view::last_completed_step(lab) else {
         return rest;
     };
     let Some(question) = quiz::step_question(lab, step) else {

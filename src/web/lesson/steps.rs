@@ -2,7 +2,6 @@
 
 use dojo_lab::course::StepState;
 use dojo_lesson::Step;
-use dojo_view::view;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -64,7 +63,7 @@ pub fn last_step_result(handle: &LabHandle) -> Html {
     // The summary already confirms the last step, and a step that took no commands, such as an
     // automatic connection, needs no confirmation.
     let is_obvious = lab.is_complete() || lab.tally().has_no_activity();
-    view::last_completed_step(lab)
+    dojo_view::last_completed_step(lab)
         .filter(|step| step.explanation.is_some() || !is_obvious)
         .map(|step| step_result(handle, step))
         .unwrap_or_default()
@@ -99,7 +98,7 @@ pub fn steps_completed_early(handle: &LabHandle) -> Html {
                 <Callout tone={Tone::Success} class="completed-early" title={done_title(step)}>
                     { explanation(handle, step) }
                     <details>
-                        <summary>{ view::COMPLETED_EARLY_HEADING }</summary>
+                        <summary>{ dojo_view::COMPLETED_EARLY_HEADING }</summary>
                         { step_instructions(handle, step) }
                     </details>
                 </Callout>

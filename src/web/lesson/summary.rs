@@ -2,11 +2,11 @@
 //! next.
 
 use dojo_lab::{
+    Input, Lab,
     course::{Course, Exercise, practice::has_surprises},
-    lab::{Input, Lab},
 };
 use dojo_lesson::{Inline, Lesson};
-use dojo_view::view::{self, Summary};
+use dojo_view::Summary;
 use yew::prelude::*;
 
 use super::{
@@ -27,7 +27,7 @@ const GET_RUNBOOK: &str = "Get the runbook";
 /// Renders the summary. `ask_again` is the button that reopens the lesson's questions.
 pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Option<Html>) -> Html {
     let lab = handle.model().lab();
-    let Some((lesson, summary)) = lab.lesson().zip(view::summary(lab)) else {
+    let Some((lesson, summary)) = lab.lesson().zip(dojo_view::summary(lab)) else {
         return Html::default();
     };
     let id = handle.address().id().unwrap_or_default();
@@ -70,9 +70,9 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
             { above }
             <div class="takeaways spoken">
                 { earned(lab, score.map(|label| html! { <Badge {label} /> })) }
-                { recap(view::FINDINGS_HEADING, &lesson.findings) }
-                { recap(view::DIAGNOSIS_HEADING, &lesson.diagnosis) }
-                { recap(view::RECAP_HEADING, &lesson.recap) }
+                { recap(dojo_view::FINDINGS_HEADING, &lesson.findings) }
+                { recap(dojo_view::DIAGNOSIS_HEADING, &lesson.diagnosis) }
+                { recap(dojo_view::RECAP_HEADING, &lesson.recap) }
                 if lab.offers_review() {
                     { deferred::learner_pages().map(|pages| (pages.review_summary)(handle)) }
                 }
@@ -98,7 +98,7 @@ fn recap(title: &'static str, sentences: &[Vec<Inline>]) -> Html {
     html! {
         if !sentences.is_empty() {
             <div class="prose">
-                <h3 class={(title == view::RECAP_HEADING).then_some("recap-title")}>{ title }</h3>
+                <h3 class={(title == dojo_view::RECAP_HEADING).then_some("recap-title")}>{ title }</h3>
                 <ul>{ for sentences.iter().map(|sentence| list_item(sentence)) }</ul>
             </div>
         }
@@ -108,7 +108,7 @@ fn recap(title: &'static str, sentences: &[Vec<Inline>]) -> Html {
 fn attempt_details(summary: &Summary) -> Html {
     let title = match summary.mistakes.len() {
         0 => "About this attempt".to_owned(),
-        count => format!("{} ({count})", view::MISTAKES_HEADING),
+        count => format!("{} ({count})", dojo_view::MISTAKES_HEADING),
     };
     html! {
         <details class="attempt-details">
@@ -146,7 +146,7 @@ fn onward_links(lab: &Lab, lesson: &Lesson) -> Vec<(&'static str, String)> {
     let finished = finished_course(lesson);
     let mut links = finished.map(after_course).unwrap_or_default();
     let leads_to_course = !links.is_empty();
-    if let Some(unaided) = view::unaided_version(lab) {
+    if let Some(unaided) = dojo_view::unaided_version(lab) {
         links.push(("Try it unaided", addresses::lesson_hash(unaided.id)));
     }
     if let Some(course) = finished {

@@ -1,7 +1,7 @@
 //! Marks glossary terms in lesson text. Choosing a term shows its definition below the text.
 
 use dojo_lesson::Inline;
-use dojo_view::view::{self, Term};
+use dojo_view::Term;
 use yew::prelude::*;
 
 use super::prose::render_inline;
@@ -26,7 +26,7 @@ pub fn with_terms(inlines: &[Inline], seen: &mut Vec<&'static Term>) -> Html {
                 continue;
             }
         };
-        let marked = view::mark_terms(text, seen).into_iter();
+        let marked = dojo_view::mark_terms(text, seen).into_iter();
         pieces.extend(marked.map(|(text, term)| (style(text.to_owned()), term)));
     }
     html! { <Sentence {pieces} /> }

@@ -1,6 +1,6 @@
 //! The "Undo," "Redo," and "Start over" buttons, and a history list for jumping to any command.
 
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use yew::prelude::*;
 
 use crate::web::{

@@ -1,10 +1,7 @@
 //! Explains the latest command's error, or offers to.
 
-use dojo_lab::lab::{FailedCommand, Input};
-use dojo_view::{
-    reference::{Cause, Diagnosis},
-    view::{self, Explainer},
-};
+use dojo_lab::{FailedCommand, Input};
+use dojo_reference::{Cause, Diagnosis, Explainer};
 use yew::prelude::*;
 
 use crate::web::{
@@ -46,7 +43,7 @@ fn Why(WhyProps { handle }: &WhyProps) -> Html {
     if number.is_none() || number == *dismissed {
         return Html::default();
     }
-    let Some(diagnosis) = view::why(lab) else {
+    let Some(diagnosis) = dojo_reference::why(lab) else {
         return Html::default();
     };
     let remember = |state: &UseStateHandle<Option<u64>>, is_hint: bool| {
@@ -115,13 +112,13 @@ fn use_typed_request(
         if request.is_none() {
             return;
         }
-        if view::why(lab).is_none() {
-            return handle.dispatch(Action::Notify(view::no_explanation(lab)));
+        if dojo_reference::why(lab).is_none() {
+            return handle.dispatch(Action::Notify(dojo_reference::no_explanation(lab)));
         }
         let number = lab.last_failure().map(FailedCommand::number);
         if lab.withholds_explanations() && *asked != number {
             handle.dispatch(Action::Input(Input::Hint));
-            handle.dispatch(Action::Notify(view::WHY_IS_A_HINT));
+            handle.dispatch(Action::Notify(dojo_reference::WHY_IS_A_HINT));
         }
         asked.set(number);
         dismissed.set(None);

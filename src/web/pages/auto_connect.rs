@@ -1,8 +1,8 @@
 //! Skips a lesson's connection step for a learner who has already done it in the same course.
 
 use dojo_lab::{
+    Input,
     course::{Course, CourseLesson},
-    lab::Input,
 };
 use yew::prelude::*;
 

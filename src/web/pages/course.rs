@@ -2,7 +2,7 @@
 
 use dojo_lab::course::{Course, CourseLesson, Entry};
 use dojo_machine::Flavour;
-use dojo_view::{guides::HelpTopic, view};
+use dojo_reference::guides::HelpTopic;
 use yew::prelude::*;
 
 use super::{

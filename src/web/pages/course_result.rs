@@ -2,7 +2,6 @@
 
 use dojo_classroom::results::CourseResult;
 use dojo_lab::course::{Course, CourseLesson, Entry};
-use dojo_view::view;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{

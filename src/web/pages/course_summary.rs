@@ -3,7 +3,8 @@
 use std::iter;
 
 use dojo_lab::course::{Achievement, Course, CourseLesson, Entry};
-use dojo_view::{guides::HelpTopic, runbook::Runbook, view};
+use dojo_reference::guides::HelpTopic;
+use dojo_runbook::Runbook;
 use yew::prelude::*;
 
 use super::{
@@ -146,7 +147,7 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
             section("What you completed with guidance", completed),
             section("What to revisit", to_revisit),
             section("Lessons remaining", remaining),
-            section(view::RECAP_HEADING, takeaways(&standings)),
+            section(dojo_view::RECAP_HEADING, takeaways(&standings)),
             footer(HelpTopic::Progress),
         ],
     )

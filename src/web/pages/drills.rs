@@ -6,7 +6,6 @@ use dojo_lab::course::{
     Exercise,
     drill::{self, DrillId, Level},
 };
-use dojo_view::view;
 use yew::prelude::*;
 
 use crate::web::{
@@ -171,7 +170,7 @@ fn unleveled_link(number: u32) -> Html {
 /// Renders an item for the list of recent results, or returns `None` if `id` isn't a drill.
 fn recent_result(id: &str, attempt: &AttemptSummary) -> Option<Html> {
     let exercise = Exercise::find(id).filter(|exercise| drill::is_template(exercise.entry.id))?;
-    let time = view::format_minutes(attempt.millis);
+    let time = dojo_view::format_minutes(attempt.millis);
     let commands = dojo_base::text::pluralize(attempt.commands, "command");
     let hints = dojo_base::text::pluralize(attempt.hints, "hint");
     let show_me = if attempt.was_demonstrated {

@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use dojo_lab::course::StepState;
 use dojo_lesson::Lesson;
-use dojo_view::view;
 use gloo::timers::callback::Interval;
 use yew::prelude::*;
 
@@ -241,7 +240,7 @@ fn Countdown(props: &CountdownProps) -> Html {
     let warning = low_time_warning(address, *seconds_left);
     let consequence = format!(
         "You still have {}. {}After you submit, you can't change your work.",
-        view::format_minutes(*seconds_left as usize * 1000),
+        dojo_view::format_minutes(*seconds_left as usize * 1000),
         unfinished_steps().unwrap_or_default()
     );
     html! {
@@ -255,7 +254,7 @@ fn Countdown(props: &CountdownProps) -> Html {
                 <Badge label="Exam" tone={Tone::Info} icon={Icon::Clock} />
             }
             <span role="timer" aria-label="Time remaining">
-                { view::format_stopwatch(*seconds_left as usize) }{ " left" }
+                { dojo_view::format_stopwatch(*seconds_left as usize) }{ " left" }
             </span>
             <span role="status">{ warning }</span>
             if is_stale {

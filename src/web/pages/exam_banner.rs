@@ -1,6 +1,5 @@
 //! The reminder that appears on every other page while an exam is in progress.
 
-use dojo_view::view;
 use gloo::timers::callback::Interval;
 use yew::prelude::*;
 
@@ -50,7 +49,7 @@ fn ExamBanner(&ExamBannerProps { exam }: &ExamBannerProps) -> Html {
             if !is_over {
                 <Badge label="Exam in progress" tone={Tone::Info} icon={Icon::Clock} />
                 <span role="timer" aria-label="Time remaining">
-                    { view::format_stopwatch(*seconds_left as usize) }{ " left" }
+                    { dojo_view::format_stopwatch(*seconds_left as usize) }{ " left" }
                 </span>
             }
             <span role="status">{ message }</span>

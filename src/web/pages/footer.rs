@@ -1,7 +1,7 @@
 //! The footer of the Learn, Practice, and Reference pages.
 
 use dojo_lab::course::SHELL_BASICS;
-use dojo_view::guides::HelpTopic;
+use dojo_reference::guides::HelpTopic;
 use yew::prelude::*;
 
 use crate::web::addresses;

@@ -1,6 +1,6 @@
 //! The glossary page.
 
-use dojo_view::view::GLOSSARY;
+use dojo_view::GLOSSARY;
 use yew::prelude::*;
 
 use crate::web::elements::{marked_up, page, page_header};

@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use dojo_lab::course::{COURSES, Course, Entry, SHELL_BASICS};
-use dojo_view::guides::HelpTopic;
+use dojo_reference::guides::HelpTopic;
 use yew::prelude::*;
 
 use super::{

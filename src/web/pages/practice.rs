@@ -2,7 +2,7 @@
 //! to the learner's tasks.
 
 use dojo_lab::course::{self, Achievement, Entry};
-use dojo_view::{guides::HelpTopic, view};
+use dojo_reference::guides::HelpTopic;
 use yew::prelude::*;
 
 use super::{ScenarioSearch, drills::Drills, footer::footer};

@@ -7,7 +7,6 @@ use dojo_classroom::results::{
     VERIFICATION_DISCLAIMER,
 };
 use dojo_lesson::Lesson;
-use dojo_view::view;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{
@@ -111,7 +110,7 @@ fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     let mut summary = format!(
         "{met} of {} met in {}",
         dojo_base::text::pluralize(total, "goal"),
-        view::format_duration(graded.elapsed_seconds())
+        dojo_view::format_duration(graded.elapsed_seconds())
     );
     if let broken @ 1.. = graded.claim.broken_safeguards() {
         summary += &format!(

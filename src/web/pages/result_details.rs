@@ -2,8 +2,7 @@
 
 use dojo_base::text::escape_control;
 use dojo_classroom::results::{self, AttemptEntry, GradeOutcome, ResultFile};
-use dojo_lab::{course::Achievement, lab::GoalResult};
-use dojo_view::view;
+use dojo_lab::{GoalResult, course::Achievement};
 use yew::prelude::*;
 
 use crate::web::{
@@ -160,7 +159,10 @@ fn statistics(attempt: &AttemptEntry, counts_mistakes: bool) -> Html {
             "Last activity",
             escape(&browser::local_time(&attempt.ended)),
         ),
-        ("Time", view::format_duration(attempt.elapsed_seconds())),
+        (
+            "Time",
+            dojo_view::format_duration(attempt.elapsed_seconds()),
+        ),
         (
             "Achievement",
             claim.achievement.map_or("", Achievement::label).to_owned(),

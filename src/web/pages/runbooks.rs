@@ -2,7 +2,7 @@
 
 use dojo_base::text::pluralize;
 use dojo_lab::course::{COURSES, catalog};
-use dojo_view::runbook::Runbook;
+use dojo_runbook::Runbook;
 use yew::prelude::*;
 
 use crate::web::{

@@ -1,6 +1,6 @@
 //! Keyboard shortcuts that work anywhere on the lab page.
 
-use dojo_lab::lab::{FIRST_TERMINAL, TerminalId};
+use dojo_lab::{FIRST_TERMINAL, TerminalId};
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;

@@ -4,7 +4,7 @@
 //! The learner can drag a splitter, move it with the arrow keys, or press Enter to restore the
 //! default width. Widths are percentages of the page's width.
 
-use dojo_view::view::{WIDTHS, percentage};
+use dojo_view::{WIDTHS, percentage};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 use yew::prelude::*;

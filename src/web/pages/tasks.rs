@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use dojo_base::text::escape_control;
 use dojo_classroom::authoring::Handout;
-use dojo_lab::lab::CustomLesson;
+use dojo_lab::CustomLesson;
 use yew::{platform::spawn_local, prelude::*};
 
 use crate::web::{

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use dojo_cluster::assets::Certificates;
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use dojo_lesson::Lesson;
-use dojo_view::view::Settings;
+use dojo_view::Settings;
 use yew::prelude::*;
 
 use super::{

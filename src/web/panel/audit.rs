@@ -1,7 +1,7 @@
 //! The Audit log tab, where the learner can search, copy, and download the HSMs' audit records.
 
 use dojo_cluster::hsm_text::RawRecord;
-use dojo_view::view::{self, AuditFilter, AuditRow};
+use dojo_view::{AuditFilter, AuditRow};
 use yew::prelude::*;
 
 use super::controls::{change_on_click, copy_to_clipboard, row_count, search_field};
@@ -95,7 +95,7 @@ fn visible_records(handle: &LabHandle) -> (Vec<AuditRow<'_>>, usize) {
         failed_only: state.audit_failed_only,
     };
     let limit = PAGE_SIZE.saturating_mul(state.extra_pages + 1);
-    view::audit(
+    dojo_view::audit(
         handle.model().lab().world().cluster.current(),
         &filter,
         limit,
@@ -139,7 +139,7 @@ fn on_export(handle: &LabHandle, export: Export) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |_| {
         let (rows, _) = visible_records(&handle);
-        let raw = view::raw_audit_log(handle.model().lab().world().cluster.current(), &rows);
+        let raw = dojo_view::raw_audit_log(handle.model().lab().world().cluster.current(), &rows);
         match export {
             Export::Copy => {
                 let message = format!(

@@ -1,10 +1,7 @@
 //! The Commands tab, a searchable reference for the tools in the lab.
 
 use dojo_cluster::{aws_cli, kmu};
-use dojo_view::{
-    reference::{self, Article, Body, Command},
-    view,
-};
+use dojo_reference::{Article, Body, Command};
 use yew::prelude::*;
 
 use super::controls::{search_field, search_text};
@@ -21,7 +18,7 @@ use crate::web::{
 /// code for every operation, so a direct call would pull that code into the first download.
 pub fn render(handle: &LabHandle) -> Vec<Html> {
     let lab = handle.model().lab();
-    let mut tools = view::reference_tools(lab.world());
+    let mut tools = dojo_view::reference_tools(lab.world());
     let running = lab
         .session(handle.terminal_id())
         .map_or("", |session| session.program());
@@ -33,7 +30,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     let query = search_text(handle).trim();
     let is_search = !query.is_empty();
     let instance = &lab.world().instance;
-    let mut listed = Vec::from_iter(reference::commands(instance.era));
+    let mut listed = Vec::from_iter(dojo_reference::commands(instance.era));
     if is_search {
         listed.retain(|it| {
             tools.contains(&it.tool) || (it.is_setup && instance.files.has_program(it.program()))
@@ -77,7 +74,7 @@ fn search(available: &[&'static Command], query: &str, selected: &str) -> Vec<&'
         Body::Command(found) => available.iter().copied().find(|it| it.id == found.id),
         _ => None,
     };
-    let articles = reference::search_among(query, &|article| command(article).is_some());
+    let articles = dojo_reference::search_among(query, &|article| command(article).is_some());
     let mut found: Vec<_> = articles.into_iter().filter_map(command).collect();
     if let Some(best) = found.chunks_mut(CLOSE_MATCHES).next() {
         best.sort_by_key(|it| it.tool != selected);
@@ -93,7 +90,7 @@ fn tool_picker(
 ) -> Html {
     let options: Vec<_> = tools
         .iter()
-        .map(|&tool| (tool, view::tool_name(tool)))
+        .map(|&tool| (tool, dojo_view::tool_name(tool)))
         .collect();
     let handle = handle.clone();
     let on_change =

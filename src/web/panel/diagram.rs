@@ -3,8 +3,8 @@
 //! The diagram is ordinary HTML, so its text wraps, scales with the text size setting, and can be
 //! read by a screen reader. `static/styles/diagram.css` lays it out.
 
-use dojo_view::view::{
-    self, ClusterCard, ClusterSummary, Diagram, Link, MachineCard, Pulses, RegionCard, Zone,
+use dojo_view::{
+    ClusterCard, ClusterSummary, Diagram, Link, MachineCard, Pulses, RegionCard, Zone,
 };
 use yew::prelude::*;
 
@@ -22,7 +22,9 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     let pulses = handle.model().pulses();
     vec![match deferred::learner_pages() {
         Some(pages) => (pages.account_diagram)(lab, pulses),
-        None => html! { <ClusterDiagram diagram={view::diagram(lab)} pulses={pulses.clone()} /> },
+        None => {
+            html! { <ClusterDiagram diagram={dojo_view::diagram(lab)} pulses={pulses.clone()} /> }
+        }
     }]
 }
 

@@ -6,9 +6,8 @@ use dojo_cluster::{
     hsm::{HsmError, UserType},
     hsm_text::{parse_user_type, user_type_name},
 };
-use dojo_lab::lab::Input;
-use dojo_view::view;
-use dojo_world::host::NodeChange;
+use dojo_lab::Input;
+use dojo_world::NodeChange;
 use yew::prelude::*;
 
 use crate::web::{
@@ -119,7 +118,7 @@ fn login_options(node: &Node) -> Vec<SelectOption> {
     let hsm = node.hsm();
     let logged_in = hsm.logged_in_elsewhere();
     let mut options = vec![(String::new(), "no one".to_owned(), logged_in.is_none())];
-    for user in view::important_users(hsm, MAX_USERS) {
+    for user in dojo_view::important_users(hsm, MAX_USERS) {
         let is_selected = logged_in == Some(user);
         let can_log_in = user.user_type() != UserType::Au && !hsm.is_locked(user);
         if is_selected || can_log_in {

@@ -1,11 +1,10 @@
 //! The Files tab, where the learner can view, edit, upload, and download files on either machine.
 
-use dojo_lab::lab::{FILE_MAX, Input};
+use dojo_lab::{FILE_MAX, Input};
 use dojo_machine::{
     Machine, MachineId,
     files::{Contents, Entry},
 };
-use dojo_view::view;
 use yew::prelude::*;
 
 use super::{
@@ -41,7 +40,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
 
     let machine = selected_machine(handle);
     let mut children = vec![machine_picker(handle, machine.id)];
-    match view::file(machine, &handle.model().panel().files_open) {
+    match dojo_view::file(machine, &handle.model().panel().files_open) {
         Some(entry) => children.extend(file_viewer(handle, machine, entry)),
         None => children.extend(file_list(handle, machine)),
     }
@@ -89,7 +88,7 @@ fn file_list(handle: &LabHandle, machine: &Machine) -> Vec<Html> {
     let mut children = vec![group("div", "row", controls)];
 
     let query = handle.model().panel().search(PanelTab::Files);
-    let listing = view::listing(machine, query);
+    let listing = dojo_view::listing(machine, query);
     if listing.is_empty() {
         children.push(html! { <EmptyState icon={Icon::Search} title="No files match" /> });
     }

@@ -1,6 +1,6 @@
 //! One HSM in the cluster diagram.
 
-use dojo_view::view::{self, ClusterSummary, HsmCard, HsmIcon, HsmStatus, Login, Pulses, UserLine};
+use dojo_view::{ClusterSummary, HsmCard, HsmIcon, HsmStatus, Login, Pulses, UserLine};
 use yew::prelude::*;
 
 use crate::web::{

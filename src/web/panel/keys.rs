@@ -1,7 +1,7 @@
 //! The Keys tab, which shows who can use each key, what it can be used for, and which HSMs have it.
 
 use dojo_cluster::hsm::{Class, Flag};
-use dojo_view::view::{self, KeyRow};
+use dojo_view::KeyRow;
 use yew::prelude::*;
 
 use super::controls::{row_count, search_field, search_text};
@@ -21,7 +21,8 @@ const SEARCH_THRESHOLD: usize = 8;
 pub fn render(handle: &LabHandle) -> Vec<Html> {
     let query = search_text(handle);
     let limit = PAGE_SIZE.saturating_mul(handle.model().panel().extra_pages + 1);
-    let (rows, total) = view::keys(handle.model().lab().world().cluster.current(), query, limit);
+    let (rows, total) =
+        dojo_view::keys(handle.model().lab().world().cluster.current(), query, limit);
     if total == 0 && query.is_empty() {
         return vec![html! {
             <EmptyState icon={Icon::Key} title="No keys yet">

@@ -5,8 +5,8 @@
 //!
 //! Each tab is a plain function rather than a component. Its UI state, such as the search text,
 //! lives in [`PanelState`](super::state::panel::PanelState), so it survives switching tabs. A tab
-//! gets its data from [`dojo_view::view`] and changes the lab only by sending an
-//! [`Input`](dojo_lab::lab::Input).
+//! gets its data from [`dojo_view`] and changes the lab only by sending an
+//! [`Input`](dojo_lab::Input).
 
 mod audit;
 mod commands;

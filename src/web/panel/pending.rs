@@ -2,8 +2,7 @@
 //! skip the wait.
 
 use dojo_base::clock::LabTime;
-use dojo_lab::lab::Input;
-use dojo_view::view;
+use dojo_lab::Input;
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
@@ -21,7 +20,7 @@ const MIN_WAIT_MILLIS: u64 = 3_000;
 /// so it must be rendered no matter which tab is selected.
 pub fn pending_change(handle: &LabHandle) -> Html {
     let world = handle.model().lab().world();
-    let pending = view::pending_change(world);
+    let pending = dojo_view::pending_change(world);
     let due = pending.as_ref().map(|(_, due)| *due);
     let wait_millis = due.map(|due| {
         let simulated_micros = due.micros().saturating_sub(world.clock.micros());

@@ -1,7 +1,7 @@
 //! The diagram of an account that has several clusters or uses several Regions.
 
-use dojo_lab::lab::Lab;
-use dojo_view::view::{self, ClusterSummary, HsmCard, HsmStatus, Pulses, RegionCard};
+use dojo_lab::Lab;
+use dojo_view::{ClusterSummary, HsmCard, HsmStatus, Pulses, RegionCard};
 use yew::prelude::*;
 
 use super::{
@@ -17,8 +17,8 @@ use crate::web::{
 /// Renders whichever diagram suits the lab's account. The first download calls this only through
 /// [`deferred`](crate::web::deferred).
 pub(crate) fn account_diagram(lab: &Lab, pulses: &Pulses) -> Html {
-    let diagram = view::diagram(lab);
-    let regions = view::regions(lab);
+    let diagram = dojo_view::diagram(lab);
+    let regions = dojo_view::regions(lab);
     let Some((home, others)) = regions.split_first() else {
         return Html::default();
     };

@@ -44,7 +44,7 @@ pub fn summary(handle: &LabHandle) -> Html {
         <div class="review-summary">
             <Callout tone={if review.is_ready() { Tone::Neutral } else { Tone::Warning }}>
                 <p>
-                    { dojo_view::view::review_conclusion(handle.model().lab(), &review) }{ " " }
+                    { dojo_view::review_conclusion(handle.model().lab(), &review) }{ " " }
                     { quiet_button("Open the review", None, Callback::from(|_| open_dialog(DIALOG_ID))) }
                 </p>
             </Callout>

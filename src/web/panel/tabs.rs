@@ -1,6 +1,5 @@
 //! The cluster panel's tab list and tab panels.
 
-use dojo_view::view;
 use yew::prelude::*;
 
 use super::{audit, commands, diagram, faults, files, keys, review, trust, users};
@@ -52,7 +51,7 @@ pub fn deferred_tab(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
     };
     // The review names its own subject.
     if !matches!(tab, PanelTab::Files | PanelTab::Commands | PanelTab::Review)
-        && let Some(name) = view::current_cluster_name(handle.model().lab().world())
+        && let Some(name) = dojo_view::current_cluster_name(handle.model().lab().world())
     {
         let caption = format!("Showing {name}, the cluster that you used last.");
         contents.insert(0, text_element("p", "help cluster-name", &caption));
@@ -117,7 +116,7 @@ fn tab_panel(handle: &LabHandle, tab: PanelTab) -> Html {
     } else if lab.conceals(tab.view_name()) {
         vec![html! {
             <EmptyState icon={Icon::EyeOff} title="Hidden for now">
-                <p class="concealed">{ view::CONCEALED_MESSAGE }</p>
+                <p class="concealed">{ dojo_view::CONCEALED_MESSAGE }</p>
             </EmptyState>
         }]
     } else {

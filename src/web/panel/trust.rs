@@ -1,6 +1,6 @@
 //! The Trust tab, which follows the chain of trust from the learner's CA to the client.
 
-use dojo_view::view::{self, LinkState, TrustLink};
+use dojo_view::{LinkState, TrustLink};
 use yew::prelude::*;
 
 use crate::web::{
@@ -12,7 +12,7 @@ use crate::web::{
 /// Renders the contents of the Trust tab.
 pub fn render(handle: &LabHandle) -> Vec<Html> {
     let world = handle.model().lab().world();
-    let links = view::trust_chain(world, world.cluster.current());
+    let links = dojo_view::trust_chain(world, world.cluster.current());
     let cards = links.iter().map(card).collect();
     vec![list("ol", "trust-chain", "Chain of trust", cards)]
 }

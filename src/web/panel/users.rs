@@ -1,7 +1,7 @@
 //! The Users tab. In a cluster with several HSMs, it highlights users that differ between them.
 
 use dojo_cluster::hsm::UserType;
-use dojo_view::view::{self, RoleNames, UserCell, UserRow};
+use dojo_view::{RoleNames, UserCell, UserRow};
 use yew::prelude::*;
 
 use super::controls::{row_count, search_field, search_text};
@@ -30,7 +30,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
     let lab = handle.model().lab();
     let nodes = lab.world().cluster.current().nodes();
     let query = search_text(handle);
-    let users = view::users(lab.world().cluster.current(), query);
+    let users = dojo_view::users(lab.world().cluster.current(), query);
 
     let page_size = (CELLS_PER_PAGE / nodes.len().max(1)).clamp(MIN_PAGE_SIZE, MAX_PAGE_SIZE);
     let limit = page_size.saturating_mul(handle.model().panel().extra_pages + 1);
@@ -70,7 +70,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
         ));
     }
     for node in nodes {
-        let description = view::hsm_description(lab, node);
+        let description = dojo_view::hsm_description(lab, node);
         children.push(literal("p", "hsm-description", &description));
     }
     children

@@ -5,7 +5,7 @@
 
 use dojo_base::{bytes::to_hex, saved};
 use dojo_classroom::platform::{self, Record, ResumeFrom};
-use dojo_lab::lab::SavedLab;
+use dojo_lab::save::SavedLab;
 use dojo_lesson::Question;
 use sha2::{Digest, Sha256};
 

@@ -1,7 +1,7 @@
 //! The dialog that lists and changes what the rehearsal takes for granted.
 
 use dojo_rehearsal::{Assumption, Choices};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use yew::prelude::*;
 
 use super::{Handle, Run, Session};

@@ -6,10 +6,10 @@ use std::{
     rc::{Rc, Weak},
 };
 
-use dojo_lab::lab::{Lab, Start};
+use dojo_lab::{Lab, Start};
 use dojo_machine::Flavour;
 use dojo_rehearsal::{Action, Choices, Launch, Rehearsal, Status, Stop};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{NEXT_ACTION, values};

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use dojo_base::text::Meaning;
-use dojo_view::view::Pulses;
+use dojo_view::Pulses;
 use dojo_world::review::Review;
 use yew::prelude::*;
 

@@ -2,7 +2,7 @@
 
 use dojo_machine::Flavour;
 use dojo_rehearsal::{Choices, Plan, SAMPLE, decode};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::Handle;

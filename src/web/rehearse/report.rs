@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use dojo_classroom::exchange_file::file_stem;
 use dojo_rehearsal::{Finding, Report, Section, Status, Verdict};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use yew::prelude::*;
 
 use super::{NEXT_ACTION, Session};

@@ -1,7 +1,7 @@
 //! The buttons that end the current step, and the advice that a surprise holds back until it fails.
 
-use dojo_lab::lab::{Input, Lab};
-use dojo_view::runbook::{Runbook, RunbookStep, practice};
+use dojo_lab::{Input, Lab};
+use dojo_runbook::{Runbook, RunbookStep, practice};
 use yew::prelude::*;
 
 use crate::web::{

@@ -2,13 +2,13 @@
 //! readiness review.
 
 use dojo_cluster::cloud::ClusterState;
-use dojo_lab::{course::practice::has_surprises, lab::Input};
+use dojo_lab::{Input, course::practice::has_surprises};
 use dojo_rehearsal::changes_between;
-use dojo_view::runbook::{
+use dojo_runbook::{
     Runbook, RunbookStep,
     practice::{self, Debrief, Missing, Outcome},
 };
-use dojo_world::{host::World, review::Review};
+use dojo_world::{World, review::Review};
 use yew::prelude::*;
 
 use crate::web::{

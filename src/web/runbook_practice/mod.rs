@@ -12,9 +12,9 @@ use yew::prelude::*;
 
 use self::ending::Ending;
 pub(super) use self::terminals::open_buttons;
-use dojo_lab::{course::Exercise, lab::Lab};
+use dojo_lab::{Lab, course::Exercise};
 use dojo_lesson::Step;
-use dojo_view::runbook::{
+use dojo_runbook::{
     Runbook,
     practice::{self, Surprise},
 };

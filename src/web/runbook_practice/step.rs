@@ -1,8 +1,8 @@
 //! A runbook's step, with buttons that run its commands in the lab.
 
 use dojo_base::console::PromptKind;
-use dojo_lab::lab::Input;
-use dojo_view::runbook::{
+use dojo_lab::Input;
+use dojo_runbook::{
     Entry, RESUME_TITLE, Runbook, RunbookPart, RunbookStep, Terminal,
     practice::{self, Prompt, Turn},
 };

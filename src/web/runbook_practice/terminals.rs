@@ -1,8 +1,8 @@
 //! Opens a practice lab's terminals on either machine.
 
-use dojo_lab::lab::{FIRST_TERMINAL, Input, Lab, TerminalId};
+use dojo_lab::{FIRST_TERMINAL, Input, Lab, TerminalId};
 use dojo_machine::MachineId;
-use dojo_view::runbook::Terminal;
+use dojo_runbook::Terminal;
 use yew::prelude::*;
 
 use crate::web::{

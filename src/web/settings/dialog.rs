@@ -1,7 +1,7 @@
 //! The Settings dialog, whose form is generated from the [`SETTINGS`] table.
 
 use dojo_classroom::results::VERSION;
-use dojo_view::view::{SETTINGS, Setting, SettingGroup, Settings};
+use dojo_view::{SETTINGS, Setting, SettingGroup, Settings};
 use yew::prelude::*;
 
 use super::saved_work::{rerender, saved_work_section};

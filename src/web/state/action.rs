@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use dojo_cluster::assets::Certificates;
-use dojo_lab::lab::{Input, TerminalId};
+use dojo_lab::{Input, TerminalId};
 
 use super::panel::PanelChange;
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use dojo_lab::{course::Guide, lab::TerminalId};
+use dojo_lab::{TerminalId, course::Guide};
 use dojo_lesson::Step;
 
 /// The marker that represents Ctrl-D in a step's solution.

@@ -1,7 +1,7 @@
 //! The handle that components use to read the model and dispatch actions.
 
-use dojo_lab::lab::{Input, TerminalId};
-use dojo_view::view::Settings;
+use dojo_lab::{Input, TerminalId};
+use dojo_view::Settings;
 use yew::prelude::*;
 
 use super::{Action, Model, Terminal, TimedAction};

@@ -5,12 +5,9 @@ use dojo_base::{
     console::{EditRequest, Effect},
     crypto::Job,
 };
-use dojo_lab::{
-    course::HintLadder,
-    lab::{FIRST_TERMINAL, Input, LineError, TerminalId},
-};
+use dojo_lab::{FIRST_TERMINAL, Input, LineError, TerminalId, course::HintLadder};
 use dojo_lesson::{Block, Document, Inline};
-use dojo_view::view::{self, PendingEntry};
+use dojo_view::PendingEntry;
 
 use super::{
     Model, NoteKind, Terminal,
@@ -196,7 +193,7 @@ impl Model {
         }
         self.with_terminal(id, Terminal::clear_wait);
 
-        let earlier_damage = view::damage_report(&self.lab);
+        let earlier_damage = dojo_view::damage_report(&self.lab);
         let is_undo_or_redo = matches!(input, Input::Undo | Input::Redo);
         let effects = self.lab_mut().apply(at, id, input);
         self.change_count += 1;
@@ -231,8 +228,8 @@ impl Model {
         }
     }
 
-    fn point_out_damage(&mut self, earlier: Option<&view::DamageReport>) {
-        let Some(report) = view::damage_report(&self.lab) else {
+    fn point_out_damage(&mut self, earlier: Option<&dojo_view::DamageReport>) {
+        let Some(report) = dojo_view::damage_report(&self.lab) else {
             return;
         };
         if report.adds_to(earlier) && !self.lab.is_complete() {

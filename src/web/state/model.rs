@@ -11,10 +11,10 @@ use dojo_base::{
     text::{Meaning, Text},
 };
 use dojo_lab::{
-    course::{self, HintLadder, Hints},
-    lab::{FIRST_TERMINAL, Input, Lab, TerminalId},
+    FIRST_TERMINAL, Input, Lab, TerminalId,
+    course::{HintLadder, Hints},
 };
-use dojo_view::view::{History, Pulses};
+use dojo_view::{History, Pulses};
 use yew::Reducible;
 
 use super::{

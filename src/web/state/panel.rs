@@ -1,6 +1,6 @@
 //! The cluster panel's UI state, which lives in the model so that it survives switching tabs.
 
-use dojo_lab::{course::SHELL_BASICS, lab::Lab};
+use dojo_lab::{Lab, course::SHELL_BASICS};
 use dojo_machine::MachineId;
 
 use crate::web::ui::Feedback;

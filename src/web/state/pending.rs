@@ -6,8 +6,8 @@
 
 use std::{collections::VecDeque, sync::OnceLock};
 
-use dojo_lab::lab::{Input, TerminalId};
-use dojo_world::host::registry;
+use dojo_lab::{Input, TerminalId};
+use dojo_world::registry;
 
 use super::{Action, Model, Terminal, TimedAction};
 

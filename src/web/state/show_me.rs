@@ -1,9 +1,6 @@
 //! Starts, advances, and stops a **Show me** demonstration.
 
-use dojo_lab::{
-    course,
-    lab::{Input, TerminalId},
-};
+use dojo_lab::{Input, TerminalId, course};
 
 use super::{Demonstration, END_OF_INPUT, Model, NoteKind, Terminal};
 

@@ -1,8 +1,8 @@
 //! Responds to commands such as `:hint`, which the lab never sees.
 
 use dojo_base::console::{Effect, PromptKind};
-use dojo_lab::lab::TerminalId;
-use dojo_view::view::simulator_lines::COMMANDS;
+use dojo_lab::TerminalId;
+use dojo_view::simulator_lines::COMMANDS;
 
 use super::Model;
 

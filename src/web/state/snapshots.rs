@@ -1,7 +1,7 @@
 //! Tracks the terminal output for each undo snapshot, so that undo and redo restore the screens.
 
-use dojo_lab::lab::{Lab, TerminalId};
-use dojo_view::view::{SAVED_LINES, Screen, ScreenPosition};
+use dojo_lab::{Lab, TerminalId};
+use dojo_view::{SAVED_LINES, Screen, ScreenPosition};
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of undo steps whose terminal output is saved across reloads. The same limit

@@ -8,8 +8,8 @@ use dojo_base::{
     crypto::Job,
     text::Text,
 };
-use dojo_lab::lab::{Lab, LineError, TerminalId};
-use dojo_view::view::{History, Screen, paste::WaitingLines};
+use dojo_lab::{Lab, LineError, TerminalId};
+use dojo_view::{History, Screen, paste::WaitingLines};
 
 /// The prompts with which Bash and cmd ask for the rest of a command.
 const CONTINUATION_PROMPTS: [&str; 2] = ["> ", "More? "];

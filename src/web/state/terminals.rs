@@ -1,9 +1,9 @@
 //! Opens and closes terminals and keeps them in sync with the lab's sessions.
 
 use dojo_base::console::PromptKind;
-use dojo_lab::lab::{FIRST_TERMINAL, Input, TerminalId};
+use dojo_lab::{FIRST_TERMINAL, Input, TerminalId};
 use dojo_machine::MachineId;
-use dojo_view::view::Screen;
+use dojo_view::Screen;
 
 use super::{Model, Terminal, snapshots::Screens};
 

@@ -11,7 +11,7 @@
 use std::rc::Rc;
 
 use dojo_classroom::results::{DatedAttempt, VERSION};
-use dojo_lab::lab::{Attempt, Lab};
+use dojo_lab::{Attempt, Lab};
 
 use super::{StorageError, fallback_store, keys::ATTEMPT_PREFIX};
 use crate::web::browser;

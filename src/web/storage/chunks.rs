@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use dojo_lab::lab::ChunkKey;
+use dojo_lab::save::chunks::ChunkKey;
 
 use super::{
     BrowserStorage, StorageError,

@@ -3,7 +3,7 @@
 use std::{cell::RefCell, rc::Rc};
 
 use dojo_classroom::authoring::Handout;
-use dojo_lab::lab::CustomLesson;
+use dojo_lab::CustomLesson;
 
 use super::{fallback_store, keys::CUSTOM_LESSON_PREFIX, lab_record::remove_lab};
 use crate::web::addresses::LabAddress;

@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 
 use dojo_base::saved::Value;
 use dojo_classroom::authoring::Draft;
-use dojo_lab::lab::{Lab, SavedLab};
+use dojo_lab::{Lab, save::SavedLab};
 
 use super::{
     dates::Dates,

@@ -1,7 +1,7 @@
 //! Frees up space by removing history, which is a lab's undo history and terminal output. The least
 //! recently used lab's history goes first. Nothing else is ever evicted.
 
-use dojo_lab::lab::{ChunkReader, referenced_chunks};
+use dojo_lab::save::{chunks::ChunkReader, referenced_chunks};
 
 use super::{
     BrowserStorage, StorageError,

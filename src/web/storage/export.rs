@@ -5,7 +5,7 @@
 //! from "Export everything") holds this browser's storage records exactly as they're stored.
 
 use dojo_base::saved::{self, PROGRAM};
-use dojo_lab::lab::{Lab, SAVE_FORMAT};
+use dojo_lab::{Lab, save::SAVE_FORMAT};
 use serde::{Serialize, Serializer};
 
 use super::{BrowserStorage, attempts::attempts_in};

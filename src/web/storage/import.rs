@@ -7,7 +7,10 @@ use dojo_base::saved::{self, Error, PROGRAM, Value};
 use dojo_classroom::{
     authoring::Handout, exchange_file::COURSE_RESULT_KIND, results::DatedAttempt,
 };
-use dojo_lab::lab::{ChunkReader, ChunkWriter, LoadError, SAVE_FORMAT, SavedLab};
+use dojo_lab::save::{
+    LoadError, SAVE_FORMAT, SavedLab,
+    chunks::{ChunkReader, ChunkWriter},
+};
 
 use super::{
     BrowserStorage, RecoveryReason, StorageError,

@@ -1,7 +1,14 @@
 //! Stores a lab as a main record (the head) that refers to separately saved parts (chunks).
 
-use dojo_lab::lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, SavedLab, TerminalId, is_chunked};
-use dojo_view::view::Screen;
+use dojo_lab::{
+    Lab, TerminalId,
+    save::{
+        SavedLab,
+        chunks::{ChunkKey, ChunkReader, ChunkWriter},
+        is_chunked,
+    },
+};
+use dojo_view::Screen;
 
 use super::{
     BrowserStorage, RecoveryReason, StorageError,

@@ -5,9 +5,12 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use dojo_lab::lab::{ChunkReader, Lab, SavedLab, Start, TerminalId};
+use dojo_lab::{
+    Lab, Start, TerminalId,
+    save::{SavedLab, chunks::ChunkReader},
+};
 use dojo_lesson::Lesson;
-use dojo_view::view::Screen;
+use dojo_view::Screen;
 
 use super::{
     BrowserStorage,

@@ -9,8 +9,8 @@ use std::{
 
 use dojo_base::saved;
 use dojo_lab::{
+    Lab,
     course::{Achievement, Counter},
-    lab::Lab,
 };
 use serde::{Deserialize, Serialize};
 

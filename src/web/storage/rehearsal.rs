@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use dojo_machine::Flavour;
 use dojo_rehearsal::{Action, Choices, Launch, Plan};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde::{Deserialize, Serialize};
 
 use super::{

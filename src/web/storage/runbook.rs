@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_view::runbook::{RunbookStep, Values, upgrade_mark};
+use dojo_runbook::{RunbookStep, Values, upgrade_mark};
 use serde::{Deserialize, Deserializer, Serialize};
 
 use super::{

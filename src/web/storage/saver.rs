@@ -13,7 +13,7 @@
 
 use std::rc::Rc;
 
-use dojo_lab::lab::{Attempt, ChunkWriter};
+use dojo_lab::{Attempt, save::chunks::ChunkWriter};
 
 use super::{
     BrowserStorage, OpenedRecord, RecoveryReason, StorageError,

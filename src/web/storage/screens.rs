@@ -9,8 +9,8 @@ use std::{
 };
 
 use dojo_base::saved::{self, Value};
-use dojo_lab::lab::{ChunkKey, FIRST_TERMINAL, TerminalId};
-use dojo_view::view::{Block, SAVED_LINES, Screen};
+use dojo_lab::{FIRST_TERMINAL, TerminalId, save::chunks::ChunkKey};
+use dojo_view::{Block, SAVED_LINES, Screen};
 use serde::{Deserialize, Serialize};
 
 use super::{

@@ -1,6 +1,6 @@
 //! Stores the learner's settings.
 
-use dojo_view::view::Settings;
+use dojo_view::Settings;
 
 use super::{fallback_store, keys::SETTINGS_KEY};
 

@@ -1,6 +1,12 @@
 //! Stores a lab's undo history, capping its size to leave room for more important data.
 
-use dojo_lab::lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, referenced_chunks};
+use dojo_lab::{
+    Lab,
+    save::{
+        chunks::{ChunkKey, ChunkReader, ChunkWriter},
+        referenced_chunks,
+    },
+};
 
 use super::{BrowserStorage, StorageError, chunks::ChunkStore, keys::undo_key};
 use crate::web::addresses::LabAddress;

@@ -2,8 +2,8 @@
 
 use std::cell::RefCell;
 
-use dojo_lab::lab::{Lab, TerminalId};
-use dojo_view::view::Screen;
+use dojo_lab::{Lab, TerminalId};
+use dojo_view::Screen;
 
 use super::{custom_lessons, fallback_store, status};
 use crate::web::addresses::LabAddress;

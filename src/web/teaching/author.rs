@@ -7,7 +7,6 @@ use dojo_classroom::authoring::{
     CLI_TEMPLATE, CheckedFile, LessonFile, LessonTests, SCHEMA, TEMPLATE, TestFailure,
 };
 use dojo_lesson::loader::LessonError;
-use dojo_view::view;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{

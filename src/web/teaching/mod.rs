@@ -28,7 +28,7 @@ pub(super) use self::{
     task_editor::task_editor,
 };
 use dojo_classroom::authoring;
-use dojo_lab::lab::CustomLesson;
+use dojo_lab::CustomLesson;
 
 use super::{
     addresses,

@@ -10,7 +10,7 @@ use dojo_base::{
     saved,
 };
 use dojo_cluster::assets::Certificates;
-use dojo_lab::{course::Exercise, lab::ReplayRunner};
+use dojo_lab::{ReplayRunner, course::Exercise};
 use dojo_lesson::Lesson;
 use gloo::timers::callback::Timeout;
 use yew::platform::time::sleep;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use dojo_base::text::escape_control;
 use dojo_classroom::authoring::{Draft, Handout};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use yew::prelude::*;
 
 use crate::web::{

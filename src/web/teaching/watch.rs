@@ -7,7 +7,7 @@
 use std::{cell::RefCell, rc::Rc, time::Duration};
 
 use dojo_classroom::authoring::{self, CheckedFile, Handout, LessonFile};
-use dojo_lab::lab::ChunkWriter;
+use dojo_lab::save::chunks::ChunkWriter;
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;

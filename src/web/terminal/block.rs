@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use dojo_base::text::{Meaning, Span, Text};
-use dojo_view::view::{Block, simulator_lines::is_notice};
+use dojo_view::{Block, simulator_lines::is_notice};
 use yew::prelude::*;
 
 /// If a block has more lines than this, its output is rendered as plain text instead of as one

@@ -1,6 +1,6 @@
 //! Pastes several lines into the prompt line, and copies them from it.
 
-use dojo_view::view::paste::reads_whole_paste;
+use dojo_view::paste::reads_whole_paste;
 use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, DataTransfer, HtmlInputElement};
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! Makes a double-click select a whole ID, path, or IP address. Browsers stop at punctuation.
 
-use dojo_view::view::editing::word_at;
+use dojo_view::editing::word_at;
 use web_sys::{HtmlInputElement, Node};
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use dojo_base::text::find_placeholder;
-use dojo_view::view::editing::TextBuffer;
+use dojo_view::editing::TextBuffer;
 use web_sys::HtmlInputElement;
 
 use crate::web::browser;

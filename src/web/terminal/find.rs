@@ -3,7 +3,7 @@
 //! Matches are marked with the CSS Custom Highlight API, so searching never changes the output's
 //! DOM. Browsers that lack the API still scroll from match to match.
 
-use dojo_lab::lab::TerminalId;
+use dojo_lab::TerminalId;
 use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Document, KeyboardEvent, Node, Range};

@@ -3,8 +3,8 @@
 use std::{cell::RefCell, rc::Rc};
 
 use dojo_base::console::PromptKind;
-use dojo_lab::lab::Input;
-use dojo_view::view::editing::{Edit, Readline, complete};
+use dojo_lab::Input;
+use dojo_view::editing::{Edit, Readline, complete};
 use web_sys::{HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 

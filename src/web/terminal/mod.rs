@@ -1,7 +1,7 @@
 //! The lab's terminals.
 //!
 //! [`terminals`] renders a toolbar, and a scrollback and prompt line for each terminal. The
-//! scrollback comes from a [`Screen`](dojo_view::view::Screen), which groups output into blocks (one
+//! scrollback comes from a [`Screen`](dojo_view::Screen), which groups output into blocks (one
 //! per command) and blocks into pages. A block or page is rendered again only when it changes, so
 //! long sessions stay fast.
 //!

@@ -1,7 +1,7 @@
 //! Builds a terminal's accessible names and element IDs. Users' tests and scripts can rely on the
 //! accessible names (see `docs/stable-names.md`), so don't change them.
 
-use dojo_lab::lab::{FIRST_TERMINAL, TerminalId};
+use dojo_lab::{FIRST_TERMINAL, TerminalId};
 
 /// Returns an accessible name such as `Terminal input` or `Terminal 2 output`.
 ///

@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use dojo_view::view::{Block, PAGE_BLOCKS, Page, Screen};
+use dojo_view::{Block, PAGE_BLOCKS, Page, Screen};
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 

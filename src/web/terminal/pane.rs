@@ -1,6 +1,6 @@
 //! Assembles the toolbar and each terminal's scrollback and prompt line.
 
-use dojo_view::view::{SAVED_LINES, SCREEN_LINES};
+use dojo_view::{SAVED_LINES, SCREEN_LINES};
 use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, Element, HtmlInputElement};
 use yew::prelude::*;

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use dojo_base::{console::PromptKind, text::escape_bidi};
-use dojo_view::view::editing::Readline;
+use dojo_view::editing::Readline;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -1,9 +1,9 @@
 //! The toolbar above a terminal, with controls for switching terminals, toggling the side panes,
 //! and reading output.
 
-use dojo_lab::lab::{FIRST_TERMINAL, TerminalId};
+use dojo_lab::{FIRST_TERMINAL, TerminalId};
 use dojo_machine::MachineId;
-use dojo_view::view::Settings;
+use dojo_view::Settings;
 use yew::prelude::*;
 
 use super::plain_text;

@@ -1,6 +1,6 @@
 //! A row of buttons for the terminal keys that on-screen keyboards lack.
 
-use dojo_lab::lab::TerminalId;
+use dojo_lab::TerminalId;
 use dojo_machine::Flavour;
 use web_sys::{HtmlInputElement, KeyboardEvent, KeyboardEventInit};
 use yew::prelude::*;

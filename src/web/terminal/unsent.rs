@@ -4,7 +4,7 @@
 
 use std::cell::RefCell;
 
-use dojo_lab::lab::TerminalId;
+use dojo_lab::TerminalId;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -1,8 +1,8 @@
 //! Runs commands in a lab's shell, with shortcuts for each stage of cluster setup.
 
-use dojo_lab::lab::Start;
+use dojo_lab::Start;
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::Terminal;
 

@@ -19,13 +19,12 @@ use dojo_cluster::{
     hsm::{Client, HsmError},
 };
 use dojo_lab::{
-    course,
-    lab::{Driver, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start, TerminalId},
+    Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId, course,
+    save::{LoadError, SavedLab},
 };
 use dojo_machine::Flavour;
 use dojo_rehearsal::{Document, Plan, Rehearsal};
-use dojo_view::view;
-use dojo_world::host::{ClientFiles, NodeChange, Preset, World};
+use dojo_world::{ClientFiles, NodeChange, Preset, World};
 
 const MAX_LINES: usize = 200;
 
@@ -543,16 +542,16 @@ fn apply_everything(lab: &mut Lab) {
 
 /// Computes the diagram, user table, summary, and audit log, to check that none of them panics.
 fn view_everything(lab: &Lab) {
-    view::diagram(lab);
-    view::users(lab.world().cluster.current(), "");
-    view::summary(lab);
-    let filter = view::AuditFilter {
+    dojo_view::diagram(lab);
+    dojo_view::users(lab.world().cluster.current(), "");
+    dojo_view::summary(lab);
+    let filter = dojo_view::AuditFilter {
         hsm: None,
         query: "",
         failed_only: false,
     };
-    let (rows, _) = view::audit(lab.world().cluster.current(), &filter, 100);
-    view::raw_audit_log(lab.world().cluster.current(), &rows);
+    let (rows, _) = dojo_view::audit(lab.world().cluster.current(), &filter, 100);
+    dojo_view::raw_audit_log(lab.world().cluster.current(), &rows);
 }
 
 /// Reads `data` as a Markdown runbook, finds its placeholders, and rewrites every step.

@@ -1,9 +1,9 @@
 //! Extends [`Shell`] with helpers for managing keys through CloudHSM CLI, CMU, and KMU.
 
 use dojo_cluster::{cloud::Fault, hsm::Key};
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use dojo_machine::{Flavour, MachineId};
-use dojo_world::host::{NodeChange, Preset};
+use dojo_world::{NodeChange, Preset};
 use serde_json::Value;
 
 use crate::{

@@ -15,8 +15,8 @@ use dojo_base::{
 };
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
-    course,
-    lab::{Lab, LoadError, SavedLab, Start},
+    Lab, Start, course,
+    save::{LoadError, SavedLab},
 };
 use dojo_lesson::{
     Lesson,
@@ -25,7 +25,7 @@ use dojo_lesson::{
         library::{JoinedText, Library},
     },
 };
-use dojo_world::host::World;
+use dojo_world::World;
 
 use crate::root;
 

@@ -9,8 +9,9 @@ use dojo_classroom::{
 };
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
+    Attempt, Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId,
     course::{self, Exercise},
-    lab::{Attempt, Driver, FIRST_TERMINAL, Input, Lab, SavedLab, Start, TerminalId},
+    save::SavedLab,
 };
 use dojo_machine::MachineId;
 use proptest::{

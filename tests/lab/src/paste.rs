@@ -5,7 +5,7 @@
 //! is safe only if the program that reads its first line is at its prompt for all the others.
 
 use dojo_base::console::PromptKind;
-use dojo_lab::lab::{Lab, TerminalId};
+use dojo_lab::{Lab, TerminalId};
 use dojo_machine::MachineId;
 
 /// What reads a terminal's next line.

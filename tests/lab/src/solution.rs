@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use dojo_lab::{
+    Driver, FIRST_TERMINAL, Lab, Start, TerminalId,
     course::{self, Exercise, Scene},
-    lab::{Driver, FIRST_TERMINAL, Lab, Start, TerminalId},
 };
 
 /// One line of a solution, with its placeholders filled in.

@@ -6,7 +6,7 @@ use dojo_base::{
     program::{FileFailure, FileRequest, Waiting},
 };
 use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
-use dojo_world::host::{ClientFiles, Session, Tool, World};
+use dojo_world::{ClientFiles, Session, Tool, World};
 
 use crate::{read_instance_file, run_job};
 

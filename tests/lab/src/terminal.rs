@@ -9,13 +9,13 @@ use dojo_base::{
 use dojo_classroom::authoring::script::{self, ScriptDriver};
 use dojo_cluster::cloud::Cluster;
 use dojo_lab::{
+    Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId,
     course::{self, Exercise, Guide, Scene},
-    lab::{Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId},
 };
 use dojo_lesson::Step;
 use dojo_machine::Flavour;
-use dojo_view::view::Screen;
-use dojo_world::host::Preset;
+use dojo_view::Screen;
+use dojo_world::Preset;
 
 use crate::labs::new_lab;
 

@@ -7,9 +7,9 @@ use dojo_cluster::{
     hsm_text::parse_user_type,
     secret::Secret,
 };
-use dojo_lab::lab::{Lab, Start};
+use dojo_lab::{Lab, Start};
 use dojo_machine::{Flavour, MachineId};
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 
 #[derive(Clone)]
 pub struct TestUser<'a> {

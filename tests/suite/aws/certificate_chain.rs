@@ -1,7 +1,7 @@
 //! Checks that a lab saved before HSMs had certificate chains still works.
 
 use dojo_cluster::assets;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde_json::{Value, json};
 
 use crate::support::{Terminal, load_lab};

@@ -2,7 +2,7 @@
 //! pagination, and output.
 
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{aws_shell::Shell, native::NativeEnv};
 

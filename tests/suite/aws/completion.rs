@@ -4,9 +4,9 @@ use dojo_cluster::service::{
     network::SUBNETS,
     table::{OPERATIONS, Shape, kebab_case},
 };
-use dojo_lab::lab::FIRST_TERMINAL;
+use dojo_lab::FIRST_TERMINAL;
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use proptest::prelude::*;
 
 use crate::support::aws_shell::Shell;

@@ -17,7 +17,7 @@ use dojo_cluster::{
     },
 };
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde_json::{Value, json};
 
 use crate::support::aws_shell::Shell;

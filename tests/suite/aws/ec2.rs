@@ -3,7 +3,7 @@
 use dojo_base::clock::Era;
 use dojo_cluster::service::table::{OPERATIONS, Service};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde_json::Value;
 
 use crate::support::{self, aws_shell::Shell, native::NativeEnv};

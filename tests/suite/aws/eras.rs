@@ -3,7 +3,7 @@
 use dojo_base::clock::Era;
 use dojo_cluster::service::table::{OPERATIONS, Shape, kebab_case};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::aws_shell::Shell;
 

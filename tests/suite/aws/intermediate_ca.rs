@@ -5,7 +5,6 @@ use dojo_base::{
     crypto::x509::{Kind, Task, TaskOutput},
 };
 use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_view::view;
 use dojo_world::review;
 
 use crate::support::aws_shell::{CA_CONFIG, INITIALIZE, Shell, both_eras, create_chain_and_sign};
@@ -184,7 +183,7 @@ fn review_checks_each_ca_before_and_after_initialization() {
             assert_eq!(lifetime.status, ReviewStatus::MustFix, "{name} {line}");
             assert!(lifetime.title.contains(name), "{name} {line}");
             assert!(review::run(ReviewCheck::CaKey, world).risk.contains(key));
-            let [ca, ..] = view::trust_chain(world, world.cluster.current());
+            let [ca, ..] = dojo_view::trust_chain(world, world.cluster.current());
             assert!(ca.status.contains("30 days"), "{name} {line}");
         }
     }

@@ -10,10 +10,7 @@ use dojo_cluster::{
 };
 use dojo_lab::course::Scene;
 use dojo_lesson::{Fact, Milestone};
-use dojo_world::{
-    host::{Preset, World},
-    review::Review,
-};
+use dojo_world::{Preset, World, review::Review};
 use serde_json::{Value, json};
 
 use crate::support::{run_job, world_builder::WorldBuilder};

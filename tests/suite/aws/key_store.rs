@@ -1,7 +1,7 @@
 //! Tests the lifecycle of a CloudHSM key store and of the KMS keys in it.
 
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{
     aws_shell::{CREATE_CA_AND_SIGN, INITIALIZE, SUBNETS, Shell},

@@ -1,7 +1,7 @@
 //! Compares the AWS CLI's output with `docs/reference/cluster-setup.md`.
 
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use regex_lite::{Captures, Regex};
 
 use crate::support::aws_shell::{CREATE_CA_AND_SIGN, INITIALIZE, Shell};

@@ -1,7 +1,7 @@
 //! Tests how long the service keeps deleted clusters and expired backups.
 
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::aws_shell::Shell;
 

@@ -1,9 +1,9 @@
 //! Tests the CloudHSM API through the AWS CLI, from creating a cluster to deleting it.
 
 use dojo_cluster::service::table::{OPERATIONS, Service, Shape, kebab_case};
-use dojo_lab::lab::{FIRST_TERMINAL, Input};
+use dojo_lab::{FIRST_TERMINAL, Input};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{
     aws::reference::REFERENCE,

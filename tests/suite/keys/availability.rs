@@ -3,9 +3,8 @@
 
 use dojo_base::{clock::LabTime, console::Effect};
 use dojo_cluster::hsm::Key;
-use dojo_lab::lab::{FIRST_TERMINAL, Input};
-use dojo_view::view;
-use dojo_world::host::{NodeChange, Preset};
+use dojo_lab::{FIRST_TERMINAL, Input};
+use dojo_world::{NodeChange, Preset};
 use serde_json::Value;
 
 use crate::{
@@ -117,7 +116,7 @@ fn partial_share_or_attribute_change_is_inconsistent_until_repeated() {
         assert_eq!(key["key-info"]["shared-users"][0]["key-coverage"], coverage);
         assert_eq!(key["attributes"]["decrypt"], decrypt);
 
-        let (rows, _) = view::keys(shell.0.lab.world().cluster.current(), "card", 9);
+        let (rows, _) = dojo_view::keys(shell.0.lab.world().cluster.current(), "card", 9);
         assert_eq!(rows[0].is_out_of_sync, coverage == "inconsistent");
     }
 }

@@ -14,7 +14,7 @@ use dojo_cluster::{
     hsm::{Class, Client, Flag, HsmError, Key, Source, UserType},
     secret::Secret,
 };
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 
 use crate::support::{key_tools::HSM_ADDRESSES, run_job, world_builder::WorldBuilder};
 

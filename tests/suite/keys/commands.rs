@@ -1,7 +1,7 @@
 //! Tests the `key` commands of CloudHSM CLI: labels, filters, attributes, and invalid input.
 
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde_json::Value;
 
 use crate::{

@@ -2,7 +2,7 @@
 
 use dojo_cluster::hsm::User;
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{
     Terminal,

@@ -2,10 +2,7 @@
 
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_machine::Flavour;
-use dojo_world::{
-    host::{Preset, keys},
-    review,
-};
+use dojo_world::{Preset, keys, review};
 
 use crate::support::{Terminal, assert_contains, aws_shell::Shell};
 

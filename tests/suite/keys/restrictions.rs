@@ -2,9 +2,9 @@
 //! warning about key reference files.
 
 use dojo_base::clock::LabTime;
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{keys::common::set_attribute, support::aws_shell::Shell};
 

@@ -3,9 +3,14 @@
 use std::{collections::BTreeMap, fs, rc::Rc};
 
 use dojo_cluster::hsm::Key;
-use dojo_lab::lab::{ChunkReader, ChunkWriter, Lab, SavedLab};
-use dojo_view::view;
-use dojo_world::host::{Preset, World};
+use dojo_lab::{
+    Lab,
+    save::{
+        SavedLab,
+        chunks::{ChunkReader, ChunkWriter},
+    },
+};
+use dojo_world::{Preset, World};
 use serde_json::Value;
 
 use crate::{
@@ -98,10 +103,10 @@ fn full_hsm_lists_its_keys_and_saves_incrementally() {
         count(&mut shell, "--filter attr.sign=false attr.key-type=aes"),
         1
     );
-    let (rows, total) = view::keys(shell.0.lab.world().cluster.current(), "", 50);
+    let (rows, total) = dojo_view::keys(shell.0.lab.world().cluster.current(), "", 50);
     assert_eq!(rows.len(), 50);
     assert_eq!(total, 3_300);
-    let (_, matching) = view::keys(shell.0.lab.world().cluster.current(), "KEY-100", 50);
+    let (_, matching) = dojo_view::keys(shell.0.lab.world().cluster.current(), "KEY-100", 50);
     assert_eq!(matching, 11);
 }
 

@@ -2,7 +2,7 @@
 
 use dojo_cluster::{hsm::Opcode, hsm_text::RawRecord};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde_json::Value;
 
 use crate::{

@@ -4,13 +4,10 @@ use dojo_cluster::{
     cloud::{ClusterState, Fault},
     hsm::UserType,
 };
-use dojo_lab::{
-    course,
-    lab::{Input, Lab, Start},
-};
+use dojo_lab::{Input, Lab, Start, course};
 use dojo_machine::Flavour;
-use dojo_view::view::{self, HsmCard, HsmStatus, Link, Login};
-use dojo_world::host::{NodeChange, Preset};
+use dojo_view::{HsmCard, HsmStatus, Link, Login};
+use dojo_world::{NodeChange, Preset};
 
 use super::view::{CLI, CMU};
 use crate::{
@@ -22,7 +19,7 @@ use crate::{
 };
 
 fn cards(terminal: &Terminal) -> Vec<HsmCard> {
-    view::diagram(&terminal.lab).hsms().cloned().collect()
+    dojo_view::diagram(&terminal.lab).hsms().cloned().collect()
 }
 
 fn facts(terminal: &Terminal) -> Vec<String> {
@@ -31,7 +28,7 @@ fn facts(terminal: &Terminal) -> Vec<String> {
 }
 
 fn reached_milestones(terminal: &Terminal) -> Vec<&'static str> {
-    let milestones = view::diagram(&terminal.lab).milestones.into_iter();
+    let milestones = dojo_view::diagram(&terminal.lab).milestones.into_iter();
     milestones
         .filter(|(_, is_reached)| *is_reached)
         .map(|(label, _)| label)
@@ -43,7 +40,7 @@ fn every_hsm_appears_once_in_its_availability_zone() {
     for preset in Preset::ALL {
         let lab = Lab::new(Start::sandbox(preset, Flavour::Linux, 1), None);
         let nodes = lab.world().cluster.current().nodes();
-        let diagram = view::diagram(&lab);
+        let diagram = dojo_view::diagram(&lab);
         assert_eq!(diagram.hsms().count(), nodes.len(), "{}", preset.id());
 
         for zone in diagram.cluster.iter().flat_map(|cluster| &cluster.zones) {
@@ -59,8 +56,12 @@ fn every_hsm_appears_once_in_its_availability_zone() {
 #[test]
 fn cards_are_compact_beyond_three_hsms() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
-    let is_detailed =
-        |terminal: &Terminal| view::diagram(&terminal.lab).cluster.unwrap().is_detailed;
+    let is_detailed = |terminal: &Terminal| {
+        dojo_view::diagram(&terminal.lab)
+            .cluster
+            .unwrap()
+            .is_detailed
+    };
     assert!(is_detailed(&terminal));
     terminal.apply(Input::AddHsm);
     assert!(!is_detailed(&terminal));
@@ -68,7 +69,7 @@ fn cards_are_compact_beyond_three_hsms() {
 
 #[test]
 fn diagram_follows_cluster_setup() {
-    let empty = view::diagram(&Terminal::sandbox(Preset::EmptyAccount).lab);
+    let empty = dojo_view::diagram(&Terminal::sandbox(Preset::EmptyAccount).lab);
     assert_eq!(empty.cluster, None);
     assert_eq!(empty.link, Link::Idle);
     assert_eq!(empty.milestones[0].0, "Create a cluster");
@@ -91,12 +92,12 @@ fn diagram_follows_cluster_setup() {
         reached_milestones(&terminal),
         ["Cluster created", "HSM added", "CSR signed", "Initialized"]
     );
-    assert_eq!(view::diagram(&terminal.lab).link, Link::Blocked);
+    assert_eq!(dojo_view::diagram(&terminal.lab).link, Link::Blocked);
 }
 
 #[test]
 fn milestones_are_omitted_if_the_lab_starts_with_an_active_cluster() {
-    let diagram = view::diagram(&Terminal::sandbox(Preset::Single).lab);
+    let diagram = dojo_view::diagram(&Terminal::sandbox(Preset::Single).lab);
     assert_eq!(diagram.milestones, []);
 }
 
@@ -137,7 +138,7 @@ fn faults_are_marked_and_break_the_connection() {
         },
     });
     // Another client's session isn't one of this lab's connections.
-    assert_eq!(view::diagram(&terminal.lab).link, Link::Idle);
+    assert_eq!(dojo_view::diagram(&terminal.lab).link, Link::Idle);
     assert_eq!(
         cards(&terminal)[0].users[0].text,
         "admin CO logged in elsewhere"
@@ -158,9 +159,9 @@ fn faults_are_marked_and_break_the_connection() {
             (HsmStatus::Slow, true)
         ]
     );
-    assert_eq!(view::diagram(&terminal.lab).link, Link::Connected);
+    assert_eq!(dojo_view::diagram(&terminal.lab).link, Link::Connected);
 
-    let description = view::hsm_description(&terminal.lab, &terminal.cluster().nodes()[1]);
+    let description = dojo_view::hsm_description(&terminal.lab, &terminal.cluster().nodes()[1]);
     assert!(description.contains("unreachable"), "{description}");
 }
 
@@ -187,7 +188,7 @@ fn logins_name_their_terminal_if_there_are_several() {
 #[test]
 fn zones_name_the_subnet_that_contains_their_hsms() {
     let subnets = |terminal: &Terminal| -> Vec<_> {
-        let zones = view::diagram(&terminal.lab).cluster.unwrap().zones;
+        let zones = dojo_view::diagram(&terminal.lab).cluster.unwrap().zones;
         zones.iter().map(|zone| zone.subnet.clone()).collect()
     };
 
@@ -213,7 +214,7 @@ fn diagram_names_the_running_tool() {
     for (start, name) in [(CMU, "CMU"), (CLI, "CloudHSM CLI")] {
         let mut terminal = Terminal::sandbox(Preset::Single);
         terminal.play(&[start]);
-        let diagram = view::diagram(&terminal.lab);
+        let diagram = dojo_view::diagram(&terminal.lab);
         assert_eq!(diagram.instance.programs, [name]);
         assert_eq!(diagram.laptop.programs, [""; 0]);
     }
@@ -232,7 +233,7 @@ fn single_hsm_card_lists_users_and_counts_the_rest() {
 
 #[test]
 fn a_second_cluster_is_shown_with_its_hsms() {
-    let diagram = view::diagram(&Terminal::before("back-up-and-restore", "switch").lab);
+    let diagram = dojo_view::diagram(&Terminal::before("back-up-and-restore", "switch").lab);
     let cards: Vec<_> = diagram
         .cluster
         .iter()

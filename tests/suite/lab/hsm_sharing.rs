@@ -5,8 +5,8 @@ use dojo_cluster::{
     cloud::{Cluster, Fault, Faults},
     hsm::HsmError,
 };
-use dojo_lab::lab::Input;
-use dojo_world::host::Preset;
+use dojo_lab::Input;
+use dojo_world::Preset;
 
 use crate::{
     support::{Terminal, assert_contains},

@@ -5,8 +5,8 @@ use std::fs;
 
 use dojo_base::saved;
 use dojo_cluster::cmu;
-use dojo_lab::lab::Input;
-use dojo_world::host::{Preset, World};
+use dojo_lab::Input;
+use dojo_world::{Preset, World};
 use proptest::prelude::*;
 
 use crate::support::{Terminal, effort, fuzz, load_lab};

@@ -12,10 +12,10 @@ use dojo_cluster::{
     hsm::{AuditChunk, AuditLog, Hsm, UserType},
     hsm_text::user_type_name,
 };
-use dojo_lab::lab::{Input, Lab, Start};
+use dojo_lab::{Input, Lab, Start};
 use dojo_machine::Flavour;
-use dojo_view::view::{self, AuditFilter, Diagram, Login, Pulses};
-use dojo_world::host::{ClientFiles, Preset, Software};
+use dojo_view::{AuditFilter, Diagram, Login, Pulses};
+use dojo_world::{ClientFiles, Preset, Software};
 use proptest::prelude::*;
 
 use crate::{
@@ -117,7 +117,7 @@ fn assert_diagram_matches(lab: &Lab, diagram: &Diagram) {
 /// state.
 fn assert_user_table_matches(lab: &Lab) {
     let nodes = lab.world().cluster.current().nodes();
-    let rows = view::users(lab.world().cluster.current(), "");
+    let rows = dojo_view::users(lab.world().cluster.current(), "");
     for (index, node) in nodes.iter().enumerate() {
         let hsm = node.hsm();
         let mut cells: Vec<_> = rows
@@ -146,7 +146,7 @@ fn assert_user_table_matches(lab: &Lab) {
 /// Asserts that the audit view lists each HSM's records exactly once, in chronological order.
 fn assert_audit_view_matches(lab: &Lab) {
     let nodes = lab.world().cluster.current().nodes();
-    let (rows, total) = view::audit(
+    let (rows, total) = dojo_view::audit(
         lab.world().cluster.current(),
         &AuditFilter::default(),
         usize::MAX,
@@ -190,7 +190,7 @@ proptest! {
             });
             prop_assert!(!grown || pulses.number == number + 1, "a new record starts a pulse");
 
-            assert_diagram_matches(lab, &view::diagram(lab));
+            assert_diagram_matches(lab, &dojo_view::diagram(lab));
             assert_user_table_matches(lab);
             assert_audit_view_matches(lab);
         }
@@ -201,11 +201,11 @@ proptest! {
 fn important_users_are_shown_and_all_users_are_counted() {
     let lab = Lab::new(Start::sandbox(Preset::Big, Flavour::Linux, 1), None);
     let hsm = lab.world().cluster.current().nodes()[3].hsm();
-    let important = view::important_users(hsm, 3);
+    let important = dojo_view::important_users(hsm, 3);
     assert_eq!(important.len(), 3);
     assert!(important[0].user_type().is_officer());
 
-    let rows = view::users(lab.world().cluster.current(), "");
+    let rows = dojo_view::users(lab.world().cluster.current(), "");
     assert_eq!(rows.len(), hsm.users().len());
     for row in &rows {
         assert!(row.cells.iter().all(Option::is_some));
@@ -214,7 +214,7 @@ fn important_users_are_shown_and_all_users_are_counted() {
 
     let name = hsm.users()[9].name();
     assert!(
-        view::users(lab.world().cluster.current(), &name.to_uppercase())
+        dojo_view::users(lab.world().cluster.current(), &name.to_uppercase())
             .iter()
             .any(|row| row.name == name)
     );
@@ -278,8 +278,9 @@ fn audit_events_start_pulses_and_undo_clears_them() {
 #[test]
 fn differences_between_hsms_are_described() {
     let addresses = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
-    let admin =
-        |lab: &Lab| view::users(lab.world().cluster.current(), "ADMIN")[0].differences(&addresses);
+    let admin = |lab: &Lab| {
+        dojo_view::users(lab.world().cluster.current(), "ADMIN")[0].differences(&addresses)
+    };
     assert_eq!(admin(&WorldBuilder::preset(Preset::ThreeHsms).lab()), "");
 
     // The second HSM was never activated, so its admin is still a PRECO.
@@ -292,7 +293,7 @@ fn differences_between_hsms_are_described() {
         .lab();
     assert_eq!(admin(&lab), "different type on 10.0.3.11");
 
-    let rows = view::users(lab.world().cluster.current(), "admin");
+    let rows = dojo_view::users(lab.world().cluster.current(), "admin");
     assert_eq!(rows[0].types(user_type_name), "CO, PRECO");
     assert_eq!(rows[0].types(role_name), "admin, unactivated-admin");
     assert!(rows[0].is_out_of_sync(&rows[0].cells[1]));
@@ -305,7 +306,7 @@ fn missing_quorum_and_2fa_keys_are_described() {
     for (second_factor, differences) in [(false, "no quorum key"), (true, "no quorum key; no 2FA")]
     {
         let lab = with_keys_on_one_hsm(second_factor).lab;
-        let rows = view::users(lab.world().cluster.current(), "officer1");
+        let rows = dojo_view::users(lab.world().cluster.current(), "officer1");
         let described = rows[0].differences(&["10.0.2.14", "10.0.1.4"]);
         assert_eq!(described.replace(" on 10.0.1.4", ""), differences);
     }
@@ -323,7 +324,7 @@ fn co_and_pco_with_the_same_name_get_separate_rows() {
         builder = builder.users(address, &officers);
     }
     let lab = builder.lab();
-    assert_eq!(view::users(lab.world().cluster.current(), "").len(), 2);
+    assert_eq!(dojo_view::users(lab.world().cluster.current(), "").len(), 2);
     assert_user_table_matches(&lab);
 }
 
@@ -338,7 +339,7 @@ fn audit_log_shows_the_records_that_remain_after_compaction() {
     });
 
     let logs = cluster.nodes().iter().map(|node| node.hsm().audit_log());
-    let (rows, _) = view::audit(cluster, &AuditFilter::default(), usize::MAX);
+    let (rows, _) = dojo_view::audit(cluster, &AuditFilter::default(), usize::MAX);
     assert_eq!(rows.len(), logs.flat_map(AuditLog::iter).count());
 }
 
@@ -347,7 +348,7 @@ fn audit_log_can_be_filtered() {
     let mut terminal = Terminal::cmu(Preset::ThreeHsms);
     terminal.play(&["loginHSM CO admin wrong", "loginHSM CO admin co12345"]);
     let world = terminal.lab.world();
-    let query = |filter: AuditFilter| view::audit(world.cluster.current(), &filter, 2);
+    let query = |filter: AuditFilter| dojo_view::audit(world.cluster.current(), &filter, 2);
     let all = AuditFilter::default();
 
     let (_, total) = query(AuditFilter {
@@ -386,7 +387,7 @@ fn audit_log_can_be_filtered() {
         hsm: Some(2),
         ..all
     });
-    let raw = view::raw_audit_log(world.cluster.current(), &rows);
+    let raw = dojo_view::raw_audit_log(world.cluster.current(), &rows);
     assert_eq!(raw.matches("Sequence No\t\t: ").count(), 2);
     assert!(
         raw.starts_with(world.cluster.current().nodes()[2].hsm().id()),
@@ -401,7 +402,7 @@ fn audit_log_can_be_filtered() {
 #[test]
 fn cloudhsm_cli_commands_are_listed_with_supported_options() {
     let names = |find| {
-        view::commands(cloudhsm_cli::PROGRAM, Era::Y2026, find)
+        dojo_view::commands(cloudhsm_cli::PROGRAM, Era::Y2026, find)
             .into_iter()
             .map(|row| row.name)
             .collect::<Vec<_>>()
@@ -421,7 +422,7 @@ fn cloudhsm_cli_commands_are_listed_with_supported_options() {
         ["key wrap rsa-aes", "key wrap rsa-oaep", "key wrap rsa-pkcs"]
     );
 
-    let create = &view::commands(cloudhsm_cli::PROGRAM, Era::Y2026, "user create")[0];
+    let create = &dojo_view::commands(cloudhsm_cli::PROGRAM, Era::Y2026, "user create")[0];
     assert_eq!(
         create.syntax,
         "user create --username <USERNAME> --role <ROLE> [--password <PASSWORD>] [--approval \
@@ -434,7 +435,7 @@ fn cloudhsm_cli_commands_are_listed_with_supported_options() {
     assert_eq!(create.description, "Create a new user");
 
     assert_eq!(
-        view::commands(cmu::PROGRAM, Era::Y2026, "").len(),
+        dojo_view::commands(cmu::PROGRAM, Era::Y2026, "").len(),
         cmu::COMMANDS.len()
     );
     assert!(names("createUser").is_empty());
@@ -442,13 +443,13 @@ fn cloudhsm_cli_commands_are_listed_with_supported_options() {
 
 #[test]
 fn aws_commands_are_listed_with_their_options_and_a_description() {
-    let rows = view::commands("aws", Era::Y2026, "");
+    let rows = dojo_view::commands("aws", Era::Y2026, "");
     for row in &rows {
         assert!(!row.description.is_empty(), "{}", row.name);
     }
-    assert!(view::commands("aws", Era::Y2023, "").len() < rows.len());
+    assert!(dojo_view::commands("aws", Era::Y2023, "").len() < rows.len());
 
-    let create = &view::commands("aws", Era::Y2026, "create-hsm")[0];
+    let create = &dojo_view::commands("aws", Era::Y2026, "create-hsm")[0];
     assert_eq!(
         create.syntax,
         "aws cloudhsmv2 create-hsm --cluster-id <value> --availability-zone <value> [--ip-address \
@@ -460,17 +461,17 @@ fn aws_commands_are_listed_with_their_options_and_a_description() {
 fn openssl_commands_work_as_listed() {
     let mut terminal = Terminal::before("get-a-certificate", "request");
     let mut world = terminal.lab.world().clone();
-    dojo_world::host::set_up_openssl_module(
-        &mut world,
-        dojo_world::probe::Component::OpensslEngine,
-    );
+    dojo_world::set_up_openssl_module(&mut world, dojo_world::probe::Component::OpensslEngine);
     terminal.lab.set_world(world);
     terminal.play(&[
         "cp web.key REFERENCE_KEY",
         "echo text > FILE",
         r"printf '[SECTION]\nbasicConstraints=CA:true\n' > CONFIG",
     ]);
-    for (index, row) in view::commands("openssl", Era::Y2026, "").iter().enumerate() {
+    for (index, row) in dojo_view::commands("openssl", Era::Y2026, "")
+        .iter()
+        .enumerate()
+    {
         // Each placeholder becomes a file name, so later commands use the output of earlier ones.
         let line = row
             .syntax
@@ -482,15 +483,15 @@ fn openssl_commands_work_as_listed() {
         terminal.play(&[format!("{line} || echo {} >> failed", row.name)]);
     }
     assert_eq!(
-        view::file(&terminal.lab.world().instance, "/home/ec2-user/failed"),
+        dojo_view::file(&terminal.lab.world().instance, "/home/ec2-user/failed"),
         None
     );
-    assert!(view::file(&terminal.lab.world().instance, "/home/ec2-user/CERT").is_some());
+    assert!(dojo_view::file(&terminal.lab.world().instance, "/home/ec2-user/CERT").is_some());
 }
 
 #[test]
 fn reference_covers_the_tools_in_the_lab() {
-    let tools = |id| view::reference_tools(Terminal::lesson(id).lab.world());
+    let tools = |id| dojo_view::reference_tools(Terminal::lesson(id).lab.world());
     assert_eq!(tools("create-and-initialize"), ["aws", "openssl"]);
     assert_eq!(
         tools("first-key"),
@@ -513,7 +514,7 @@ fn every_preset_has_a_distinct_summary() {
 fn installed_tools_match_the_client_software() {
     for flavour in Flavour::ALL {
         let tools =
-            |software| view::installed_tools(&Preset::Single.world_with(software, flavour, 1));
+            |software| dojo_view::installed_tools(&Preset::Single.world_with(software, flavour, 1));
         assert_eq!(tools(Software::Sdk3), [cmu::PROGRAM]);
         assert_eq!(tools(Software::Sdk5), [cloudhsm_cli::PROGRAM]);
         assert_eq!(tools(Software::Both), [cloudhsm_cli::PROGRAM, cmu::PROGRAM]);
@@ -525,27 +526,29 @@ fn files_are_listed_by_directory_with_full_paths() {
     for flavour in [Flavour::Linux, Flavour::Windows] {
         let lab = Lab::new(Start::sandbox(Preset::Activation, flavour, 1), None);
         let machine = &lab.world().instance;
-        let listed = view::listing(machine, "CLOUDHSM_MGMT_UTIL.CFG");
+        let listed = dojo_view::listing(machine, "CLOUDHSM_MGMT_UTIL.CFG");
         let [(directory, rows)] = &listed[..] else {
             panic!("{listed:?}")
         };
         assert_eq!(rows[0].path, machine.cmu_config());
         assert!(machine.cmu_config().starts_with(directory));
         assert_eq!(
-            view::file(machine, machine.cmu_config()),
+            dojo_view::file(machine, machine.cmu_config()),
             Some(rows[0].entry)
         );
-        assert!(view::file(machine, directory).is_none());
-        assert!(view::file(machine, "").is_none());
+        assert!(dojo_view::file(machine, directory).is_none());
+        assert!(dojo_view::file(machine, "").is_none());
 
-        let paths: Vec<_> = view::listing(machine, "")
+        let paths: Vec<_> = dojo_view::listing(machine, "")
             .into_iter()
             .flat_map(|(_, rows)| rows)
             .map(|row| row.path)
             .collect();
         assert!(paths.len() > 8, "{paths:?}");
         assert!(
-            paths.iter().all(|path| view::file(machine, path).is_some()),
+            paths
+                .iter()
+                .all(|path| dojo_view::file(machine, path).is_some()),
             "{paths:?}"
         );
     }
@@ -554,10 +557,12 @@ fn files_are_listed_by_directory_with_full_paths() {
 #[test]
 fn every_listed_user_can_log_in() {
     for preset in Preset::ALL {
-        for user in view::credentials(preset) {
+        for user in dojo_view::credentials(preset) {
             let mut terminal = Terminal::sandbox(preset);
             let (name, password) = (user.name, user.password);
-            let expected = if view::installed_tools(terminal.lab.world()).contains(&cmu::PROGRAM) {
+            let expected = if dojo_view::installed_tools(terminal.lab.world())
+                .contains(&cmu::PROGRAM)
+            {
                 terminal.start_cmu(Flavour::Linux);
                 terminal.play(&[format!("loginHSM {} {name} {password}", user.user_type)]);
                 "loginHSM success"
@@ -582,7 +587,7 @@ fn every_listed_user_can_log_in() {
 
 #[test]
 fn durations_show_minutes_only_when_there_are_any() {
-    assert_eq!(view::format_duration(59), "59 s");
-    assert_eq!(view::format_duration(60), "1 min 0 s");
-    assert_eq!(view::format_duration(245), "4 min 5 s");
+    assert_eq!(dojo_view::format_duration(59), "59 s");
+    assert_eq!(dojo_view::format_duration(60), "1 min 0 s");
+    assert_eq!(dojo_view::format_duration(245), "4 min 5 s");
 }

@@ -1,10 +1,7 @@
 //! Tests the activation lessons' password test, and work that was saved when it came last.
 
 use dojo_classroom::results::Verdict;
-use dojo_lab::{
-    course::StepState,
-    lab::{FIRST_TERMINAL, Input},
-};
+use dojo_lab::{FIRST_TERMINAL, Input, course::StepState};
 
 use super::common::{is_completed, step_state};
 use crate::support::{

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use dojo_lab::{course, lab::FIRST_TERMINAL};
+use dojo_lab::{FIRST_TERMINAL, course};
 use dojo_lesson::plain_sentence;
 
 use crate::support::{Terminal, assert_contains};

@@ -5,9 +5,9 @@ use std::{fs, process::Command, rc::Rc};
 
 use dojo_classroom::{
     authoring::{self, CLI_TEMPLATE, Handout, LessonTests, TEMPLATE},
-    results::{self, Verdict},
+    results::Verdict,
 };
-use dojo_lab::{course, lab::Lab};
+use dojo_lab::{Lab, course};
 
 use crate::support::{
     self, effort,
@@ -125,7 +125,7 @@ fn tests_give_the_same_outcome_when_a_runner_handles_cryptography() {
         let direct = LessonTests::new(&loaded, None, Some(support::run_job)).run_all();
 
         let mut progress = (0, 0);
-        let with_runner = dojo_lab::lab::run_blocking(support::run_job, async |runner| {
+        let with_runner = dojo_lab::run_blocking(support::run_job, async |runner| {
             LessonTests::run_with(&loaded, runner, |done, total| progress = (done, total)).await
         })
         .unwrap();

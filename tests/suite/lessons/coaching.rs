@@ -1,7 +1,7 @@
 //! Tests that every lesson has coach notes for common mistakes, and that steps are marked complete
 //! at the right time.
 
-use dojo_lab::{course::StepState, lab::FIRST_TERMINAL};
+use dojo_lab::{FIRST_TERMINAL, course::StepState};
 
 use super::common::{load_lessons, step_state};
 use crate::support::{self, CMU_START_COMMANDS, Terminal, lessons};

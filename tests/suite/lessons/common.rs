@@ -2,8 +2,8 @@
 
 use dojo_classroom::authoring::TestFailure;
 use dojo_lab::{
+    FIRST_TERMINAL,
     course::{Entry, StepState},
-    lab::FIRST_TERMINAL,
 };
 use dojo_lesson::{
     Lesson,

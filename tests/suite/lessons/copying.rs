@@ -1,7 +1,7 @@
 //! Tests the coaching for mistakes that come from copying a command.
 
 use dojo_classroom::results::Verdict;
-use dojo_lab::{course, lab::Input};
+use dojo_lab::{Input, course};
 
 use crate::support::learner::{Learner, verdict};
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use dojo_lab::{
+    FIRST_TERMINAL,
     course::{self, Course, Entry},
-    lab::FIRST_TERMINAL,
 };
 use dojo_machine::Flavour;
 

@@ -2,7 +2,7 @@
 
 use dojo_cluster::{hsm::Opcode, secret::Secret};
 use dojo_lab::course::{self, Entry};
-use dojo_view::view::{self, RoleNames};
+use dojo_view::RoleNames;
 
 use super::common::Failures;
 use crate::support::{
@@ -20,7 +20,7 @@ fn wrong_logins(terminal: &Terminal) -> Vec<String> {
     let world = terminal.lab.world();
     let roles = RoleNames::of(world);
     let lesson = terminal.lab.lesson().unwrap();
-    let mut logins = view::lesson_credentials(&terminal.lab);
+    let mut logins = dojo_view::lesson_credentials(&terminal.lab);
     logins.retain(|login| {
         let secret = Secret::new(&world.salt, &login.password);
         // In some lessons, the problem is that one HSM disagrees.
@@ -49,7 +49,7 @@ fn wrong_logins(terminal: &Terminal) -> Vec<String> {
 
 /// Plays the solution, and names the unlisted users that it logs in as with a starting password.
 fn unlisted_logins(start: &Terminal) -> Vec<String> {
-    let listed = view::lesson_credentials(&start.lab);
+    let listed = dojo_view::lesson_credentials(&start.lab);
     let world = start.lab.world();
     let mut unlisted: Vec<_> = start
         .cluster()
@@ -100,7 +100,7 @@ fn listed_logins_are_right_and_cover_the_solution() {
     {
         let terminal = Terminal::lesson(entry.id);
         if lists_none(entry) {
-            assert_eq!(view::lesson_credentials(&terminal.lab), []);
+            assert_eq!(dojo_view::lesson_credentials(&terminal.lab), []);
             continue;
         }
         for name in wrong_logins(&terminal) {

@@ -7,11 +7,10 @@ use dojo_classroom::{
     results::{self, ResultFile},
 };
 use dojo_lab::{
+    FIRST_TERMINAL, Input, Lab, Start,
     course::{Achievement, Exercise},
-    lab::{FIRST_TERMINAL, Input, Lab, Start},
 };
-use dojo_view::view;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde_json::Value;
 
 use crate::support::{self, Terminal, assert_contains, learner::Learner};
@@ -76,22 +75,22 @@ fn dead_end_blocks_completion_until_the_learner_goes_back() {
     let mut terminal = connected("activate-cloudhsm-cli-linux");
     terminal.play(&["^start-cli", "^activate-cluster"]);
     for _ in 0..6 {
-        assert_eq!(view::damage_report(&terminal.lab), None);
+        assert_eq!(dojo_view::damage_report(&terminal.lab), None);
         terminal.play(&WRONG_LOGIN);
     }
-    assert!(view::damage_report(&terminal.lab).unwrap().is_dead_end);
+    assert!(dojo_view::damage_report(&terminal.lab).unwrap().is_dead_end);
     terminal.play(&["user list", "quit"]);
     assert!(!terminal.lab.is_complete());
     assert!(terminal.lab.is_held_back());
 
-    let report = view::damage_report(&terminal.lab).unwrap();
+    let report = dojo_view::damage_report(&terminal.lab).unwrap();
     assert_eq!(report.heading, "No one can manage this cluster");
     assert_eq!(report.cause, Some((3, WRONG_LOGIN[0].to_owned())));
     for _ in 0..3 {
         terminal.apply(Input::Undo);
     }
     terminal.play(&["quit"]);
-    assert_eq!(view::result_label(&terminal.lab).unwrap(), "Completed");
+    assert_eq!(dojo_view::result_label(&terminal.lab).unwrap(), "Completed");
 }
 
 #[test]
@@ -110,7 +109,12 @@ fn making_a_key_that_must_be_exported_non_extractable_is_pointed_out() {
         "key set-attribute --filter attr.label=card-data --name extractable --value false",
     )]);
     assert_eq!(damage(&terminal), ["key-attribute card-data extractable"]);
-    assert!(view::damage_report(&terminal.lab).unwrap().cause.is_some());
+    assert!(
+        dojo_view::damage_report(&terminal.lab)
+            .unwrap()
+            .cause
+            .is_some()
+    );
 }
 
 #[test]
@@ -131,16 +135,16 @@ fn changing_a_crypto_users_password_is_damage_only_in_a_scenario() {
 fn guided_lesson_names_other_damage_at_once_and_in_the_result() {
     let mut terminal = connected("first-key");
     terminal.play(&[delete_carol()]);
-    assert!(!view::damage_report(&terminal.lab).unwrap().is_dead_end);
+    assert!(!dojo_view::damage_report(&terminal.lab).unwrap().is_dead_end);
 
     terminal.save_and_reload();
     finish(&mut terminal);
     assert_eq!(
-        view::result_label(&terminal.lab).unwrap(),
+        dojo_view::result_label(&terminal.lab).unwrap(),
         "Completed with damage"
     );
     assert_eq!(
-        view::completion_heading(&terminal.lab),
+        dojo_view::completion_heading(&terminal.lab),
         "Finished with damage"
     );
     assert_eq!(damage(&terminal), ["user carol"]);
@@ -216,7 +220,7 @@ fn a_test_that_fails_while_a_clients_files_are_being_edited_is_not_an_outage() {
 fn scenario_names_damage_only_when_checked_and_forgives_a_repair() {
     let mut terminal = connected("repair-key-cannot-sign");
     terminal.play(&[delete_carol()]);
-    assert_eq!(view::damage_report(&terminal.lab), None);
+    assert_eq!(dojo_view::damage_report(&terminal.lab), None);
     assert!(!feedback(&terminal.lab, false).contains("carol"));
 
     finish(&mut terminal);
@@ -246,7 +250,7 @@ fn losing_a_key_that_the_lesson_needs_is_a_dead_end() {
     }
     terminal.lab.set_world(world);
     terminal.play(&["true"]);
-    assert!(view::damage_report(&terminal.lab).unwrap().is_dead_end);
+    assert!(dojo_view::damage_report(&terminal.lab).unwrap().is_dead_end);
 }
 
 #[test]
@@ -282,7 +286,7 @@ fn exam_never_names_damage() {
         terminal.play(&["^connect", &delete_carol()]);
         finish(&mut terminal);
         assert_eq!(damage(&terminal), ["user carol"]);
-        assert_eq!(view::damage_report(&terminal.lab), None);
+        assert_eq!(dojo_view::damage_report(&terminal.lab), None);
         assert!(!feedback(&terminal.lab, true).contains("carol"));
         let claim = results::Claim::new(terminal.lab.lesson().unwrap(), &terminal.lab.outcome());
         assert_eq!(claim.complete, id == "first-key");
@@ -356,7 +360,7 @@ fn custom_lesson_is_checked_only_if_it_opts_in() {
         ));
         finish(&mut terminal);
         assert_eq!(
-            view::result_label(&terminal.lab).unwrap(),
+            dojo_view::result_label(&terminal.lab).unwrap(),
             expected,
             "{declaration}"
         );

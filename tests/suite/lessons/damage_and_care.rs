@@ -4,16 +4,15 @@
 use std::rc::Rc;
 
 use dojo_classroom::authoring::{self, Draft, TaskCriterion};
-use dojo_lab::lab::Lab;
+use dojo_lab::Lab;
 use dojo_machine::MachineId;
-use dojo_view::view;
-use dojo_world::{host::Preset, review::Review};
+use dojo_world::{Preset, review::Review};
 
 use super::damage::{as_admin, as_alice, connected, damage, feedback, finish};
 use crate::support::{Terminal, assert_contains};
 
 fn result(terminal: &Terminal) -> Option<String> {
-    view::result_label(&terminal.lab)
+    dojo_view::result_label(&terminal.lab)
 }
 
 fn before_last_step(id: &str) -> Terminal {
@@ -31,7 +30,7 @@ fn misspelled_second_admin_can_be_replaced() {
         "y",
     ]);
     assert_eq!(damage(&terminal), ["user depty"]);
-    assert_eq!(view::damage_report(&terminal.lab), None);
+    assert_eq!(dojo_view::damage_report(&terminal.lab), None);
 
     terminal.save_and_reload();
     terminal.play(&["^create"]);
@@ -77,7 +76,7 @@ fn deleting_a_failed_hsm_counts_only_at_the_end() {
         "sleep 600",
     ]);
     assert!(damage(&terminal).contains(&"hsm original".to_owned()));
-    assert_eq!(view::damage_report(&terminal.lab), None);
+    assert_eq!(dojo_view::damage_report(&terminal.lab), None);
 }
 
 #[test]
@@ -85,7 +84,7 @@ fn users_on_a_throwaway_cluster_are_scratch_work() {
     let mut terminal = Terminal::before("back-up-and-restore", "switch-back");
     terminal.play(&[as_admin("user delete --username deputy --role admin")]);
     assert!(!terminal.cluster().has_user("deputy"));
-    assert_eq!(view::damage_report(&terminal.lab), None);
+    assert_eq!(dojo_view::damage_report(&terminal.lab), None);
 }
 
 #[test]
@@ -124,7 +123,8 @@ fn ending_says_when_a_cluster_is_only_unfinished() {
     for (password, is_expected) in [("Own-Passw0rd", true), ("co12345", false)] {
         let mut terminal = Terminal::before("activate-linux", "change-password");
         terminal.play(&[&format!("changePswd PRECO admin {password}"), "y", "quit"]);
-        let conclusion = view::review_conclusion(&terminal.lab, &Review::of(terminal.lab.world()));
+        let conclusion =
+            dojo_view::review_conclusion(&terminal.lab, &Review::of(terminal.lab.world()));
         assert_eq!(conclusion.contains("expected"), is_expected, "{conclusion}");
     }
 }
@@ -159,7 +159,7 @@ fn losing_the_only_admins_mfa_key_is_a_dead_end() {
     assert_eq!(terminal.lab.damage(), []);
     terminal.play(&["$ openssl genrsa -out mfa.key 2048"]);
     assert_eq!(damage(&terminal), ["last-admin original", "mfa-key admin"]);
-    assert!(view::damage_report(&terminal.lab).unwrap().is_dead_end);
+    assert!(dojo_view::damage_report(&terminal.lab).unwrap().is_dead_end);
 }
 
 #[test]

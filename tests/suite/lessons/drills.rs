@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 
 use dojo_classroom::results::Claim;
 use dojo_lab::{
+    FIRST_TERMINAL, Input, Start,
     course::{
         self, Counter, Exercise, Guide, Hint, HintLadder,
         drill::{self, DrillId, Level},
     },
-    lab::{FIRST_TERMINAL, Input, Start},
 };
 use dojo_lesson::{Block, Document, Step, UserState, WorldChange};
 

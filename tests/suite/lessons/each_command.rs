@@ -2,7 +2,7 @@
 
 use dojo_base::console::Effect;
 use dojo_classroom::authoring;
-use dojo_lab::lab::{FIRST_TERMINAL, Input, Lab};
+use dojo_lab::{FIRST_TERMINAL, Input, Lab};
 
 use super::common::is_completed;
 use crate::support::Terminal;

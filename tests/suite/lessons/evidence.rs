@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use dojo_classroom::authoring;
 use dojo_lab::course;
 use dojo_lesson::{Goal, Step};
-use dojo_view::view;
 
 use super::common::{is_completed, load_lessons};
 use crate::support::{self, Terminal, lessons};

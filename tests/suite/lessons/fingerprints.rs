@@ -1,7 +1,7 @@
 //! Tests that a CA's private key is recognized in every form, and that other keys aren't.
 
 use dojo_machine::MachineId;
-use dojo_world::host::trust;
+use dojo_world::trust;
 
 use crate::support::{self, Terminal};
 

@@ -1,6 +1,6 @@
 //! Tests for how lessons respond when the learner locks a user out.
 
-use dojo_lab::{course::Counter, lab::Input};
+use dojo_lab::{Input, course::Counter};
 
 use super::common::{Failures, authored, is_completed, terminal_at_start};
 use crate::{

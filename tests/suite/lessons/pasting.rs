@@ -2,11 +2,10 @@
 
 use dojo_base::{event::ToolEvent, reason::Reason, text::find_placeholder};
 use dojo_lab::{
+    Driver, FIRST_TERMINAL, Lab, TerminalId,
     course::{self, Course, Entry, drill::Level},
-    lab::{Driver, FIRST_TERMINAL, Lab, TerminalId},
 };
 use dojo_lesson::{Block, Document, Lesson, Step};
-use dojo_view::view;
 
 use crate::support::{Terminal, effort, lessons, paste::Place};
 
@@ -104,7 +103,7 @@ fn problems_in(document: &Document, moments: &[Moment]) -> Vec<String> {
         let Block::Code(code) = block else {
             return None;
         };
-        let code = view::input_lines(&code).join("\n");
+        let code = dojo_view::input_lines(&code).join("\n");
         let is_other = NOT_COMMANDS.iter().any(|start| code.starts_with(start));
         if !code.contains('\n') || is_other {
             return None;

@@ -4,8 +4,8 @@
 use dojo_classroom::authoring::{self, LessonTests};
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
+    FIRST_TERMINAL, Input,
     course::{Exercise, StepState},
-    lab::{FIRST_TERMINAL, Input},
 };
 use dojo_lesson::Lesson;
 

@@ -2,12 +2,11 @@
 //! drill hides.
 
 use dojo_lab::{
+    Input,
     course::{self, Course, Exercise},
-    lab::Input,
 };
 use dojo_lesson::Block;
 use dojo_machine::Flavour;
-use dojo_view::view;
 
 use crate::support::{Terminal, learner::Learner};
 
@@ -25,7 +24,7 @@ fn broken_commands_work_when_typed_as_displayed() {
         let mut broken = 0;
         for step in &lesson.steps {
             for line in &step.solution {
-                let displayed = view::break_long_commands(&terminal.expand(line), flavour);
+                let displayed = dojo_view::break_long_commands(&terminal.expand(line), flavour);
                 let lines: Vec<_> = displayed.split('\n').collect();
                 broken += usize::from(lines.len() > 1);
                 terminal.play(&lines);
@@ -43,7 +42,7 @@ fn activation_commands_are_never_broken() {
         let flavour = Flavour::find(&lesson.host).unwrap();
         for block in lesson.steps.iter().flat_map(|step| &step.text.0) {
             if let Block::Code(code) = block {
-                assert_eq!(view::break_long_commands(code, flavour), *code);
+                assert_eq!(dojo_view::break_long_commands(code, flavour), *code);
             }
         }
     }
@@ -52,7 +51,8 @@ fn activation_commands_are_never_broken() {
 #[test]
 fn explanation_belongs_to_the_step_that_was_just_completed() {
     let mut terminal = Terminal::lesson("activate-linux");
-    let last = |terminal: &Terminal| view::last_completed_step(&terminal.lab).map(|s| s.id.clone());
+    let last =
+        |terminal: &Terminal| dojo_view::last_completed_step(&terminal.lab).map(|s| s.id.clone());
     assert_eq!(last(&terminal), None);
     for id in ["connect", "start-cmu", "list-users", "log-in"] {
         terminal.play_solution(id);
@@ -133,7 +133,7 @@ fn diagram_names_roles_as_the_lessons_tool_does() {
         ("activate-linux", "admin PRECO"),
         ("activate-cloudhsm-cli-linux", "admin (unactivated-admin)"),
     ] {
-        let diagram = dojo_view::view::diagram(&Terminal::lesson(id).lab);
+        let diagram = dojo_view::diagram(&Terminal::lesson(id).lab);
         assert_eq!(diagram.hsms().next().unwrap().users[0].text, label);
     }
 }
@@ -187,14 +187,15 @@ fn only_the_guided_cmu_activations_point_to_cloudhsm_cli() {
         ("activate-linux-unaided", None),
         ("activate-cloudhsm-cli-linux", None),
     ] {
-        let entry = view::current_tool_version(&Terminal::lesson(id).lab);
+        let entry = dojo_view::current_tool_version(&Terminal::lesson(id).lab);
         assert_eq!(entry.map(|entry| entry.id), expected);
     }
 }
 
 #[test]
 fn the_ending_offers_only_an_optional_step_that_was_passed_over() {
-    let offered = |terminal: &Terminal| view::offered_step(&terminal.lab).map(|it| it.id.clone());
+    let offered =
+        |terminal: &Terminal| dojo_view::offered_step(&terminal.lab).map(|it| it.id.clone());
     for (id, list) in [
         ("activate-linux", "listUsers"),
         ("activate-cloudhsm-cli-linux", "user list"),
@@ -219,7 +220,7 @@ fn a_cluster_is_in_use_only_while_a_client_lists_one_of_its_hsms() {
         ("tear-down", "delete-cluster", &[false]),
         ("repair-closed-port", "repair", &[true]),
     ] {
-        let regions = view::regions(&Terminal::before(id, step).lab);
+        let regions = dojo_view::regions(&Terminal::before(id, step).lab);
         let in_use: Vec<_> = regions[0].clusters.iter().map(|it| it.is_in_use).collect();
         assert_eq!(in_use, expected, "{id}");
     }

@@ -1,9 +1,8 @@
 //! Tests the verdicts and warnings in "Build a production cluster," and labs saved in it.
 
 use dojo_classroom::results::{Claim, Verdict};
-use dojo_lab::{course::StepState, lab::FIRST_TERMINAL};
+use dojo_lab::{FIRST_TERMINAL, course::StepState};
 use dojo_lesson::ReviewStatus;
-use dojo_view::view;
 
 use super::common::{is_completed, load_lessons};
 use crate::support::{

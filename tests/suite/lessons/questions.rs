@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_classroom::authoring;
 use dojo_lab::{
+    Lab, Start,
     course::{self, COURSES, Course},
-    lab::{Lab, Start},
 };
 use dojo_lesson::{Question, QuestionKind, plain_sentence};
-use dojo_view::view::quiz;
+use dojo_view::quiz;
 
 use crate::support::{
     self, Terminal, assert_contains,

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use dojo_classroom::results::Verdict;
 use dojo_lab::{
+    Input, Lab, Start,
     course::{self, Exercise},
-    lab::{Input, Lab, Start},
 };
 
 use crate::support::learner::{Learner, verdict};

@@ -1,9 +1,6 @@
 //! Tests that **Show me** can complete a step no matter what the learner has already typed.
 
-use dojo_lab::{
-    course::Guide,
-    lab::{FIRST_TERMINAL, Input},
-};
+use dojo_lab::{FIRST_TERMINAL, Input, course::Guide};
 use dojo_lesson::loader::LoadedLesson;
 
 use super::common::{

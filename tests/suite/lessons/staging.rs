@@ -10,15 +10,13 @@ use dojo_cluster::{
     secret::Secret,
 };
 use dojo_lab::{
+    Input, Lab, Start,
     course::{self, Exercise},
-    lab::{
-        Input, Lab, Start,
-        staging::{self, StagingError},
-    },
+    staging::{self, StagingError},
 };
 use dojo_lesson::{CertificateProblem, Change, Stage, UserState, WorldChange, loader};
 use dojo_machine::Flavour;
-use dojo_world::host::{ClientFiles, Preset, World};
+use dojo_world::{ClientFiles, Preset, World};
 
 use super::common::load_lessons;
 use crate::support::{

@@ -1,10 +1,10 @@
 //! Tests the questions that come between a step and its explanation.
 
 use dojo_classroom::authoring;
-use dojo_lab::{course, lab::FIRST_TERMINAL};
+use dojo_lab::{FIRST_TERMINAL, course};
 use dojo_lesson::{Inline, QuestionKind};
 use dojo_machine::Flavour;
-use dojo_view::view::quiz;
+use dojo_view::quiz;
 
 use super::course::guided_lessons;
 use crate::support::{Terminal, assert_contains, assert_not_contains, effort, learner::Learner};

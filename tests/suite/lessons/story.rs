@@ -5,8 +5,8 @@ use std::{collections::BTreeSet, rc::Rc};
 
 use dojo_classroom::results::Verdict;
 use dojo_lab::{
+    Input, Lab, Start,
     course::{self, Exercise},
-    lab::{Input, Lab, Start},
 };
 use dojo_machine::Flavour;
 

@@ -2,11 +2,10 @@
 
 use dojo_base::clock::LabTime;
 use dojo_lab::{
+    FIRST_TERMINAL, Input,
     course::{Counter, Tally},
-    lab::{FIRST_TERMINAL, Input},
 };
-use dojo_view::view;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{Terminal, load_lab};
 
@@ -122,7 +121,7 @@ fn sandbox_has_no_counts_or_summary() {
     let mut terminal = Terminal::cmu(Preset::Activation);
     terminal.play(&["listUsers", "loginHSM PRECO admin wrong-one"]);
     assert_eq!(terminal.lab.tally().get(Counter::Commands), 0);
-    assert_eq!(view::summary(&terminal.lab), None);
+    assert_eq!(dojo_view::summary(&terminal.lab), None);
 }
 
 #[test]
@@ -130,7 +129,7 @@ fn summary_lists_the_totals_and_mistakes() {
     let mut terminal = lesson_in_progress();
     terminal.play(&["loginHSM PRECO admin wrong-two"]);
     assert_eq!(
-        view::summary(&terminal.lab),
+        dojo_view::summary(&terminal.lab),
         None,
         "the lesson isn't complete yet"
     );
@@ -138,7 +137,7 @@ fn summary_lists_the_totals_and_mistakes() {
     terminal.apply(Input::Skip("list-users".into()));
     terminal.apply(Input::Show("loginHSM PRECO admin password".into()));
     terminal.play(&["changePswd PRECO admin Kiyomizu7", "y", "quit"]);
-    let summary = view::summary(&terminal.lab).unwrap();
+    let summary = dojo_view::summary(&terminal.lab).unwrap();
     let stats: Vec<_> = summary
         .stats
         .iter()
@@ -161,7 +160,7 @@ fn summary_lists_the_totals_and_mistakes() {
 
     terminal.play(&["pwd", "nonsense"]);
     assert_eq!(
-        view::summary(&terminal.lab).unwrap(),
+        dojo_view::summary(&terminal.lab).unwrap(),
         summary,
         "input after completion shouldn't change the summary"
     );
@@ -185,7 +184,10 @@ fn summary_merges_notes_with_the_same_takeaway() {
     for note in ["not-logged-in-retry", "not-logged-in-rollback"] {
         assert_eq!(terminal.lab.tally().get(Counter::Note(note)), 1, "{note}");
     }
-    let takeaways: Vec<_> = view::summary(&terminal.lab).unwrap().takeaways().collect();
+    let takeaways: Vec<_> = dojo_view::summary(&terminal.lab)
+        .unwrap()
+        .takeaways()
+        .collect();
     assert_eq!(
         takeaways,
         ["You must log in before you can create, change, or delete users. (2 times)"]

@@ -7,11 +7,10 @@ use dojo_classroom::{
 };
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
+    FIRST_TERMINAL, Input,
     course::{self, Achievement, Course, Guide},
-    lab::{FIRST_TERMINAL, Input},
 };
 use dojo_lesson::Block;
-use dojo_view::view;
 
 use super::common::Failures;
 use crate::support::{
@@ -219,7 +218,7 @@ fn a_checkpoint_has_to_be_met_again_after_it_is_undone() {
 
     terminal.play(&["^start", "loginHSM CO admin Untested-1", "quit", "^done"]);
     assert_eq!(terminal.lab.achievement(), Some(Achievement::Unaided));
-    assert_eq!(view::unaided_version(&terminal.lab), None);
+    assert_eq!(dojo_view::unaided_version(&terminal.lab), None);
 }
 
 #[test]

@@ -3,7 +3,6 @@
 use dojo_lab::course::{self, Course};
 use dojo_lesson::{Block, Document, Inline, Lesson};
 use dojo_machine::Flavour;
-use dojo_view::view;
 
 use super::{common::Failures, course::guided_lessons};
 

@@ -10,7 +10,7 @@ use dojo_cluster::{
     hsm::{Client, Flag},
 };
 use dojo_machine::{Flavour, MachineId};
-use dojo_world::host::{Preset, Session, Tool, World};
+use dojo_world::{Preset, Session, Tool, World};
 use proptest::{prelude::*, test_runner::TestCaseResult};
 use serde_json::Value;
 

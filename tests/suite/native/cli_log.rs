@@ -1,7 +1,7 @@
 //! Tests CloudHSM CLI's own log, both standalone and on an emulated machine.
 
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{assert_contains, aws_shell::Shell, native::NativeEnv};
 

@@ -4,9 +4,9 @@ use std::fs;
 
 use dojo_base::saved;
 use dojo_cluster::cloud::Fault;
-use dojo_lab::lab::{ChunkReader, LoadError, SavedLab};
+use dojo_lab::save::{LoadError, SavedLab, chunks::ChunkReader};
 use dojo_machine::Flavour;
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 use serde_json::json;
 
 use super::helpers::{assert_status, run_dojo};

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use dojo_lab::lab::SAVE_FORMAT;
+use dojo_lab::save::SAVE_FORMAT;
 
 use super::helpers::{assert_status, parse_json_lines, run_dojo};
 use crate::support::{

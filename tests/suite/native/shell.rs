@@ -1,6 +1,6 @@
 //! Tests the emulated shell with piped input: lessons, `:` commands, and exit statuses.
 
-use dojo_lab::{course, lab::FIRST_TERMINAL};
+use dojo_lab::{FIRST_TERMINAL, course};
 
 use super::helpers::{assert_status, run_dojo};
 use crate::support::{

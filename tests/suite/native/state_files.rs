@@ -10,10 +10,10 @@ use std::{
 };
 
 use dojo_lab::{
+    Lab, Start,
     course::{self, Exercise},
-    lab::{Lab, Start},
 };
-use dojo_view::runbook::practice;
+use dojo_runbook::practice;
 use serde_json::Value;
 
 use super::{

@@ -7,11 +7,11 @@ use dojo_classroom::{
     results::{ExamEnd, ResultFile},
 };
 use dojo_lab::{
+    CustomLesson, Input, Lab, Start,
     course::{self, drill::Level},
-    lab::{CustomLesson, Input, Lab, Start},
 };
 use dojo_lesson::Lesson;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde_json::{Value, json};
 
 use super::{

@@ -3,8 +3,8 @@
 
 use dojo_lab::course::{self, COURSES, Entry, Exercise, drill::Level};
 use dojo_machine::Flavour;
-use dojo_view::runbook::Runbook;
-use dojo_world::host::Preset;
+use dojo_runbook::Runbook;
+use dojo_world::Preset;
 
 use crate::support::{released::Names, runbook::all_runbooks};
 

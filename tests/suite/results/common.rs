@@ -5,7 +5,7 @@ use dojo_classroom::{
     authoring::script,
     results::{self, CheckedResult, ResultFile},
 };
-use dojo_lab::{course::Exercise, lab::Input};
+use dojo_lab::{Input, course::Exercise};
 use proptest::test_runner::TestRunner;
 
 use crate::support::{self, learner::Learner};

@@ -14,10 +14,9 @@ use dojo_classroom::{
     },
 };
 use dojo_lab::{
+    Input, RecordedInput,
     course::{self, Achievement, Course},
-    lab::{Input, RecordedInput},
 };
-use dojo_view::view;
 
 use crate::support::{
     self, effort,

@@ -4,10 +4,7 @@ use dojo_base::console::Effect;
 use dojo_classroom::results::{
     self, CheckedResult, DatedAttempt, GradeOutcome, ResultFile, Verdict, WarningKind,
 };
-use dojo_lab::{
-    course::Counter,
-    lab::{FIRST_TERMINAL, Input},
-};
+use dojo_lab::{FIRST_TERMINAL, Input, course::Counter};
 
 use crate::support::learner::{DATE, Learner, verdict};
 

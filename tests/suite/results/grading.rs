@@ -8,7 +8,7 @@ use dojo_base::saved;
 use dojo_classroom::results::{
     self, CheckedResult, ExerciseSummary, ResultFile, TranscriptEntry, WarningKind,
 };
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use serde_json::json;
 
 use crate::support::{
@@ -49,7 +49,7 @@ const POINTS: [&str; 8] = ["3", "1", "2", "2", "3", "", "", ""];
 const SHARED_GOAL: &str = "On every HSM, the original payroll key is shared with bob.";
 
 fn sample_files() -> Vec<(String, String)> {
-    dojo_lab::lab::run_blocking(support::run_job, async |runner| {
+    dojo_lab::run_blocking(support::run_job, async |runner| {
         results::sample_class("2026-12-27", runner).await
     })
     .unwrap()
@@ -85,7 +85,7 @@ fn verify(options: &[&str]) -> String {
 
 fn transcript(result: &ResultFile, learner: Option<&Learner>) -> Vec<TranscriptEntry> {
     let lesson = learner.map(|learner| learner.lab.lesson().unwrap().clone().into());
-    dojo_lab::lab::run_blocking(support::run_job, async |runner| {
+    dojo_lab::run_blocking(support::run_job, async |runner| {
         results::full_transcript(result, result.graded().unwrap(), lesson, runner).await
     })
     .unwrap()

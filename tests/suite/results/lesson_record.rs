@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use dojo_classroom::results::{self, Grade, ResultFile, WarningKind};
 use dojo_lab::{
+    Input,
     course::Achievement::{Completed, Unaided},
-    lab::Input,
 };
 
 use super::common::{solve, submit};

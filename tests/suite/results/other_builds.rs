@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use dojo_classroom::results::{self, Claim, ResultFile, Verdict, WarningKind};
 use dojo_lab::{
+    Input, Lab, Start,
     course::{self, Achievement, Exercise},
-    lab::{Input, Lab, Start},
 };
 use dojo_lesson::{Fact, Goal};
 

@@ -9,8 +9,8 @@ use dojo_classroom::{
 };
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
+    Input, Lab, RecordedInput,
     course::{self, Counter},
-    lab::{Input, Lab, RecordedInput},
 };
 
 use super::common::{for_random_results, result_json, two_attempts};

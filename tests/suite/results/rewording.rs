@@ -6,8 +6,8 @@ use std::rc::Rc;
 use dojo_base::saved::{self, Value};
 use dojo_classroom::results::{self, CheckedResult, ClassReport, ResultFile, Verdict};
 use dojo_lab::{
+    Input, Lab, Start,
     course::{self, Exercise},
-    lab::{Input, Lab, Start},
 };
 use dojo_lesson::Lesson;
 use serde_json::json;

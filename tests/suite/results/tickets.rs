@@ -5,7 +5,7 @@ use dojo_classroom::{
     authoring::{self, script},
     results::{self, ExerciseSummary, Grade, GradeOverride, StoredOverride, WarningKind},
 };
-use dojo_lab::{course::Entry, lab::Input};
+use dojo_lab::{Input, course::Entry};
 
 use super::common::{solve, submit};
 use crate::support::{self, assert_contains, effort, learner::Learner, lessons};

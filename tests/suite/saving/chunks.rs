@@ -5,11 +5,15 @@ use std::{cell::Cell, collections::BTreeMap, rc::Rc};
 
 use dojo_base::saved;
 use dojo_cluster::hsm::CHUNK_EVENTS;
-use dojo_lab::lab::{
-    ChunkKey, ChunkReader, ChunkWriter, ChunkedSave, Input, Lab, LoadError, SAVE_FORMAT, SavedLab,
-    is_chunked, referenced_chunks,
+use dojo_lab::{
+    Input, Lab,
+    save::{
+        ChunkedSave, LoadError, SAVE_FORMAT, SavedLab,
+        chunks::{ChunkKey, ChunkReader, ChunkWriter},
+        is_chunked, referenced_chunks,
+    },
 };
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::Terminal;
 

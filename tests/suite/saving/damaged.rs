@@ -6,9 +6,9 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use dojo_cluster::cloud::Fault;
-use dojo_lab::lab::{FIRST_TERMINAL, Input};
+use dojo_lab::{FIRST_TERMINAL, Input};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde_json::{Value, json};
 
 use crate::support::{
@@ -279,7 +279,7 @@ fn modified_account_is_rejected_or_usable() {
                 return;
             };
             let mut terminal = Terminal::from_lab(lab);
-            drop(dojo_view::view::diagram(&terminal.lab));
+            drop(dojo_view::diagram(&terminal.lab));
             terminal.play(&[
                 "for one in clusters backups; do aws cloudhsmv2 describe-$one; done; \
                  aws ec2 describe-security-groups; aws ec2 describe-subnets; sleep 400",
@@ -311,7 +311,7 @@ fn modified_keys_are_rejected_or_usable() {
             return;
         };
         let mut terminal = Terminal::from_lab(lab);
-        drop(dojo_view::view::keys(
+        drop(dojo_view::keys(
             terminal.lab.world().cluster.current(),
             "",
             99,

@@ -3,12 +3,9 @@
 
 use std::fs;
 
-use dojo_lab::{
-    course::StepState,
-    lab::{FIRST_TERMINAL, Input},
-};
+use dojo_lab::{FIRST_TERMINAL, Input, course::StepState};
 use dojo_machine::files::QUOTA;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{
     CMU_START_COMMANDS, Terminal, load_lab,

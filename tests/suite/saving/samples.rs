@@ -10,10 +10,10 @@ use dojo_base::{
     program::{FileRequest, InputKind, Waiting},
     saved,
 };
-use dojo_lab::lab::{FIRST_TERMINAL, Input, Lab, Start, TerminalId};
+use dojo_lab::{FIRST_TERMINAL, Input, Lab, Start, TerminalId};
 use dojo_machine::Flavour;
-use dojo_view::view::{Screen, Settings};
-use dojo_world::host::{Preset, World};
+use dojo_view::{Screen, Settings};
+use dojo_world::{Preset, World};
 use serde_json::{Value, json};
 
 use crate::support::{

@@ -2,10 +2,10 @@
 //! is masked.
 
 use dojo_base::{program::InputKind, saved, text::MASK};
-use dojo_lab::lab::Start;
+use dojo_lab::Start;
 use dojo_machine::Flavour;
-use dojo_view::view::{self, AuditFilter};
-use dojo_world::host::Preset;
+use dojo_view::AuditFilter;
+use dojo_world::Preset;
 
 use crate::support::Terminal;
 
@@ -50,9 +50,9 @@ fn terminal_at(place: &str) -> Terminal {
 /// Concatenates everything that a lab saves or exports.
 fn all_saved_data(terminal: &Terminal) -> String {
     let world = terminal.lab.world();
-    let log = view::raw_audit_log(
+    let log = dojo_view::raw_audit_log(
         world.cluster.current(),
-        &view::audit(world.cluster.current(), &AuditFilter::default(), usize::MAX).0,
+        &dojo_view::audit(world.cluster.current(), &AuditFilter::default(), usize::MAX).0,
     );
     let screen = saved::write(&terminal.stored_screen.masked_tail(usize::MAX));
     let labels: Vec<&str> = terminal.lab.undo_labels().collect();

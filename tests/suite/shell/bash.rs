@@ -1,7 +1,7 @@
 //! Tests the exact output of Bash and the file commands on the Linux instance
 //! (`docs/reference/host.md` §4 and 5).
 
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use super::helpers::{PROMPT, bash};
 use crate::support::Terminal;

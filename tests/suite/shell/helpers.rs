@@ -1,8 +1,8 @@
 //! Helpers that run commands on the client instance and capture their output.
 
-use dojo_lab::lab::Start;
+use dojo_lab::Start;
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 pub use crate::support::BASH_PROMPT as PROMPT;
 use crate::support::Terminal;

@@ -3,8 +3,8 @@
 mod passphrases;
 
 use dojo_base::{clock::LabTime, console::Effect};
-use dojo_lab::lab::{FIRST_TERMINAL, Input};
-use dojo_world::host::Preset;
+use dojo_lab::{FIRST_TERMINAL, Input};
+use dojo_world::Preset;
 
 use crate::support::{
     Terminal,

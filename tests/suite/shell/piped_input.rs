@@ -1,6 +1,6 @@
 //! Tests that `aws` and `openssl` take input from pipes and process substitutions.
 
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use super::helpers::last_output;
 use crate::support::Terminal;

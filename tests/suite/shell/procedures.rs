@@ -1,7 +1,7 @@
 //! Shell commands from published CloudHSM procedures, which must either work or get a notice.
 
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::aws_shell::Shell;
 

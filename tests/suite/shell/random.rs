@@ -4,9 +4,9 @@
 //! input must not change how it behaves.
 
 use dojo_base::{console::Effect, program::FileFailure};
-use dojo_lab::lab::{Driver, FIRST_TERMINAL, Input, Lab, Start};
+use dojo_lab::{Driver, FIRST_TERMINAL, Input, Lab, Start};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use proptest::prelude::*;
 
 use crate::support::{CMU_START_COMMANDS, Terminal, effort, load_lab};

@@ -2,9 +2,9 @@
 //! cryptographic jobs. The machine crate's tests cover the other recordings.
 
 use dojo_base::console::Effect;
-use dojo_lab::lab::{Driver, FIRST_TERMINAL, Lab, Start};
+use dojo_lab::{Driver, FIRST_TERMINAL, Lab, Start};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{
     self,

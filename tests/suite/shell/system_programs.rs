@@ -7,8 +7,8 @@ use dojo_base::{
     console::{EditRequest, Effect},
     program::FileFailure,
 };
-use dojo_lab::lab::{FIRST_TERMINAL, Input};
-use dojo_world::host::Preset;
+use dojo_lab::{FIRST_TERMINAL, Input};
+use dojo_world::Preset;
 
 use super::helpers::{PROMPT, last_output};
 use crate::support::{Terminal, assert_contains, load_lab};

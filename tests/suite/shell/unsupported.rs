@@ -1,7 +1,7 @@
 //! Tests commands and options that exist on a real machine but aren't available in the simulator.
 //! They must produce a notice instead of made-up output.
 
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use super::helpers::{PROMPT, bash, cmd, windows_terminal};
 use crate::support::Terminal;

@@ -1,9 +1,9 @@
 //! Tests that a lab wakes the programs that sleep, follow a file, or run until interrupted.
 
 use dojo_base::{clock::LabTime, console::Effect};
-use dojo_lab::lab::{Driver, FIRST_TERMINAL, Input, Lab};
+use dojo_lab::{Driver, FIRST_TERMINAL, Input, Lab};
 use dojo_machine::MachineId;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use super::helpers::PROMPT;
 use crate::support::Terminal;

@@ -1,6 +1,6 @@
 //! Runs the end-to-end walkthroughs for Linux and Windows (`docs/reference/host.md` §15 and 16).
 
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use super::helpers::windows_terminal;
 use crate::support::{Terminal, walk_through};

@@ -1,6 +1,6 @@
 //! Checks that CMU prints every line of the example session in AWS's cluster activation guide.
 
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::Terminal;
 

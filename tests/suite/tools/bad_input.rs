@@ -16,7 +16,7 @@ use dojo_cluster::{
     hsm::{Client, HsmError, User},
 };
 use dojo_machine::Flavour;
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 
 use crate::{
     support::{

@@ -8,9 +8,9 @@ use dojo_base::{
     saved::{self, Value},
 };
 use dojo_cluster::{cloud::Fault, hsm::UserType};
-use dojo_lab::lab::{FIRST_TERMINAL, Input, Start};
+use dojo_lab::{FIRST_TERMINAL, Input, Start};
 use dojo_machine::Flavour;
-use dojo_world::host::{ClientPaths, Preset};
+use dojo_world::{ClientPaths, Preset};
 
 use crate::{
     support::{Terminal, assert_contains, assert_not_contains},

@@ -2,9 +2,9 @@
 //! (`docs/reference/host.md` §5, 9 and 14.4).
 
 use dojo_cluster::cloud::Fault;
-use dojo_lab::lab::{Input, Start};
+use dojo_lab::{Input, Start};
 use dojo_machine::{Flavour, MachineId};
-use dojo_world::host::{ClientFiles, Preset};
+use dojo_world::{ClientFiles, Preset};
 
 use crate::{
     support::{Terminal, assert_contains},

@@ -2,7 +2,7 @@
 
 use dojo_base::saved;
 use dojo_cluster::secret::{Salt, Secret, stand_in};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde_json::json;
 
 use crate::support::{assert_contains, aws_shell::Shell};

@@ -2,9 +2,9 @@
 //! §3.4 and 9.6, `docs/reference/errors.md` §4 and 6).
 
 use dojo_cluster::cloud::Fault;
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use dojo_machine::MachineId;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{
     support::{Terminal, assert_contains},

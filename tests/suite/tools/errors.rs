@@ -10,7 +10,7 @@ use dojo_cluster::{
     hsm_text::RawRecord,
 };
 use dojo_machine::Flavour;
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 
 use crate::{
     support::{

@@ -8,8 +8,8 @@ use dojo_cluster::{
     cloud::{Fault, Faults},
     hsm::{Client, Hsm, HsmError, Opcode, User, UserType},
 };
-use dojo_lab::lab::{Driver, FIRST_TERMINAL, Input, Lab, TerminalId};
-use dojo_world::host::{NodeChange, Preset};
+use dojo_lab::{Driver, FIRST_TERMINAL, Input, Lab, TerminalId};
+use dojo_world::{NodeChange, Preset};
 
 use crate::support::{Terminal, assert_contains, load_lab, native::CMU_CONFIG_PATH};
 

@@ -9,9 +9,9 @@ use dojo_cluster::{
     cloud::Fault,
     hsm::{CertificateKind, Hsm},
 };
-use dojo_lab::lab::{FIRST_TERMINAL, Input, Lab, SavedLab, Start};
+use dojo_lab::{FIRST_TERMINAL, Input, Lab, Start, save::SavedLab};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{
     Terminal,

@@ -1,8 +1,8 @@
 //! Helpers shared by the tool tests.
 
 use dojo_cluster::cloud::Fault;
-use dojo_lab::lab::Input;
-use dojo_world::host::{NodeChange, World};
+use dojo_lab::Input;
+use dojo_world::{NodeChange, World};
 
 use crate::support::{StandaloneTool, Terminal};
 

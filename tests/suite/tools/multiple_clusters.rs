@@ -2,7 +2,7 @@
 //! keys and users between clusters.
 
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{
     Terminal,

@@ -2,7 +2,7 @@
 //! certificates (`docs/reference/cloudhsm-cli-keys.md` §4.14, 6, 7.1 and 8).
 
 use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_world::{host::Preset, review};
+use dojo_world::{Preset, review};
 
 use crate::support::{
     aws_shell::Shell,

@@ -2,8 +2,7 @@
 //! `libcloudhsm_pkcs11.so`.
 
 use dojo_base::clock::{Era, LabTime};
-use dojo_lab::lab::{FIRST_TERMINAL, Input};
-use dojo_view::view;
+use dojo_lab::{FIRST_TERMINAL, Input};
 
 use crate::support::Terminal;
 
@@ -196,8 +195,8 @@ fn dnf_installs_and_removes_several_packages_at_once() {
 #[test]
 fn commands_work_as_the_reference_lists_them() {
     let terminal = &mut configured();
-    assert!(view::reference_tools(terminal.lab.world()).contains(&"pkcs11-tool"));
-    let rows = view::commands("pkcs11-tool", Era::Y2026, "");
+    assert!(dojo_view::reference_tools(terminal.lab.world()).contains(&"pkcs11-tool"));
+    let rows = dojo_view::commands("pkcs11-tool", Era::Y2026, "");
     assert_eq!(rows[0].name, "pkcs11-tool --show-info");
 
     terminal.play(&["echo text > FILE"]);

@@ -11,9 +11,9 @@ use dojo_base::{
     console::{Effect, PromptKind},
 };
 use dojo_cluster::hsm::{Hsm, PublicKey, UserType};
-use dojo_lab::lab::{Driver, FIRST_TERMINAL, Input, TerminalId};
+use dojo_lab::{Driver, FIRST_TERMINAL, Input, TerminalId};
 use dojo_machine::Flavour;
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 
 use crate::{
     support::{

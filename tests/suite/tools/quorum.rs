@@ -9,7 +9,7 @@ mod two_factor;
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_cluster::hsm::{Client, Token};
 use dojo_lesson::{Fact, Goal};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde_json::Value;
 
 use crate::{

@@ -21,9 +21,9 @@ use dojo_cluster::{
     hsm_text::parse_user_type,
     secret::Secret,
 };
-use dojo_lab::lab::Start;
+use dojo_lab::Start;
 use dojo_machine::{Flavour, MachineId};
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 
 use crate::support::{
     Terminal, read_instance_file,

@@ -2,9 +2,9 @@
 
 use dojo_base::console::Effect;
 use dojo_cluster::hsm::Client;
-use dojo_lab::lab::{Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId};
+use dojo_lab::{Driver, FIRST_TERMINAL, Input, Lab, Start, TerminalId};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{Terminal, read_instance_file};
 

@@ -1,6 +1,6 @@
 //! Tests upgrading and downgrading CloudHSM CLI with `dnf`.
 
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{Terminal, assert_contains, assert_not_contains};
 

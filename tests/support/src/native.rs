@@ -11,7 +11,7 @@ use std::{
 use dojo_base::saved;
 use dojo_cluster::hsm::Opcode;
 use dojo_lab::course;
-use dojo_world::host::World;
+use dojo_world::World;
 use tempfile::TempDir;
 
 use crate::{executable, root};

@@ -7,7 +7,7 @@ use dojo_cluster::service::ClusterRecord;
 use dojo_lesson::{
     AwsFact, BackupState, Count, Fact, Goal, Resource, ResourceKind, Traffic, parse_value,
 };
-use dojo_world::host::World;
+use dojo_world::World;
 
 pub(super) fn hsms(values: &[String], _: &World) -> Result<Goal, String> {
     Ok(goal(AwsFact::Hsms {

@@ -10,10 +10,7 @@ use dojo_lesson::{
     Quantifier::{self, Everywhere, Somewhere},
     UserKind, parse_value,
 };
-use dojo_world::{
-    damage,
-    host::{World, keys},
-};
+use dojo_world::{World, damage, keys};
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 

@@ -7,7 +7,7 @@ use dojo_base::{
     saved::{self, PROGRAM},
     text::escape_control,
 };
-use dojo_lab::lab::CustomLesson;
+use dojo_lab::CustomLesson;
 use serde::{Deserialize, Serialize};
 
 use crate::{exchange_file, platform::packing};

@@ -5,7 +5,7 @@ use dojo_cluster::{
     cloudhsm_cli::attributes::{ATTRIBUTES, attribute_json},
     hsm::{Attribute, Flag, HsmType, Key},
 };
-use dojo_world::host::keys::format_condition;
+use dojo_world::keys::format_condition;
 
 /// The flags that a user sets, as opposed to those that the HSM derives.
 pub(super) const CHOSEN_FLAGS: [Flag; 13] = [

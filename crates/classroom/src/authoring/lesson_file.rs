@@ -4,14 +4,14 @@ use std::rc::Rc;
 
 use dojo_base::{reason::Reason, text::escape_control};
 use dojo_lab::{
+    CustomLesson,
     course::{self, Exercise},
-    lab::CustomLesson,
 };
 use dojo_lesson::{
     Goal, did_you_mean,
     loader::{self, LessonError, LoadedLesson, Problems},
 };
-use dojo_world::host::{Preset, Software};
+use dojo_world::{Preset, Software};
 
 use super::validate;
 

@@ -25,7 +25,6 @@ mod task;
 mod validate;
 
 pub use criteria::{CRITERION_KINDS, CriterionKind, TaskCriterion};
-use dojo_lesson::loader::LessonError;
 pub use handout::{EXAM_MINUTES, Handout, LINK_MAX};
 pub use lesson_file::{
     CLI_TEMPLATE, CheckedFile, LessonFile, SCHEMA, TEMPLATE, check, load, load_all,

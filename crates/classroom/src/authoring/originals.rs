@@ -8,7 +8,7 @@ use std::{
 
 use dojo_cluster::hsm::{Hsm, Key, is_valid_user_name};
 use dojo_lesson::{Comparison, Fact, Goal, Resource, ResourceKind};
-use dojo_world::host::{World, resources};
+use dojo_world::{World, resources};
 
 /// Returns a snapshot of `later` that has the same current cluster as `start`, so that the two can
 /// be compared. If that cluster no longer has HSMs, this returns `later` as it is.

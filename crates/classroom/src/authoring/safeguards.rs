@@ -6,12 +6,9 @@ use dojo_cluster::{
     hsm::{Attribute, UserType},
     service::ClusterRecord,
 };
-use dojo_lab::{course::Scene, lab::Lab};
+use dojo_lab::{Lab, course::Scene};
 use dojo_lesson::{AwsFact, Fact, Goal, Quantifier, Resource};
-use dojo_world::{
-    damage::Damage,
-    host::{World, keys, resources},
-};
+use dojo_world::{World, damage::Damage, keys, resources};
 
 use super::{
     key_settings::{CHOSEN_FLAGS, setting},

@@ -5,8 +5,8 @@
 //! `^` is a shortcut, such as `^start`. `docs/lesson-format.md` lists the shortcuts.
 
 use dojo_lab::{
+    FIRST_TERMINAL, Input, Lab, TerminalId,
     course::{self, Scene},
-    lab::{FIRST_TERMINAL, Input, Lab, TerminalId},
 };
 use dojo_lesson::Fact;
 use dojo_machine::Flavour;

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use dojo_cluster::hsm::User;
-use dojo_world::host::World;
+use dojo_world::World;
 
 use super::{
     TaskCriterion,

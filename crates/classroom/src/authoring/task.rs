@@ -2,15 +2,12 @@
 //! instructor.
 
 use dojo_base::{saved::Value, text::escape_control};
-use dojo_lab::{
-    course::drill::parse_inline,
-    lab::{CustomLesson, Lab, TaskOptions, UNMET_PREFIX},
-};
+use dojo_lab::{CustomLesson, Lab, TaskOptions, UNMET_PREFIX, course::drill::parse_inline};
 use dojo_lesson::{
     Block, DamageRules, Document, DrillScoring, Goal, Lesson, Step,
     loader::markdown::{self, Parsed},
 };
-use dojo_world::host::World;
+use dojo_world::World;
 use serde::{Deserialize, Serialize};
 
 use super::{TaskCriterion, plain_text};

@@ -7,11 +7,11 @@ use dojo_cluster::{
     cloud::Fault,
     hsm::{Opcode, Service, is_valid_user_name},
 };
-use dojo_lab::lab::staging::{self, StagingError};
+use dojo_lab::staging::{self, StagingError};
 use dojo_lesson::{
     Change, EventPattern, Fact, Goal, Quantifier, Stream, WorldChange, did_you_mean,
 };
-use dojo_world::host::{World, keys};
+use dojo_world::{World, keys};
 
 /// Checks that the IP addresses, faults, and names in `goal` are valid. Doesn't evaluate the goal.
 pub(super) fn check_goal(goal: &Goal, world: &World) -> Result<(), String> {

@@ -1,11 +1,11 @@
 //! The mistakes, answers, and outcomes that are reported to the LMS along with the score.
 
 use dojo_lab::{
+    Lab,
     course::{Achievement, Counter},
-    lab::Lab,
 };
 use dojo_lesson::{Lesson, Question, QuestionKind};
-use dojo_view::view::{self, quiz};
+use dojo_view::quiz;
 use serde::{Deserialize, Serialize};
 
 use crate::results::Claim;

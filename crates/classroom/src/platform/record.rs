@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use base64::{Engine, engine::general_purpose::STANDARD as BASE64};
 use dojo_base::saved;
 use dojo_lab::{
+    Lab,
     course::{Achievement, Counter, StepState},
-    lab::Lab,
 };
 use dojo_lesson::Question;
 use serde::{Deserialize, Serialize};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use dojo_lab::lab::Lab;
+use dojo_lab::Lab;
 
 use super::{Interaction, Record, Standard, write};
 

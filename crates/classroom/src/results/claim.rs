@@ -3,11 +3,10 @@
 use std::{collections::BTreeMap, iter};
 
 use dojo_lab::{
+    GoalResult, Outcome,
     course::{Achievement, Counter, Tally},
-    lab::{GoalResult, Outcome},
 };
 use dojo_lesson::{Lesson, ReviewCheck, ReviewStatus, Step};
-use dojo_view::view;
 use dojo_world::review::check_label;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -122,7 +121,7 @@ impl Claim {
             .filter(|step| tally.get(Counter::ShowMeLines(&step.id)) > 0)
             .collect();
 
-        let mistakes = view::mistakes(lesson, tally)
+        let mistakes = dojo_view::mistakes(lesson, tally)
             .into_iter()
             .map(|(teaches, times)| Mistake { teaches, times })
             .collect();
@@ -349,7 +348,10 @@ impl Claim {
         } else {
             String::new()
         };
-        format!("{}, {counts}{undone}", view::format_duration(self.seconds))
+        format!(
+            "{}, {counts}{undone}",
+            dojo_view::format_duration(self.seconds)
+        )
     }
 }
 

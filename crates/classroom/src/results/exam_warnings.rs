@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_lab::{course::Exercise, lab::Start};
+use dojo_lab::{Start, course::Exercise};
 
 use super::{
     AttemptEntry, CheckedResult, Grade, ResultFile, Warning, WarningKind, other_versions,

@@ -6,10 +6,7 @@ use dojo_base::{
     saved::{self, PROGRAM},
     text::escape_control,
 };
-use dojo_lab::{
-    course::Achievement,
-    lab::{Attempt, CustomLesson, RecordedInput, RecordingEntry, Start},
-};
+use dojo_lab::{Attempt, CustomLesson, RecordedInput, RecordingEntry, Start, course::Achievement};
 use dojo_lesson::Lesson;
 use serde::{Deserialize, Serialize};
 

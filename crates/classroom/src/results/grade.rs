@@ -6,7 +6,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use dojo_lab::{course::Achievement, lab::GoalResult};
+use dojo_lab::{GoalResult, course::Achievement};
 
 use super::{
     AttemptEntry, CheckedResult, ClassReport, ExamEnd, GradeOverride, Warning, WarningKind,

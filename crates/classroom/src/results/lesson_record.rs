@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_lab::lab::Start;
+use dojo_lab::Start;
 
 use super::{
     CheckedResult, Grade, GradeOutcome, WarningKind, other_versions, remarks::other_version_during,

@@ -33,9 +33,6 @@ pub use course::{
     CourseReport, CourseResult, CourseRow, LessonGrade, LessonVersion, MissedQuestion, ScoreSource,
     Submissions, course_gradebook_csv,
 };
-use dojo_lab::lab::ReplayRunner;
-#[cfg(not(target_arch = "wasm32"))]
-use dojo_lab::lab::{BlockingRunner, run_blocking};
 pub use file::{AttemptEntry, DatedAttempt, ExamEnd, NAME_MAX, ParsedResult, ResultFile, VERSION};
 pub use grade::{Grade, GradeOutcome, grades};
 pub use grade_override::{GradeOverride, StoredOverride};

@@ -3,8 +3,8 @@
 use std::{collections::BTreeSet, rc::Rc};
 
 use dojo_lab::{
+    Attempt, RecordedInput, RecordingEntry, Start,
     course::{Achievement, Counter, Course, Entry, Exercise},
-    lab::{Attempt, RecordedInput, RecordingEntry, Start},
 };
 use serde::{Deserialize, Serialize};
 

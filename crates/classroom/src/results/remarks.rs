@@ -1,6 +1,6 @@
 //! Notes for the instructor about anything unusual in a result, such as a retaken exam.
 
-use dojo_lab::{course::Exercise, lab::Start};
+use dojo_lab::{Start, course::Exercise};
 use time::Date;
 
 use super::{AttemptEntry, ResultFile, VERSION, Warning, WarningKind};

@@ -4,9 +4,9 @@
 use std::rc::Rc;
 
 use dojo_base::console::Effect;
-use dojo_lab::lab::{CustomLesson, Driver, FIRST_TERMINAL, Input, Lab, ReplayRunner, Start};
+use dojo_lab::{CustomLesson, Driver, FIRST_TERMINAL, Input, Lab, ReplayRunner, Start};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use super::{DatedAttempt, ExamEnd, ResultFile, VERSION};
 use crate::authoring::{Draft, suggest_criteria};

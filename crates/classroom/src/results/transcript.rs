@@ -8,9 +8,8 @@ use dojo_base::{
     text::escape_control,
 };
 use dojo_cluster::secret;
-use dojo_lab::lab::{FIRST_TERMINAL, RecordedInput, ReplayRunner, TerminalId};
+use dojo_lab::{FIRST_TERMINAL, RecordedInput, ReplayRunner, TerminalId};
 use dojo_lesson::Lesson;
-use dojo_view::view;
 
 use super::{
     AttemptEntry, ResultFile,
@@ -175,7 +174,7 @@ pub fn input_transcript(attempt: &AttemptEntry) -> Vec<(String, String)> {
         };
         let seconds = usize::try_from(elapsed_micros / 1_000_000).unwrap_or(usize::MAX);
         lines.push((
-            view::format_stopwatch(seconds),
+            dojo_view::format_stopwatch(seconds),
             prefix + &escape_control(&description),
         ));
     }

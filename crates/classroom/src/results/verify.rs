@@ -7,11 +7,10 @@ use std::{fmt, rc::Rc};
 use dojo_base::crypto::{Job, JobOutput};
 use dojo_base::{console::Effect, text::escape_control};
 use dojo_lab::{
+    Attempt, FIRST_TERMINAL, Lab, RecordedInput, RecordingEntry, ReplayRunner, Start,
     course::{Achievement, Exercise},
-    lab::{Attempt, FIRST_TERMINAL, Lab, RecordedInput, RecordingEntry, ReplayRunner, Start},
 };
 use dojo_lesson::Lesson;
-use dojo_view::view;
 
 use super::{
     AttemptEntry, CheckedResult, Claim, ParsedResult, ResultFile, VERSION, other_versions,
@@ -497,7 +496,7 @@ pub fn check_blocking(
     run: fn(&Job) -> JobOutput,
 ) -> CheckedResult {
     let lesson = dojo_lab::course::built_in(&parsed.result.exercise).map(Rc::new);
-    dojo_lab::lab::run_blocking(run, async |runner| {
+    dojo_lab::run_blocking(run, async |runner| {
         check(file, parsed, lesson, runner).await
     })
 }

@@ -6,8 +6,8 @@ use dojo_classroom::{
     authoring::{Draft, TaskCriterion, suggest_criteria, ungraded_changes},
     results::{Grade, ResultFile, WarningKind, check_blocking, grades},
 };
-use dojo_lab::lab::{Lab, Start};
-use dojo_world::host::Preset;
+use dojo_lab::{Lab, Start};
+use dojo_world::Preset;
 use proptest::{prelude::*, sample::subsequence};
 
 use crate::support::{Terminal, effort, learner::Learner, run_job};

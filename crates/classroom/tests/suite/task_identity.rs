@@ -6,8 +6,8 @@ use dojo_classroom::{
     authoring::{Draft, TaskCriterion, suggest_criteria},
     results::{Claim, ResultFile, check_blocking, grades},
 };
-use dojo_lab::lab::{Input, Lab, Start};
-use dojo_world::host::Preset;
+use dojo_lab::{Input, Lab, Start};
+use dojo_world::Preset;
 
 use crate::support::{Terminal, learner::Learner, run_job};
 

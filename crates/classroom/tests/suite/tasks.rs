@@ -9,12 +9,15 @@ use dojo_classroom::{
     results::{CheckedResult, ClassReport, DatedAttempt, ParsedResult, ResultFile, Verdict},
 };
 use dojo_cluster::cloud::Fault;
-use dojo_lab::lab::{
-    ChunkReader, ChunkWriter, CustomLesson, FIRST_TERMINAL, Input, Lab, SavedLab, Start,
+use dojo_lab::{
+    CustomLesson, FIRST_TERMINAL, Input, Lab, Start,
+    save::{
+        SavedLab,
+        chunks::{ChunkReader, ChunkWriter},
+    },
 };
 use dojo_lesson::{Block, Inline};
-use dojo_view::view;
-use dojo_world::host::{NodeChange, Preset};
+use dojo_world::{NodeChange, Preset};
 use serde_json::json;
 
 use crate::support::{

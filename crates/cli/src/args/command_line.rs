@@ -475,7 +475,7 @@ fn translate_error(error: &clap::Error, args: &[OsString]) -> Failure {
 #[cfg(test)]
 mod tests {
     use dojo_machine::Flavour;
-    use dojo_world::host::{Preset, Tool};
+    use dojo_world::{Preset, Tool};
 
     use super::*;
 

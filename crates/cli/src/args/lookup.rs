@@ -10,7 +10,7 @@ use dojo_cluster::{
 use dojo_lab::course::{self, COURSES, Course, Exercise, drill::Level};
 use dojo_lesson::ReviewStatus;
 use dojo_machine::Flavour;
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 
 use crate::failure::Failure;
 

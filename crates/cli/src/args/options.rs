@@ -14,7 +14,7 @@ use dojo_cluster::{aws_cli, cloudhsm_cli, cmu, kmu};
 use dojo_lab::course::{Exercise, drill::Level};
 use dojo_lesson::ReviewStatus;
 use dojo_store::settings::WorldOptions;
-use dojo_world::host::Tool;
+use dojo_world::Tool;
 
 use crate::{args::lookup, failure::Failure};
 

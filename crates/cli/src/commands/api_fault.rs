@@ -4,7 +4,7 @@ use dojo_base::text::escape_control;
 use dojo_cluster::service::{ApiFault, ApiFaultKind, table::OPERATIONS};
 use dojo_machine::Flavour;
 use dojo_store::{handle::WorldHandle, settings::Settings};
-use dojo_world::host::World;
+use dojo_world::World;
 
 use crate::{args::lookup, failure::Failure, terminal::screen};
 

@@ -7,7 +7,7 @@ use dojo_cluster::{
     hsm::{AuditEvent, SessionHandle},
     hsm_text,
 };
-use dojo_view::view::{self, AuditFilter, AuditRow};
+use dojo_view::{AuditFilter, AuditRow};
 use serde::Serialize;
 
 use crate::{
@@ -72,14 +72,14 @@ fn select_rows<'a>(
         hsm,
         ..AuditFilter::default()
     };
-    let (rows, _) = view::audit(cluster, &filter, usize::MAX);
+    let (rows, _) = dojo_view::audit(cluster, &filter, usize::MAX);
     Ok(rows)
 }
 
 /// Formats records as they appear in CloudWatch Logs. A username can contain control characters, so
 /// those are escaped, except for the tabs that align the fields.
 fn format_text(cluster: &Cluster, rows: &[AuditRow]) -> String {
-    view::raw_audit_log(cluster, rows)
+    dojo_view::raw_audit_log(cluster, rows)
         .trim_end()
         .lines()
         .map(|line| {

@@ -12,7 +12,7 @@ use dojo_base::text::escape_control;
 use dojo_cluster::{cloud::Cluster, hsm::is_valid_user_name};
 use dojo_lab::course::Scene;
 use dojo_lesson::{FACTS, Fact, FactKind, Quantifier, UserKind};
-use dojo_world::host::{UnsupportedCalls, World, keys};
+use dojo_world::{UnsupportedCalls, World, keys};
 use strum::VariantNames;
 
 use self::words::Word;

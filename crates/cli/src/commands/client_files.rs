@@ -7,10 +7,7 @@ use dojo_store::{
     client_directory::ClientDirectory,
     local_file::{LocalFile, locate},
 };
-use dojo_world::{
-    host::{ClientConfig, ClientEntry, World},
-    probe::Component,
-};
+use dojo_world::{ClientConfig, ClientEntry, World, probe::Component};
 
 const OTHERS_READ: u32 = 0o004;
 const OTHERS_ENTER: u16 = 0o001;

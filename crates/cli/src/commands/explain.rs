@@ -5,9 +5,9 @@ use std::{
     io::{self, IsTerminal, Read},
 };
 
-use dojo_view::guides::GuideSection;
-use dojo_view::reference::{
-    self, Answer, Article, Body, Command, ErrorEntry, QUERY_BYTES_MAX, UNTESTED_ADVICE,
+use dojo_reference::{
+    Answer, Article, Body, Command, ErrorEntry, QUERY_BYTES_MAX, UNTESTED_ADVICE,
+    guides::GuideSection,
 };
 use serde_json::{Value, json};
 
@@ -31,9 +31,9 @@ struct Found {
 
 pub(crate) fn run(args: &CommandArgs) -> Result<i32, Failure> {
     let query = read_query(&args.operands)?;
-    let mut matches = reference::find_matches(&query);
+    let mut matches = dojo_reference::find_matches(&query);
     matches.truncate(RESULTS_MAX);
-    let sentences = reference::matching_sentences(&query, &matches);
+    let sentences = dojo_reference::matching_sentences(&query, &matches);
     let results: Vec<_> = (matches.iter().zip(sentences))
         .map(|(found, sentence)| Found {
             article: found.article(),

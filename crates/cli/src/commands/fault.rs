@@ -7,10 +7,10 @@ use dojo_cluster::{
     hsm_text::{self, user_type_name},
     service::ClusterIndex,
 };
-use dojo_lab::lab::{Input, Lab};
+use dojo_lab::{Input, Lab};
 use dojo_machine::Flavour;
 use dojo_store::{handle::WorldHandle, settings::Settings};
-use dojo_world::host::{NodeChange, Unchanged, World};
+use dojo_world::{NodeChange, Unchanged, World};
 use serde::Serialize;
 
 use crate::{
@@ -328,7 +328,7 @@ pub(crate) fn shell_input(lab: &Lab, arguments: &str) -> Result<Input, Vec<Strin
 
 #[cfg(test)]
 mod tests {
-    use dojo_world::host::Preset;
+    use dojo_world::Preset;
 
     use super::*;
 

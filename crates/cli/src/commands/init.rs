@@ -19,7 +19,6 @@ use crate::{
     args::options::{CommandArgs, Subcommand, link_names},
     failure::Failure,
     interactive::daemon,
-    library,
     terminal::screen,
 };
 
@@ -192,7 +191,7 @@ pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
         }
         Ok(None) => screen::print_notice(&format!(
             "The PKCS #11 library wasn't installed, because there's no {} next to hsm-dojo.",
-            library::FILE_NAME
+            dojo_pkcs11_host::FILE_NAME
         )),
         Err(failure) => {
             screen::print_notice(&format!("{failure} The PKCS #11 library wasn't installed."));

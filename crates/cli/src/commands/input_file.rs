@@ -2,8 +2,6 @@
 
 use std::{fs::File, io::Read, path::Path};
 
-use dojo_classroom::exchange_file;
-
 /// Reads a text file, giving up as soon as its size exceeds `dojo_base::text_file::BYTES_MAX`.
 ///
 /// # Errors

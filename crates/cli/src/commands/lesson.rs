@@ -7,7 +7,6 @@ use dojo_base::text::{escape_bidi, escape_control};
 use dojo_classroom::authoring::{self, CheckedFile, LessonFile, LessonTests};
 use dojo_cluster::assets::Certificates;
 use dojo_lab::course;
-use dojo_view::view;
 
 use super::input_file;
 use crate::{

@@ -2,7 +2,7 @@
 
 use dojo_base::saved;
 use dojo_lab::course;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde::Serialize;
 
 const MIN_ID_WIDTH: usize = 12;

@@ -6,7 +6,7 @@ use dojo_base::{
     saved,
     text::{escape_bidi, escape_control},
 };
-use dojo_lab::lab::{Lab, run_blocking};
+use dojo_lab::{Lab, run_blocking};
 use dojo_machine::Flavour;
 use dojo_rehearsal::{
     Action, Assumption, Choices, Launch, Plan, Rehearsal, Report, Section, StepReport, Tally,

@@ -5,7 +5,7 @@ use dojo_cluster::{
     cloud::Fault,
     service::{ApiFault, ClusterRecord},
 };
-use dojo_world::host::World;
+use dojo_world::World;
 use serde::Serialize;
 
 use crate::{

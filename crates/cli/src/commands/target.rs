@@ -6,7 +6,7 @@ use dojo_store::{
     State, StateError, StateFile, client_directory::ClientDirectory, lab_clock::unix_now,
     settings::Settings,
 };
-use dojo_world::host::World;
+use dojo_world::World;
 
 use crate::{
     args::{

@@ -128,7 +128,7 @@ fn format_users(cluster: &Cluster, only_hsm: Option<usize>, json: bool) -> Strin
 #[cfg(test)]
 mod tests {
     use dojo_machine::Flavour;
-    use dojo_world::host::{NodeChange, Preset};
+    use dojo_world::{NodeChange, Preset};
 
     use super::*;
 

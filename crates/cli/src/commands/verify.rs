@@ -14,7 +14,6 @@ use dojo_classroom::results::{
     self, CheckedResult, ClassReport, CourseReport, ExamEnd, Grade, LessonVersion, Submissions,
     WarningKind,
 };
-use dojo_view::view;
 use serde_json::{Value, json};
 
 use super::{course_report, input_file};
@@ -237,7 +236,7 @@ fn report_lines(report: &CheckedResult, grade: Option<&Grade>) -> Vec<String> {
 fn grade_lines(grade: &Grade) -> Vec<String> {
     let mut summary = format!("  result: {}", grade.outcome.label());
     if let Some(((met, total), seconds)) = grade.score.zip(grade.seconds) {
-        let time = view::format_duration(seconds);
+        let time = dojo_view::format_duration(seconds);
         summary += &format!(
             ", {met} of {} in {time}",
             dojo_base::text::pluralize(total, "goal")

@@ -2,7 +2,7 @@
 
 use dojo_base::text::escape_control;
 use dojo_cluster::cloud::Cluster;
-use dojo_view::view::{self, AuditColumns, AuditFilter, AuditRow};
+use dojo_view::{AuditColumns, AuditFilter, AuditRow};
 
 /// The `:audit` argument that selects complete records instead of one-line summaries.
 const FULL: &str = "full";
@@ -21,12 +21,12 @@ pub(crate) fn format_records(cluster: &Cluster, arguments: &str) -> Vec<String> 
         query,
         ..AuditFilter::default()
     };
-    let (rows, _total) = view::audit(cluster, &filter, usize::MAX);
+    let (rows, _total) = dojo_view::audit(cluster, &filter, usize::MAX);
 
     match rows.as_slice() {
         [] => vec!["No matching audit records.".to_owned()],
         // Remove the raw log's alignment tabs, or `escape_control` would show them as `^I`.
-        rows if full => view::raw_audit_log(cluster, rows)
+        rows if full => dojo_view::raw_audit_log(cluster, rows)
             .lines()
             .map(|line| escape_control(&line.replace('\t', "")).into_owned())
             .collect(),
@@ -54,7 +54,7 @@ fn summary_line(cluster: &Cluster, row: &AuditRow) -> String {
 #[cfg(test)]
 mod tests {
     use dojo_machine::Flavour;
-    use dojo_world::host::Preset;
+    use dojo_world::Preset;
 
     use super::*;
 

@@ -7,12 +7,12 @@ use std::collections::BTreeSet;
 
 use dojo_base::console::PromptKind;
 use dojo_lab::{
+    FailedCommand, Lab, TerminalId,
     course::{Hint, HintLadder, Hints, StepState},
-    lab::{FailedCommand, Lab, TerminalId},
 };
 use dojo_lesson::{Document, Inline, Lesson, Step};
+use dojo_reference::Diagnosis;
 use dojo_store::{handle::WorldHandle, lab_clock::unix_now};
-use dojo_view::{reference::Diagnosis, view};
 use dojo_world::review::Review;
 
 use super::{quiz::Quiz, step_question::StepQuestion};
@@ -45,8 +45,8 @@ pub(crate) struct Coach {
     /// The most recently printed list of unmet requirements, kept to avoid repeating it.
     last_missing: Vec<String>,
     /// The damage at the last update.
-    damage: Option<view::DamageReport>,
-    explainer: view::Explainer,
+    damage: Option<dojo_view::DamageReport>,
+    explainer: dojo_reference::Explainer,
     /// The number of the last command that was explained unasked.
     explained: Option<u64>,
 }
@@ -91,7 +91,7 @@ impl Coach {
         };
 
         let mut lines = self.announce_completed_steps(lab, lesson, terminal, width);
-        let earlier_damage = std::mem::replace(&mut self.damage, view::damage_report(lab));
+        let earlier_damage = std::mem::replace(&mut self.damage, dojo_view::damage_report(lab));
         if let Some(report) = self.damage.as_ref().filter(|_| !lab.is_complete())
             && report.adds_to(earlier_damage.as_ref())
         {
@@ -149,7 +149,7 @@ impl Coach {
                 .as_ref()
                 .map(|text| prose::lines(&lab.fill_placeholders(text, terminal), width))
                 .unwrap_or_default();
-            match view::quiz::step_question(lab, step).filter(|_| self.asks_questions) {
+            match dojo_view::quiz::step_question(lab, step).filter(|_| self.asks_questions) {
                 Some(question) => {
                     self.step_question = Some(StepQuestion {
                         step_id: step.id.clone(),
@@ -171,10 +171,10 @@ impl Coach {
         if lab.is_complete() && self.ending == Ending::NotReached {
             self.ending = Ending::Questions;
             lines.extend(lesson_completed(lab, lesson, width));
-            let count = view::quiz::questions(lab).len();
+            let count = dojo_view::quiz::questions(lab).len();
             let heading = format!(
                 "{} ({})",
-                view::quiz::HEADING,
+                dojo_view::quiz::HEADING,
                 dojo_base::text::pluralize(count, "question")
             );
             if count > 0 && self.asks_questions {
@@ -188,7 +188,7 @@ impl Coach {
             self.ending = Ending::Printed;
             lines.extend(debrief(lab, lesson, width));
             if lab.current_step().is_some() {
-                lines.push(view::OPTIONAL_STEP_REMAINS.to_owned());
+                lines.push(dojo_view::OPTIONAL_STEP_REMAINS.to_owned());
                 self.announced_step = None;
             }
         }
@@ -236,7 +236,7 @@ impl Coach {
         } else if self.ending == Ending::NotReached && self.step_question.is_none() {
             self.ending = Ending::Printed;
         }
-        self.damage = view::damage_report(lab);
+        self.damage = dojo_view::damage_report(lab);
     }
 
     /// Explains the latest command's error, unless its cause has come up before.
@@ -254,7 +254,7 @@ impl Coach {
     /// Returns the current step's next hint. Once all hints have been shown, repeats the last hint.
     pub fn hint(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
         if lab.current_step().is_none() {
-            return view::why(lab).map_or_else(
+            return dojo_reference::why(lab).map_or_else(
                 || vec![no_step_message(lab)],
                 |diagnosis| explanation(lab, &diagnosis, width),
             );
@@ -262,7 +262,7 @@ impl Coach {
         let hints = lab.hints(terminal);
         match self.hints.reveal_next(&hints) {
             Some(Hint::Situation(situation)) => with_title(
-                view::SITUATION_HEADING.to_owned(),
+                dojo_view::SITUATION_HEADING.to_owned(),
                 &lab.fill_placeholders(&situation.text, terminal),
                 width,
             ),
@@ -314,7 +314,7 @@ fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) ->
         .any(|ahead| ahead.id == step.id)
     {
         lines.extend(with_title(
-            view::COMPLETED_EARLY_HEADING.to_owned(),
+            dojo_view::COMPLETED_EARLY_HEADING.to_owned(),
             &lab.fill_placeholders(&step.text, terminal),
             width,
         ));
@@ -324,7 +324,7 @@ fn step_completed(lab: &Lab, step: &Step, terminal: TerminalId, width: usize) ->
 
 /// Formats the current step's title and instructions, with a warning if the step is irreversible.
 pub(crate) fn step(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
-    let Some((step, position)) = lab.current_step().zip(view::step_position(lab)) else {
+    let Some((step, position)) = lab.current_step().zip(dojo_view::step_position(lab)) else {
         return vec![no_step_message(lab)];
     };
 
@@ -333,7 +333,7 @@ pub(crate) fn step(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String>
         step.title,
         optional_suffix(step)
     )];
-    let (lead, rest) = view::split_at_command(lab.step_text(step, terminal));
+    let (lead, rest) = dojo_view::split_at_command(lab.step_text(step, terminal));
     let mut sections = vec![prose::lines(&lead, width)];
     if let Some(warning) = &step.irreversible {
         sections.push(prose::wrap(warning, "! ", width));
@@ -366,7 +366,7 @@ pub(crate) fn missing(
     if sentences.is_empty() {
         return Vec::new();
     }
-    let mut lines = vec![view::MISSING_HEADING.to_owned()];
+    let mut lines = vec![dojo_view::MISSING_HEADING.to_owned()];
     for sentence in &sentences {
         lines.extend(bullet(sentence, width));
     }
@@ -395,7 +395,7 @@ pub(crate) fn sheet(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String
 
 /// Lists the logins that the lesson gives the learner.
 pub(crate) fn credentials(lab: &Lab) -> Vec<String> {
-    let mut lines: Vec<_> = view::lesson_credentials(lab)
+    let mut lines: Vec<_> = dojo_view::lesson_credentials(lab)
         .iter()
         .map(|login| format!("- {} ({}): {}", login.name, login.role, login.password))
         .collect();
@@ -406,7 +406,7 @@ pub(crate) fn credentials(lab: &Lab) -> Vec<String> {
 }
 
 fn current_tool_notice(lab: &Lab) -> Vec<String> {
-    view::current_tool_version(lab).map_or_else(Vec::new, |entry| {
+    dojo_view::current_tool_version(lab).map_or_else(Vec::new, |entry| {
         vec![
             "New clusters use CloudHSM CLI instead of CMU. For that version, run:".to_owned(),
             format!("    hsm-dojo --lesson {}", entry.id),
@@ -437,7 +437,7 @@ pub(crate) fn explanation(lab: &Lab, diagnosis: &Diagnosis, width: usize) -> Vec
     lines
 }
 
-fn damage(report: &view::DamageReport, width: usize) -> Vec<String> {
+fn damage(report: &dojo_view::DamageReport, width: usize) -> Vec<String> {
     let mut lines = vec![format!("{}:", report.heading)];
     for item in &report.items {
         lines.extend(bullet(item, width));
@@ -470,18 +470,18 @@ fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     let heading = if lab.announced_damage().is_empty() {
         "Lesson complete"
     } else {
-        view::completion_heading(lab)
+        dojo_view::completion_heading(lab)
     };
     let mut lines = vec![format!("{heading}: {}", lesson.title)];
-    if let Some(label) = view::result_label(lab) {
-        let reason = view::achievement_reason(lab).unwrap_or_default();
+    if let Some(label) = dojo_view::result_label(lab) {
+        let reason = dojo_view::achievement_reason(lab).unwrap_or_default();
         lines.extend(prose::wrap(
             &format!("Result: {label}. {reason}"),
             "",
             width,
         ));
     }
-    if let Some(report) = view::damage_report(lab) {
+    if let Some(report) = dojo_view::damage_report(lab) {
         lines.extend(damage(&report, width));
     }
     lines
@@ -492,9 +492,9 @@ fn lesson_completed(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
 fn debrief(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     let mut lines = Vec::new();
     for (heading, sentences) in [
-        (view::FINDINGS_HEADING, &lesson.findings),
-        (view::DIAGNOSIS_HEADING, &lesson.diagnosis),
-        (view::RECAP_HEADING, &lesson.recap),
+        (dojo_view::FINDINGS_HEADING, &lesson.findings),
+        (dojo_view::DIAGNOSIS_HEADING, &lesson.diagnosis),
+        (dojo_view::RECAP_HEADING, &lesson.recap),
     ] {
         if !sentences.is_empty() {
             lines.push(format!("{heading}:"));
@@ -505,12 +505,12 @@ fn debrief(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     }
     lines.extend(summary(lab, width));
     if lab.offers_review() {
-        let conclusion = view::review_conclusion(lab, &Review::of(lab.world()));
+        let conclusion = dojo_view::review_conclusion(lab, &Review::of(lab.world()));
         let offer = format!("{conclusion} For details, enter :review.");
         lines.extend(prose::wrap(&offer, "", width));
     }
     lines.extend(current_tool_notice(lab));
-    if view::unaided_version(lab).is_some() {
+    if dojo_view::unaided_version(lab).is_some() {
         lines.push(format!(
             "Try it unaided: hsm-dojo --lesson {} --unaided",
             lesson.id
@@ -540,7 +540,7 @@ pub(crate) fn review(lab: &Lab, shared: Option<&WorldHandle>, width: usize) -> V
 }
 
 fn summary(lab: &Lab, width: usize) -> Vec<String> {
-    let Some(summary) = view::summary(lab) else {
+    let Some(summary) = dojo_view::summary(lab) else {
         return Vec::new();
     };
 
@@ -552,7 +552,7 @@ fn summary(lab: &Lab, width: usize) -> Vec<String> {
     let mut lines = prose::wrap(&statistics.join(" "), "", width);
     let takeaways: Vec<_> = summary.takeaways().collect();
     if !takeaways.is_empty() {
-        lines.push(format!("{}:", view::MISTAKES_HEADING));
+        lines.push(format!("{}:", dojo_view::MISTAKES_HEADING));
     }
     for takeaway in takeaways {
         lines.extend(prose::wrap(&takeaway, "- ", width));

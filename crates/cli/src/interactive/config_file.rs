@@ -8,12 +8,12 @@ use dojo_cluster::{
     client::{CMU_PORT, SDK_PORT, Server},
     cloudhsm_cli, cmu,
 };
+use dojo_reference::Cause;
 use dojo_store::{
     client_directory::{ClientDirectory, ETC},
     local_file::{LocalFile, locate},
 };
-use dojo_view::reference::Cause;
-use dojo_world::host::{ClientFiles, ClientPaths, Tool, World};
+use dojo_world::{ClientFiles, ClientPaths, Tool, World};
 
 use crate::{args::lookup, commands::certificate};
 

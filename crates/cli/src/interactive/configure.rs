@@ -7,7 +7,7 @@ use std::thread;
 
 use dojo_base::console::Effect;
 use dojo_cluster::cloudhsm_cli::Environment;
-use dojo_lab::lab::FIRST_TERMINAL;
+use dojo_lab::FIRST_TERMINAL;
 use dojo_machine::Flavour;
 use dojo_pkcs11::config as pkcs11_config;
 use dojo_store::{
@@ -18,13 +18,12 @@ use dojo_store::{
     local_file::locate,
     settings::Settings,
 };
-use dojo_world::host::{ClientPaths, Tool};
+use dojo_world::{ClientPaths, Tool};
 
 use super::tool_errors::Explainer;
 use crate::{
     commands::certificate,
     failure::Failure,
-    library,
     terminal::screen::{self, Screen, Waiting},
 };
 
@@ -61,7 +60,7 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
 
     let (effects, elapsed) = handle.try_update(&mut lab, |lab| {
         if tool == Tool::ConfigurePkcs11 && !is_help_or_version {
-            library::config::add_if_missing(lab, origin.as_ref());
+            dojo_pkcs11_host::config::add_if_missing(lab, origin.as_ref());
         }
         let before = lab.world().clock;
         let effects = lab.open_tool(FIRST_TERMINAL, client, tool, args, Environment::default());

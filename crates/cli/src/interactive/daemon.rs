@@ -10,14 +10,14 @@ use std::{
     time::Duration,
 };
 
-use dojo_lab::lab::Lab;
+use dojo_lab::Lab;
 use dojo_machine::Flavour;
 use dojo_store::{
     handle::WorldHandle,
     local_file::{LocalFile, locate},
     settings::Settings,
 };
-use dojo_world::host::StandaloneDaemon;
+use dojo_world::StandaloneDaemon;
 use signal_hook::{
     consts::{SIGINT, SIGTERM},
     iterator::Signals,

@@ -1,8 +1,8 @@
 //! Asks a completed lesson's questions, through `:quiz` and `:answer`.
 
-use dojo_lab::lab::Lab;
+use dojo_lab::Lab;
 use dojo_lesson::{Question, QuestionKind};
-use dojo_view::view::quiz::{self, Feedback};
+use dojo_view::quiz::{self, Feedback};
 
 use crate::terminal::prose;
 

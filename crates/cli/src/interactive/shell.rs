@@ -17,8 +17,8 @@ use dojo_base::{
 };
 use dojo_cluster::assets::Certificates;
 use dojo_lab::{
+    FIRST_TERMINAL, Input, Lab, Start, TerminalId,
     course::{self, Exercise, drill::DrillId},
-    lab::{FIRST_TERMINAL, Input, Lab, Start, TerminalId},
 };
 use dojo_lesson::Lesson;
 use dojo_machine::Flavour;
@@ -28,7 +28,7 @@ use dojo_store::{
     lab_clock::{LabClock, Pace, micros_elapsed, run_until_idle, unix_now},
     settings::{Settings, describe_state},
 };
-use dojo_view::view::{self, PendingEntry, paste::WaitingLines};
+use dojo_view::{PendingEntry, paste::WaitingLines};
 
 use super::{
     audit_view,
@@ -506,7 +506,7 @@ impl<'a> Shell<'a> {
         let (command, arguments) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
         match command {
             ":audit" if self.lab().conceals("audit") => {
-                return Ok(self.print_and_resume(vec![view::CONCEALED_MESSAGE.to_owned()]));
+                return Ok(self.print_and_resume(vec![dojo_view::CONCEALED_MESSAGE.to_owned()]));
             }
             ":audit" => {
                 let lines =
@@ -589,21 +589,21 @@ impl<'a> Shell<'a> {
     }
 
     fn explain_error(&mut self, width: usize) -> Result<Vec<Effect>, Failure> {
-        let Some(diagnosis) = dojo_view::view::why(&self.lab()) else {
-            let message = view::no_explanation(&self.lab());
+        let Some(diagnosis) = dojo_reference::why(&self.lab()) else {
+            let message = dojo_reference::no_explanation(&self.lab());
             return Ok(self.print_and_resume(vec![message.to_owned()]));
         };
         let mut lines = coach::explanation(&self.lab(), &diagnosis, width);
         if !self.lab().withholds_explanations() {
             return Ok(self.print_and_resume(lines));
         }
-        lines.push(view::WHY_IS_A_HINT.to_owned());
+        lines.push(dojo_reference::WHY_IS_A_HINT.to_owned());
         print_notices(&lines);
         self.apply(Input::Hint)
     }
 
     fn undo_damage(&mut self) -> Result<Vec<Effect>, Failure> {
-        let cause = dojo_view::view::damage_report(&self.lab()).and_then(|report| report.cause);
+        let cause = dojo_view::damage_report(&self.lab()).and_then(|report| report.cause);
         let Some((commands, _)) = cause else {
             let message = "The coach hasn't pointed out any damage that can be undone.";
             return Ok(self.print_and_resume(vec![message.to_owned()]));
@@ -823,6 +823,6 @@ mod tests {
     #[test]
     fn the_web_app_knows_every_simulator_command() {
         let names: Vec<_> = COMMANDS.iter().map(|(name, _)| *name).collect();
-        assert_eq!(names, view::simulator_lines::COMMANDS);
+        assert_eq!(names, dojo_view::simulator_lines::COMMANDS);
     }
 }

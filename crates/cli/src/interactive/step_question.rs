@@ -1,7 +1,7 @@
 //! Asks a completed step's question, and holds its explanation back meanwhile.
 
 use dojo_lesson::Question;
-use dojo_view::view::quiz;
+use dojo_view::quiz;
 
 use super::quiz::feedback_lines;
 use crate::terminal::prose;

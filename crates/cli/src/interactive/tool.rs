@@ -7,7 +7,7 @@ use std::{fs::File, rc::Rc, time::Duration};
 
 use dojo_base::{clock::LabTime, console::Effect, crypto::keys::Hash, program::FileFailure};
 use dojo_cluster::{assets::Certificates, aws_cli};
-use dojo_lab::lab::{FIRST_TERMINAL, Input, Lab};
+use dojo_lab::{FIRST_TERMINAL, Input, Lab};
 use dojo_machine::Flavour;
 use dojo_store::{
     client_directory::ClientDirectory,
@@ -16,7 +16,7 @@ use dojo_store::{
     local_file::{self, LocalFile},
     settings::Settings,
 };
-use dojo_world::host::{Tool, World};
+use dojo_world::{Tool, World};
 
 use super::{config_file::ConfigFile, tool_errors::Explainer, tool_log};
 use crate::{
@@ -349,7 +349,7 @@ mod tests {
 
     use dojo_cluster::{assets, cloudhsm_cli::Config};
     use dojo_store::settings::WorldOptions;
-    use dojo_world::host::ClientPaths;
+    use dojo_world::ClientPaths;
 
     use super::*;
 

@@ -3,11 +3,8 @@
 use std::io::{IsTerminal, stderr};
 
 use dojo_base::console::{Effect, TIME_SKIPPED};
-use dojo_lab::{
-    course::Scene,
-    lab::{FIRST_TERMINAL, Lab},
-};
-use dojo_view::reference::diagnose;
+use dojo_lab::{FIRST_TERMINAL, Lab, course::Scene};
+use dojo_reference::diagnose;
 
 /// Explains the error that a tool exits with, if standard error is a terminal. It says nothing
 /// between prompts, where an `expect` script would take the text for the tool's own output.

@@ -9,7 +9,7 @@ use std::{
 use dojo_base::console::Effect;
 use dojo_machine::Flavour;
 use dojo_store::{client_directory::ClientDirectory, paths::directory_of};
-use dojo_world::host::ClientPaths;
+use dojo_world::ClientPaths;
 
 /// Where the real client is installed. HSM Dojo's lines must never end up in its logs.
 const REAL_CLIENT: &str = "/opt/cloudhsm";

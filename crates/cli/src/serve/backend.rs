@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 
 use dojo_cluster::service::{self, Account, ApiFaultKind, Call, Stop};
-use dojo_lab::lab::Lab;
+use dojo_lab::Lab;
 use dojo_machine::Flavour;
 use dojo_store::{
     StateError, StateFile, StoreError,
@@ -12,7 +12,7 @@ use dojo_store::{
     lab_clock::{Pace, micros_since_change, unix_now},
     settings::Settings,
 };
-use dojo_world::host::World;
+use dojo_world::World;
 use hyper::StatusCode;
 use serde_json::Value;
 

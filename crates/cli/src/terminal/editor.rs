@@ -6,8 +6,8 @@
 use std::{cell::RefCell, fmt::Write, mem, rc::Rc};
 
 use dojo_base::console::Prompt;
-use dojo_lab::lab::{FIRST_TERMINAL, Lab, TerminalId};
-use dojo_view::view::{
+use dojo_lab::{FIRST_TERMINAL, Lab, TerminalId};
+use dojo_view::{
     History, PendingEntry,
     editing::{self, Edit, Readline, TextBuffer},
 };

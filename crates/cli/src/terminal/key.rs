@@ -1,6 +1,6 @@
 //! Decodes the bytes that a terminal sends into key presses.
 
-use dojo_view::view::editing::Edit;
+use dojo_view::editing::Edit;
 
 use super::keyboard::{Keyboard, KeyboardInput};
 

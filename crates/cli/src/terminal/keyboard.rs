@@ -28,7 +28,7 @@ use std::{
 };
 
 use dojo_base::console::Prompt;
-use dojo_lab::lab::{LINE_MAX, LineError};
+use dojo_lab::{LINE_MAX, LineError};
 use filedescriptor::{POLLIN, poll, pollfd};
 use rustix::{
     process::{getpgrp, getsid},

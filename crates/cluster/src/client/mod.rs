@@ -28,7 +28,6 @@ mod session;
 
 pub use connections::{Connections, Encryption, OpenError};
 pub use daemon::{CreatedKeys, DaemonClient, DaemonError, DaemonState, NodeResults};
-use dojo_base::event::EventOrigin;
 pub use error::ClientError;
 pub use key_use::Prepared;
 pub use keys::{FoundKey, KeySpec, ServerResults, assign_key_handles, key_change_event, key_event};

@@ -619,6 +619,7 @@ pub(crate) const FILTER_LOG_EVENTS: Operation = logs(
 .paginated("events", "/eventId", Some(10_000));
 
 // These three have names so that the web app can build a cluster without downloading the others.
+/// The `CreateCluster` operation.
 pub const CREATE_CLUSTER: Operation = hsm(
     "CreateCluster",
     &[
@@ -633,6 +634,7 @@ pub const CREATE_CLUSTER: Operation = hsm(
     clusters::create,
 );
 
+/// The `CreateHsm` operation.
 pub const CREATE_HSM: Operation = hsm(
     "CreateHsm",
     &[
@@ -643,6 +645,7 @@ pub const CREATE_HSM: Operation = hsm(
     hsms::create,
 );
 
+/// The `ModifyInstanceAttribute` operation.
 pub const MODIFY_INSTANCE_ATTRIBUTE: Operation = ec2(
     "ModifyInstanceAttribute",
     &[

@@ -33,10 +33,6 @@ pub use catalog::{
 #[cfg(not(target_arch = "wasm32"))]
 pub use catalog::{built_in, lessons};
 pub use courses::{COURSES, Course, CourseLesson};
-use dojo_lesson::{
-    Block, Change, Checkpoint, ConditionalText, Document, EventPattern, Fact, Goal, Inline, Lesson,
-    Note, Quantifier, Situation, Step, Stream, UserState, WorldChange,
-};
 pub use goal::{MatchableEvent, Scene};
 pub use guide::Guide;
 pub use hint::{Hint, HintLadder, Hints};

@@ -28,7 +28,7 @@ use dojo_cluster::{
     secret::Secret,
 };
 use dojo_lesson::{Block, Document, Inline};
-use dojo_world::host::account;
+use dojo_world::account;
 
 use super::Scene;
 
@@ -184,7 +184,7 @@ pub fn expand_sentence(sentence: &[Inline], scene: &Scene) -> Vec<Inline> {
 mod tests {
     use dojo_cluster::hsm::Client;
     use dojo_machine::{Flavour, MachineId};
-    use dojo_world::host::{ClientFiles, Preset, Session, World};
+    use dojo_world::{ClientFiles, Preset, Session, World};
 
     use super::*;
 

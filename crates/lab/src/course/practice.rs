@@ -1,5 +1,5 @@
 //! Identifies the runbooks' practice labs. Each one borrows its starting world from the lesson that
-//! teaches the procedure, and `dojo_view::runbook::practice` adds the runbook's steps.
+//! teaches the procedure, and `dojo_runbook::practice` adds the runbook's steps.
 
 use dojo_lesson::{Document, DrillScoring, LESSONS_WITH_RUNBOOKS, Lesson};
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_base::event::ToolEvent;
 use dojo_lesson::{Checkpoint, Goal, Inline, Lesson, Note, ReviewCheck, ReviewStatus, Step};
-use dojo_world::host::registry;
+use dojo_world::registry;
 use serde::{Deserialize, Serialize};
 
 use super::{MatchableEvent, Scene, each_command::EarlierCommands, revised_goals::is_compatible};
@@ -566,7 +566,7 @@ fn without_overridden(mut notes: Vec<&Note>) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use dojo_machine::Flavour;
-    use dojo_world::host::Preset;
+    use dojo_world::Preset;
 
     use super::*;
     use crate::course;

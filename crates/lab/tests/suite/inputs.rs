@@ -2,9 +2,9 @@
 //! multiple terminals.
 
 use dojo_base::clock::LabTime;
-use dojo_lab::lab::{FILE_MAX, FIRST_TERMINAL, Input, LINE_MAX, Lab, Start};
+use dojo_lab::{FILE_MAX, FIRST_TERMINAL, Input, LINE_MAX, Lab, Start};
 use dojo_machine::{Flavour, MachineId};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{Terminal, assert_contains, assert_not_contains};
 

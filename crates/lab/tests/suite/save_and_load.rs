@@ -4,11 +4,12 @@ use std::{panic::catch_unwind, rc::Rc};
 
 use dojo_base::{clock::LabTime, console::Effect, saved};
 use dojo_lab::{
+    FIRST_TERMINAL, Input, Lab, Start,
     course::{self, Exercise},
-    lab::{FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start},
+    save::{LoadError, SavedLab},
 };
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{Terminal, load_lab};
 

@@ -1,8 +1,8 @@
 //! Tests undo and redo.
 
 use dojo_base::console::PromptKind;
-use dojo_lab::lab::Input;
-use dojo_world::host::Preset;
+use dojo_lab::Input;
+use dojo_world::Preset;
 
 use crate::support::Terminal;
 

@@ -1,7 +1,7 @@
 //! Recognizes prompts, command names, and output by their appearance.
 
 use dojo_cluster::{cmu, kmu};
-use dojo_world::host::Tool;
+use dojo_world::Tool;
 
 /// What a command is meant to be typed into.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

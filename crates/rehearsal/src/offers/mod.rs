@@ -7,7 +7,7 @@ use dojo_cluster::{
     hsm::Class,
     service::network::{ACCOUNT, INSTANCE, REGION, VPC},
 };
-use dojo_world::host::{KEY_FILE, World};
+use dojo_world::{KEY_FILE, World};
 
 use crate::placeholders::{Placeholder, key};
 

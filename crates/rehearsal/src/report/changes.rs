@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_cluster::hsm::{Class, Flag, Hsm, Key, Service, UserType};
-use dojo_world::host::{World, cli_package_version};
+use dojo_world::{World, cli_package_version};
 
 /// A resource's name and the properties that can change.
 struct Resource {

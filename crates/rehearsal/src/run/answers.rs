@@ -5,7 +5,7 @@ use dojo_base::{
     program::InputKind,
 };
 use dojo_cluster::secret::Secret;
-use dojo_lab::lab::ReplayRunner;
+use dojo_lab::ReplayRunner;
 
 use super::{StepRun, needs};
 use crate::{

@@ -7,8 +7,8 @@ use dojo_base::{
     reason::Reason,
     record::{Kind, ROOT},
 };
-use dojo_lab::lab::ReplayRunner;
-use dojo_world::host::Tool;
+use dojo_lab::ReplayRunner;
+use dojo_world::Tool;
 
 use super::{
     StepRun, coach, excerpt,

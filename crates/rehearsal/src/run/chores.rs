@@ -6,7 +6,7 @@ use dojo_cluster::{
     cloud::ClusterState,
     service::network::{INSTANCE, REGION},
 };
-use dojo_lab::lab::ReplayRunner;
+use dojo_lab::ReplayRunner;
 
 use super::{
     StepRun,

@@ -7,7 +7,7 @@ use dojo_base::{
     reason::Reason,
 };
 use dojo_lab::course::Scene;
-use dojo_view::reference::{Cause, diagnose};
+use dojo_reference::{Cause, diagnose};
 
 pub(super) fn rejections(events: &[ToolEvent]) -> impl Iterator<Item = &Rejection> {
     events.iter().filter_map(|event| match event {

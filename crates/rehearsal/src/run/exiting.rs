@@ -1,6 +1,6 @@
 //! Decides what runs after a script or a block exits.
 
-use dojo_lab::lab::{Input, ReplayRunner};
+use dojo_lab::{Input, ReplayRunner};
 
 use super::{StepRun, Trace};
 use crate::{Status, Stop, document::Command};

@@ -6,7 +6,7 @@ use dojo_base::{
     record::{Check, ROOT},
 };
 use dojo_cluster::service::{KMS_USER, KeyStore};
-use dojo_lab::{course::Scene, lab::ReplayRunner};
+use dojo_lab::{ReplayRunner, course::Scene};
 
 use super::{Need, StepRun, coach, site::Site, tree::Tree};
 use crate::{Status, document::STRAY_OPTION};

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use dojo_base::text::MASK;
-use dojo_lab::lab::ReplayRunner;
+use dojo_lab::ReplayRunner;
 
 use super::{Need, StepRun};
 use crate::{

@@ -1,7 +1,7 @@
 //! Recognizes a failure that comes from something the rehearsal guessed or made up.
 
 use dojo_base::{event::Rejection, reason::Reason};
-use dojo_lab::lab::ReplayRunner;
+use dojo_lab::ReplayRunner;
 
 use super::{
     StepRun, coach,

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use dojo_base::{reason::Reason, record::Kind};
 use dojo_cluster::service::network::{REGION, is_region};
-use dojo_lab::lab::ReplayRunner;
+use dojo_lab::ReplayRunner;
 
 use super::{StepRun, tree::Tree};
 use crate::{

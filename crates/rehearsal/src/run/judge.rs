@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, rc::Rc};
 
 use dojo_base::record::{Check, Kind, ROOT};
-use dojo_lab::lab::ReplayRunner;
+use dojo_lab::ReplayRunner;
 
 use super::{
     StepRun, coach, excerpt,

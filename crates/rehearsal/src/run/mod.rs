@@ -33,8 +33,8 @@ use std::{
 };
 
 use dojo_base::program::InputKind;
-use dojo_lab::lab::{Input, LineError, ReplayRunner};
-use dojo_world::host::Tool;
+use dojo_lab::{Input, LineError, ReplayRunner};
+use dojo_world::Tool;
 
 use self::{filling::Filled, needs::Need, site::Source};
 pub(crate) use self::{

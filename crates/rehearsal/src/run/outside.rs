@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use dojo_base::{event::Rejection, reason::Reason};
-use dojo_world::host::World;
+use dojo_world::World;
 
 use super::{State, needs};
 use crate::{

@@ -2,12 +2,9 @@
 //! separate lab where the tool works.
 
 use dojo_base::{clock::Era, reason::Reason};
-use dojo_lab::{
-    course::Scene,
-    lab::{Driver, FIRST_TERMINAL, Lab, ReplayRunner, Start},
-};
+use dojo_lab::{Driver, FIRST_TERMINAL, Lab, ReplayRunner, Start, course::Scene};
 use dojo_machine::Flavour;
-use dojo_world::host::{Preset, Tool};
+use dojo_world::{Preset, Tool};
 
 use super::{StepRun, coach, routing::start_command, site::Site};
 use crate::{Status, invocation::Invocation};

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use dojo_cluster::{cloudhsm_cli, cmu, hsm::Client, kmu, service::network::REGION};
-use dojo_lab::lab::{Driver, FIRST_TERMINAL, ReplayRunner, TerminalId};
+use dojo_lab::{Driver, FIRST_TERMINAL, ReplayRunner, TerminalId};
 use dojo_machine::{Flavour, MachineId};
-use dojo_world::host::Tool;
+use dojo_world::Tool;
 
 use super::{Need, State, StepRun};
 use crate::{

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use dojo_base::record::{Kind, ROOT};
-use dojo_lab::lab::ReplayRunner;
-use dojo_world::host::Tool;
+use dojo_lab::ReplayRunner;
+use dojo_world::Tool;
 
 use super::{StepRun, tree::Tree};
 use crate::invocation::Invocation;

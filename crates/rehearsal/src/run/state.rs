@@ -6,9 +6,9 @@ use std::{
 };
 
 use dojo_cluster::cloud::ClusterState;
-use dojo_lab::lab::{FIRST_TERMINAL, Lab, Start, TerminalId};
+use dojo_lab::{FIRST_TERMINAL, Lab, Start, TerminalId};
 use dojo_machine::{Flavour, MachineId, files::FileError};
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 
 use super::{ledger::Ledger, outside::Overview, routing::CLIENT_BASE, site::Source};
 use crate::{

@@ -6,7 +6,7 @@ use dojo_base::{
     event::{Rejection, ToolEvent},
     record::{Check, Command, Kind, ROOT, Record},
 };
-use dojo_world::host::Tool;
+use dojo_world::Tool;
 
 use super::coach;
 use crate::{invocation::Invocation, syntax};

@@ -9,8 +9,8 @@ use dojo_base::{
     record::Record,
     text::{Meaning, escape_control},
 };
-use dojo_lab::lab::{Driver, Input, ReplayRunner};
-use dojo_world::host::Session;
+use dojo_lab::{Driver, Input, ReplayRunner};
+use dojo_world::Session;
 
 use super::{StepRun, tree};
 use crate::{Stop, invocation::Invocation, secrets};

@@ -1,7 +1,7 @@
 //! Finds the CloudHSM commands that are written in a statement but aren't in its record.
 
 use dojo_base::record::ROOT;
-use dojo_lab::lab::ReplayRunner;
+use dojo_lab::ReplayRunner;
 
 use super::{StepRun, needs, site::Site, tree::Tree};
 use crate::{

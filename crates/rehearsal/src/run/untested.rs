@@ -1,7 +1,7 @@
 //! Reports the commands that the lab couldn't run.
 
 use dojo_base::record::{Kind, ROOT};
-use dojo_lab::lab::ReplayRunner;
+use dojo_lab::ReplayRunner;
 
 use super::{StepRun, coach, needs, outside, site::Site, tree::Tree};
 use crate::Status;

@@ -1,6 +1,6 @@
 //! Warns if a runbook doesn't wait for AWS. The rehearsal itself waits after every command.
 
-use dojo_lab::lab::ReplayRunner;
+use dojo_lab::ReplayRunner;
 
 use super::{State, StepRun, site::Site};
 use crate::{Step, invocation::Invocation};

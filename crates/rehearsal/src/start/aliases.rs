@@ -9,7 +9,7 @@ use dojo_cluster::service::{
     Account, ClusterRecord,
     network::{DEFAULT_GROUP, INSTANCE, REGION, SUBNETS, VPC, ZONES, is_region},
 };
-use dojo_world::host::World;
+use dojo_world::World;
 use regex_lite::{Captures, Regex};
 
 use super::{

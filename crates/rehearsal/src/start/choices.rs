@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use dojo_cluster::{hsm::is_valid_user_name, service::network::is_region};
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use serde::{Deserialize, Serialize};
 
 use crate::spelling::{is_near, is_series};

@@ -2,16 +2,14 @@
 
 use dojo_base::clock::Era;
 use dojo_cluster::service::identity;
-use dojo_lab::lab::staging;
+use dojo_lab::staging;
 use dojo_lesson::{Change, ClientKind, Stage, WorldChange};
 use dojo_machine::{Flavour, MachineId, files::Contents};
 use dojo_world::{
-    host::{
-        ClientFiles, ClientPaths, Preset, Software, Tool, World,
-        account::{ROOTS, complete_stage},
-        set_up_openssl_module,
-    },
+    ClientFiles, ClientPaths, Preset, Software, Tool, World,
+    account::{ROOTS, complete_stage},
     probe::Component,
+    set_up_openssl_module,
 };
 
 use super::{

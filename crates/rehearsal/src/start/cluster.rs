@@ -9,7 +9,7 @@ use dojo_cluster::{
 };
 use dojo_lesson::Stage;
 use dojo_machine::Flavour;
-use dojo_world::host::{Preset, Software, Tool, World, account::complete_stage, keys};
+use dojo_world::{Preset, Software, Tool, World, account::complete_stage, keys};
 
 use super::{
     choices::{Decisions, Guess},

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use dojo_cluster::{cloud::ClusterState, hsm::UserType, secret::Secret, service::KMS_USER};
 use dojo_lesson::Stage;
-use dojo_world::host::{
+use dojo_world::{
     World,
     account::{complete_stage, create_key_store},
 };

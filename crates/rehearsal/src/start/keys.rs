@@ -9,7 +9,7 @@ use dojo_cluster::{
     cloud::ClusterState,
     hsm::{Class, UserType},
 };
-use dojo_world::host::{World, keys};
+use dojo_world::{World, keys};
 
 use super::{
     SUBJECTS_MAX,

@@ -17,8 +17,8 @@ mod users;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_view::runbook::Values;
-use dojo_world::host::{Preset, World};
+use dojo_runbook::Values;
+use dojo_world::{Preset, World};
 
 pub use self::choices::{Assumption, Choices};
 pub(crate) use self::{aliases::Aliases, choices::Guess, cluster::create_cluster, ubuntu::Ubuntu};

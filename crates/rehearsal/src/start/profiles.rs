@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use dojo_cluster::service::network::REGION;
-use dojo_world::host::World;
+use dojo_world::World;
 
 use super::{
     SUBJECTS_MAX,

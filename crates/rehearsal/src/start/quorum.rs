@@ -1,7 +1,7 @@
 //! Infers the quorum policy that a runbook takes for granted.
 
 use dojo_cluster::{cloud::ClusterState, hsm::Service};
-use dojo_world::host::World;
+use dojo_world::World;
 
 use super::{
     choices::{Decisions, Guess},

@@ -1,8 +1,8 @@
 //! Flattens a runbook into the programs and tool commands that it runs, with variables expanded.
 
 use dojo_machine::Flavour;
-use dojo_view::runbook::Values;
-use dojo_world::host::Tool;
+use dojo_runbook::Values;
+use dojo_world::Tool;
 use regex_lite::Captures;
 
 pub(super) use crate::syntax::Call;

@@ -8,7 +8,7 @@ use dojo_cluster::{
     secret::Secret,
     service::KMS_USER,
 };
-use dojo_world::host::{Tool, World};
+use dojo_world::{Tool, World};
 
 use super::{
     SUBJECTS_MAX,

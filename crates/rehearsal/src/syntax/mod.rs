@@ -8,7 +8,7 @@ mod preview;
 
 use std::mem;
 
-use dojo_world::host::Tool;
+use dojo_world::Tool;
 
 pub(crate) use self::preview::{Call, Preview, UNKNOWN};
 use crate::{

@@ -7,7 +7,7 @@ use std::{
     rc::Rc,
 };
 
-use dojo_world::host::Tool;
+use dojo_world::Tool;
 use regex_lite::Captures;
 
 use super::{BRACKETS, invocations, outline, scripts, tool_command, trailing_command};

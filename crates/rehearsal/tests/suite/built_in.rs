@@ -1,13 +1,13 @@
 //! Rehearses the runbooks that the app offers for download.
 
-use dojo_lab::lab::run_blocking;
+use dojo_lab::run_blocking;
 use dojo_rehearsal::{Action, Rehearsal, Report, Status, Verdict};
+use dojo_runbook::Runbook;
 use dojo_test_lab::{
     effort,
     runbook::{PASSWORDS, VALUES, all_runbooks, starting_point},
 };
-use dojo_view::runbook::Runbook;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{block, finish, open, rehearse, set, starting::infer};
 

@@ -5,7 +5,7 @@ use dojo_rehearsal::{
     Status::{self, Failed, Inconclusive, Ran},
     Verdict,
 };
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use proptest::{collection::vec, prelude::*, sample::select, test_runner::RngSeed};
 
 use crate::{block, finish, rehearse, statuses};

@@ -18,10 +18,10 @@ mod starting;
 mod values;
 mod verdicts;
 
-use dojo_lab::lab::{Lab, Start, run_blocking};
+use dojo_lab::{Lab, Start, run_blocking};
 use dojo_machine::Flavour;
 use dojo_rehearsal::{Choices, Plan, Rehearsal, Report, Status, Verdict};
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 
 fn world(preset: Preset, flavour: Flavour) -> World {
     Lab::new(Start::sandbox(preset, flavour, 1), None)

@@ -4,7 +4,7 @@ use dojo_rehearsal::{
     Report,
     Verdict::{Failed, Inconclusive, Succeeded},
 };
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{assert_verdicts, block, rehearse, rehearse_bash};
 

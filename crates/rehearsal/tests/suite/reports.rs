@@ -1,7 +1,7 @@
 //! A report names each cause once, and lists only what the runbook did.
 
 use dojo_rehearsal::{Rehearsal, Report, Verdict};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{block, rehearse};
 

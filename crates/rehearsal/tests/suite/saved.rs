@@ -5,7 +5,7 @@ use dojo_rehearsal::{
     Action::{self, Run, Skip},
     Plan, Rehearsal,
 };
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{block, world};
 

@@ -4,7 +4,7 @@ use dojo_rehearsal::{
     Choices, Correction, Kind, Place, Plan, Rehearsal, Report, SAMPLE, Status, Verdict,
 };
 use dojo_test_lab::runbook::{PASSWORDS, VALUES, all_runbooks};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{block, finish, rehearse, set, statuses, transcript};
 

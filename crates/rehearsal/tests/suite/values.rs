@@ -2,7 +2,7 @@
 
 use dojo_machine::Flavour;
 use dojo_rehearsal::{Report, Status};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{block, open, rehearse, set, statuses, transcript, world};
 

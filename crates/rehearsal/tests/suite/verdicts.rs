@@ -6,7 +6,7 @@ use dojo_rehearsal::{
     Status::{Failed, Inconclusive, Manual, NotSimulated, Ran, Skipped},
     Verdict,
 };
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{block, finish, open, rehearse, statuses, transcript, world};
 

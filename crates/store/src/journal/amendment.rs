@@ -5,7 +5,7 @@
 
 use dojo_base::{clock::LabTime, saved};
 use dojo_cluster::hsm::SessionKeyDelta;
-use dojo_world::host::World;
+use dojo_world::World;
 use serde::{Deserialize, Serialize};
 
 use super::{Error, lines::parse_line};

@@ -14,7 +14,7 @@ use dojo_cluster::{
     hsm::{AuditChunk, KeyCounts, KeyList, User},
     service::{BackupList, BackupSummary},
 };
-use dojo_lab::lab::{
+use dojo_lab::save::{
     LoadError,
     chunks::{ChunkKey, ChunkReader, ChunkSource, ChunkWriter, references},
 };

@@ -12,7 +12,7 @@ use std::{collections::BTreeMap, rc::Rc};
 
 use dojo_base::saved;
 use dojo_cluster::hsm::{AuditChunk, AuditEvent};
-use dojo_world::host::World;
+use dojo_world::World;
 use serde::Deserialize;
 
 use super::{Error, LOG_CHUNKS_MAX, format_3::FOOTER_START, lines::parse_line};

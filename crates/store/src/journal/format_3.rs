@@ -13,8 +13,8 @@
 use std::{fs::File, rc::Rc};
 
 use dojo_cluster::hsm::{Key, User};
-use dojo_lab::lab::{ChunkKey, ChunkWriter};
-use dojo_world::host::World;
+use dojo_lab::save::chunks::{ChunkKey, ChunkWriter};
+use dojo_world::World;
 use serde::{Deserialize, de::DeserializeOwned};
 
 use super::{

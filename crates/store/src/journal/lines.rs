@@ -6,7 +6,7 @@ use std::{
     os::unix::fs::FileExt,
 };
 
-use dojo_lab::lab::ChunkKey;
+use dojo_lab::save::chunks::ChunkKey;
 use serde::de::DeserializeOwned;
 
 use super::{Error, amendment};

@@ -60,14 +60,14 @@ use std::{
 pub(super) use cache::CorruptionFlag;
 use cache::{ChunkCache, LazySource};
 use dojo_base::saved;
-use dojo_lab::lab::{
+use dojo_lab::save::{
     LoadError,
     chunks::{
         AccountChunks, ChunkKey, ChunkSource, ChunkWriter, HsmChunks, is_log_chunk, reachable,
         references,
     },
 };
-use dojo_world::host::World;
+use dojo_world::World;
 pub(super) use lines::append;
 use lines::{Span, chunk_lines, format_chunk_line, last_line, read_rest, read_span};
 use serde::{Deserialize, Serialize};

@@ -7,7 +7,7 @@ use std::{fs, path::PathBuf};
 
 use dojo_cluster::{hsm::UserType, secret::Secret};
 use dojo_machine::{Flavour, MachineId};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use tempfile::TempDir;
 
 use super::*;

@@ -1,7 +1,5 @@
 //! Tests how keys appear in the Keys tab and the cluster diagram.
 
-use dojo_view::view;
-
 use crate::support::{aws_shell::Shell, key_tools::HSM_ADDRESSES};
 
 #[test]
@@ -10,7 +8,7 @@ fn keys_tab_and_diagram_show_which_hsms_have_each_key() {
     shell.inject_faults(HSM_ADDRESSES[1], "unreachable");
     shell.run("genSymKey -t 31 -s 16 -l half");
 
-    let (rows, _) = view::keys(shell.0.lab.world().cluster.current(), "", 99);
+    let (rows, _) = dojo_view::keys(shell.0.lab.world().cluster.current(), "", 99);
     let summary = |label: &str| {
         let row = rows.iter().find(|row| row.key.label == label).unwrap();
         format!(
@@ -36,7 +34,7 @@ fn keys_tab_and_diagram_show_which_hsms_have_each_key() {
         "16 (0x10); AES 128; encrypt decrypt wrap unwrap; extractable; on 10.0.1.10 only; true"
     );
 
-    let diagram = view::diagram(&shell.0.lab);
+    let diagram = dojo_view::diagram(&shell.0.lab);
     let facts: Vec<_> = diagram.hsms().flat_map(|card| &card.facts).collect();
     assert_eq!(
         facts,

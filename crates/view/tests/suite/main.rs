@@ -1,4 +1,4 @@
-//! Tests for the view models and the runbooks.
+//! Tests for the view models.
 
 #![cfg(not(target_arch = "wasm32"))]
 #![allow(
@@ -8,12 +8,7 @@
     reason = "tests may use files, clocks, and environment variables, unlike the simulator"
 )]
 
-mod diagnosis;
-mod guides;
 mod keys;
-mod lookup;
 mod regions;
-mod runbooks;
-mod why;
 
 use dojo_test_lab as support;

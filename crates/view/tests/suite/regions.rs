@@ -1,6 +1,6 @@
 //! Tests that the diagram shows what each production lesson is about.
 
-use dojo_view::view::{ClusterSummary, RegionCard, current_cluster_name, regions};
+use dojo_view::{ClusterSummary, RegionCard, current_cluster_name, regions};
 
 use crate::support::Terminal;
 

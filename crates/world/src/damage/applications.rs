@@ -5,8 +5,9 @@ use dojo_lesson::{ClientKind, DamageKind};
 
 use super::{ClusterPair, Comparison, Damage};
 use crate::{
-    host::{World, registry},
+    World,
     probe::{Component, Report},
+    registry,
 };
 
 pub(super) fn client_damage(pair: &ClusterPair) -> Vec<Damage> {

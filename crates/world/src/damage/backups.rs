@@ -4,7 +4,7 @@ use dojo_cluster::service::Backup;
 use dojo_lesson::DamageKind;
 
 use super::{ClusterPair, Damage};
-use crate::host::World;
+use crate::World;
 
 pub(super) fn damage(pair: &ClusterPair) -> Option<Damage> {
     let account = pair.worlds.after.account()?;

@@ -4,7 +4,7 @@ use dojo_cluster::cloud::Cluster;
 use dojo_lesson::DamageKind;
 
 use super::{ClusterPair, Damage, clusters::is_restored};
-use crate::host::{
+use crate::{
     World, account, registry,
     trust::{self, CertificateInfo},
 };

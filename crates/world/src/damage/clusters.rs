@@ -11,7 +11,7 @@ use dojo_cluster::{
 use dojo_lesson::DamageKind;
 
 use super::{Comparison, Damage, NeededItem};
-use crate::host::{World, resources::clusters};
+use crate::{World, resources::clusters};
 
 /// One cluster in both states of a [`Comparison`].
 pub(crate) struct ClusterPair<'a> {

@@ -8,7 +8,7 @@ use dojo_cluster::hsm::{Hsm, PublicKey, TrustVerdict, User, first_certificate};
 use dojo_lesson::DamageKind;
 
 use super::{ClusterPair, Damage, clusters::is_restored};
-use crate::host::{World, trust::pem_certificates};
+use crate::{World, trust::pem_certificates};
 
 pub(super) fn damage(pair: &ClusterPair, hsms: &[Cow<Hsm>]) -> Vec<Damage> {
     let mut found = Vec::from_iter(trust_anchor_damage(pair, hsms));

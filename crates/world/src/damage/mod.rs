@@ -21,7 +21,7 @@ use dojo_lesson::DamagePattern;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::{ca_key::ca_key_damage, clusters::ClusterPair, review::review_damage};
-use crate::host::{World, registry};
+use crate::{World, registry};
 
 /// One thing that was lost or exposed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -134,7 +134,9 @@ pub enum NeededItem {
     },
     /// A private or secret key that a crypto user can use.
     UsableKey {
+        /// The key's label.
         label: String,
+        /// The name of the crypto user who needs it.
         user: String,
         /// Whether the user has to be able to select it by its label and sign with it.
         signs: bool,

@@ -8,7 +8,7 @@ use dojo_lesson::{ClientKind, DamageKind};
 
 use super::{ClusterPair, Damage, NeededItem};
 use crate::{
-    host::World,
+    World,
     probe::{self, Component, Problem},
 };
 

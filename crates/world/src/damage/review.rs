@@ -9,8 +9,10 @@ use strum::VariantArray;
 
 use super::{ClusterPair, Damage, applications::without_faults, proofs};
 use crate::{
-    host::{ClientConfig, World, registry, resources::clusters},
+    ClientConfig, World,
     probe::Component,
+    registry,
+    resources::clusters,
     review::problems::{self, Problem},
 };
 

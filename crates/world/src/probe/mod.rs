@@ -15,8 +15,8 @@ use dojo_cluster::{
 };
 
 use self::sandbox::{Jobs, Sandbox};
-pub use crate::host::client::Component;
-use crate::host::{ClientConfig, ClientEntry, World, client::read_as};
+pub use crate::client::Component;
+use crate::{ClientConfig, ClientEntry, World, client::read_as};
 
 /// What happened when one client was started.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -14,7 +14,7 @@ use dojo_cluster::{
 };
 
 use super::Client;
-use crate::host::World;
+use crate::World;
 
 /// Remembers the outputs of jobs, because a client validates the same files each time it starts.
 #[derive(Default)]

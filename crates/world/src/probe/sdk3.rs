@@ -16,7 +16,7 @@ use dojo_cluster::{
 use dojo_machine::MachineId;
 
 use super::{Problem, Sandbox};
-use crate::host::client::daemon::connect;
+use crate::client::daemon::connect;
 
 pub(super) fn cmu(mut sandbox: Sandbox) -> Result<(), Problem> {
     let client = sandbox.client;

@@ -13,7 +13,7 @@ use dojo_pkcs11::{
 };
 
 use super::{Problem, Sandbox};
-use crate::host::cli_release;
+use crate::cli_release;
 
 pub(super) fn cli(mut sandbox: Sandbox) -> Result<(), Problem> {
     let client = sandbox.client;

@@ -4,7 +4,7 @@ use dojo_cluster::{aws_cli::NetworkChange, cloud::Cluster};
 use dojo_lesson::ReviewCheck;
 
 use super::{clients, network::live_record, resilience};
-use crate::host::World;
+use crate::World;
 
 /// Returns what `check` couldn't see, as the title for a skipped finding.
 pub(super) fn find(check: ReviewCheck, world: &World, cluster: &Cluster) -> Option<&'static str> {

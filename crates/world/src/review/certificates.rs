@@ -5,7 +5,7 @@ use dojo_cluster::cloud::Cluster;
 use dojo_machine::MachineId;
 
 use super::{Finding, list_names};
-use crate::host::{
+use crate::{
     World,
     trust::{self, CertificateInfo},
 };

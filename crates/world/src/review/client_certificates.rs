@@ -5,8 +5,10 @@ use dojo_cluster::{client::mutual_tls_anchors, cloud::Cluster};
 
 use super::Finding;
 use crate::{
-    host::{World, client::read_as, trust::CertificateInfo},
+    World,
+    client::read_as,
     probe::{self, Component},
+    trust::CertificateInfo,
 };
 
 /// A certificate that expires within this many days gets a warning. Unlike the cluster's own

@@ -10,7 +10,8 @@ use dojo_machine::Flavour;
 
 use super::{Finding, list_names, users::active_nodes};
 use crate::{
-    host::{ClientConfig, ClientPaths, World, client::read_as},
+    ClientConfig, ClientPaths, World,
+    client::read_as,
     probe::{self, Client, Component, Problem},
 };
 

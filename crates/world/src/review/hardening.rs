@@ -9,7 +9,7 @@ use dojo_cluster::{
 };
 
 use super::{Finding, client_certificates, list_names, network::live_record, users::active_nodes};
-use crate::host::World;
+use crate::World;
 
 /// Groups the admins who have the same password.
 pub(super) fn admins_by_password(cluster: &Cluster) -> Vec<BTreeSet<&str>> {

@@ -8,10 +8,7 @@ use dojo_cluster::{
 };
 
 use super::{Finding, clients::malformed_config, list_names};
-use crate::{
-    host::{ClientConfig, World},
-    probe::Component,
-};
+use crate::{ClientConfig, World, probe::Component};
 
 pub(super) fn in_sync(cluster: &Cluster) -> Finding {
     if cluster.nodes().len() < 2 || !cluster.has_keys() {

@@ -23,7 +23,7 @@ pub use problems::new_findings;
 use strum::VariantArray;
 pub use users::KNOWN_PASSWORDS;
 
-use crate::host::World;
+use crate::World;
 
 /// How many names a finding lists before it only counts the rest.
 const LISTED_NAMES_MAX: usize = 5;

@@ -12,7 +12,7 @@ use dojo_lesson::{ReviewCheck, ReviewStatus};
 use super::{
     Finding, Review, backups, clients, examine, hardening, keys, password_strength, users,
 };
-use crate::host::World;
+use crate::World;
 
 /// One thing that has to be fixed, or that gets a warning.
 pub(crate) struct Problem {

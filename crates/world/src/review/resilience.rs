@@ -15,7 +15,7 @@ use super::{
     users::active_nodes,
 };
 use crate::{
-    host::World,
+    World,
     probe::{self, Component, Problem},
 };
 

@@ -11,7 +11,7 @@ use dojo_cluster::{
 use dojo_lesson::ReviewStatus;
 
 use super::{Finding, list_names};
-use crate::host::World;
+use crate::World;
 
 /// The HSM's default password, the examples in AWS's guide and HSM Dojo's lessons, and a few
 /// common choices. Passwords are stored as digests, so the review can only compare them with a

@@ -3,7 +3,7 @@
 use dojo_cluster::cloud::Fault;
 use dojo_machine::Flavour;
 use dojo_world::{
-    host::{ClientFiles, Preset, Software, World},
+    ClientFiles, Preset, Software, World,
     probe::{self, Component, Report},
 };
 

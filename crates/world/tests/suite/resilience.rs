@@ -1,10 +1,10 @@
 //! Compares the review's `survives-failure` check with what CloudHSM CLI does in the same outage.
 
 use dojo_cluster::cloud::Fault;
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_world::{
-    host::{NodeChange, Preset},
+    NodeChange, Preset,
     review::{self, Finding, Review},
 };
 

@@ -3,9 +3,9 @@
 use dojo_base::saved;
 use dojo_cluster::{cloud::Fault, hsm::UserType};
 use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_view::view::{self, LinkState};
+use dojo_view::LinkState;
 use dojo_world::{
-    host::Preset,
+    Preset,
     review::{self, Finding, Review},
 };
 
@@ -476,8 +476,9 @@ fn short_backup_retention_is_a_warning() {
 #[test]
 fn trust_chain_grows_one_link_at_a_time() {
     let ready_links = |terminal: &Terminal| -> Vec<_> {
-        let links = view::trust_chain(terminal.lab.world(), terminal.lab.world().cluster.current())
-            .into_iter();
+        let links =
+            dojo_view::trust_chain(terminal.lab.world(), terminal.lab.world().cluster.current())
+                .into_iter();
         let ready = links.filter(|link| link.state == LinkState::Ready);
         ready.map(|link| link.title).collect()
     };
@@ -506,7 +507,7 @@ fn trust_chain_grows_one_link_at_a_time() {
     );
 
     let dangerous = build(&ClusterPlan::DANGEROUS.until_signed());
-    let [ca, ..] = view::trust_chain(
+    let [ca, ..] = dojo_view::trust_chain(
         dangerous.lab.world(),
         dangerous.lab.world().cluster.current(),
     );

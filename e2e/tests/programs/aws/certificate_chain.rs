@@ -9,7 +9,7 @@ use dojo_cluster::{
 };
 use dojo_e2e::real_programs;
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use tempfile::TempDir;
 
 const YEAR_SECONDS: u64 = 365 * 24 * 60 * 60;

@@ -8,7 +8,7 @@ use dojo_base::{
     crypto::keys::{Algorithm, ImportFormat, KeyMaterial, Message, Scheme, Task, TaskOutput},
 };
 use dojo_e2e::real_programs;
-use dojo_world::host::keys::sample_material;
+use dojo_world::keys::sample_material;
 use serde_json::Value;
 use tempfile::TempDir;
 

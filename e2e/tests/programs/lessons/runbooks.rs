@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use dojo_e2e::real_programs;
 use dojo_machine::Flavour;
-use dojo_view::runbook::{Entry, Runbook, RunbookStep, Terminal};
+use dojo_runbook::{Entry, Runbook, RunbookStep, Terminal};
 
 use crate::support::{
     native::NativeEnv,

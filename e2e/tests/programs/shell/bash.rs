@@ -2,7 +2,7 @@
 
 use dojo_e2e::real_programs;
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::aws_shell::Shell;
 

@@ -1,6 +1,6 @@
 //! The open entry on the Reference page.
 
-use dojo_view::reference::{Answer, Article, Body, Cause, Command, ErrorEntry, UNTESTED_ADVICE};
+use dojo_reference::{Answer, Article, Body, Cause, Command, ErrorEntry, UNTESTED_ADVICE};
 use yew::prelude::*;
 
 use crate::web::{
@@ -48,7 +48,6 @@ pub fn render(article: &'static Article, is_similar: bool, sentence: Option<&str
             <p>{ link_button(Variant::Primary, &guide_hash(section.id()), "Read this section") }</p>
         },
         Body::Manual => related(article),
-        _ => Html::default(),
     };
     html! {
         <article class="card lookup-entry" aria-labelledby={TITLE_ID}>

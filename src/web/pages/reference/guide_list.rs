@@ -1,6 +1,6 @@
 //! The list of user guides.
 
-use dojo_view::guides::guides;
+use dojo_reference::guides::guides;
 use yew::prelude::*;
 
 use crate::web::{

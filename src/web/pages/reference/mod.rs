@@ -12,10 +12,7 @@ mod suggestions;
 use std::{cell::Cell, ptr};
 
 use dojo_base::text::pluralize;
-use dojo_view::{
-    guides::HelpTopic,
-    reference::{self, Article, Match, QUERY_BYTES_MAX},
-};
+use dojo_reference::{Article, Match, QUERY_BYTES_MAX, guides::HelpTopic};
 use yew::prelude::*;
 
 use super::footer::footer;
@@ -51,7 +48,9 @@ pub fn Reference(ReferenceProps { path }: &ReferenceProps) -> Html {
             }
         }
     });
-    let results = use_memo((*query).clone(), |query| reference::find_matches(query));
+    let results = use_memo((*query).clone(), |query| {
+        dojo_reference::find_matches(query)
+    });
     let sentences = sentences::use_matching_sentences(&query, &results);
     use_effect_with(path.clone(), |path| {
         if !path.is_empty() {
@@ -123,11 +122,11 @@ pub fn Reference(ReferenceProps { path }: &ReferenceProps) -> Html {
 
 /// Lists every entry, with a collapsed section for each kind.
 fn contents(open: Option<&Article>) -> Html {
-    let kinds = reference::articles().chunk_by(|a, b| a.kind() == b.kind());
+    let kinds = dojo_reference::articles().chunk_by(|a, b| a.kind() == b.kind());
     let sections = kinds.map(|articles| {
         let name = match articles[0].body {
-            reference::Body::Manual => "About HSM Dojo".to_owned(),
-            reference::Body::Guide(_) => "Guide sections".to_owned(),
+            dojo_reference::Body::Manual => "About HSM Dojo".to_owned(),
+            dojo_reference::Body::Guide(_) => "Guide sections".to_owned(),
             _ => format!("{}s", articles[0].kind()),
         };
         let items = articles

@@ -1,6 +1,6 @@
 //! The reference's search, as the Practice page uses it.
 
-use dojo_view::reference::{self, Body};
+use dojo_reference::Body;
 use yew::prelude::*;
 
 use crate::web::{
@@ -24,7 +24,7 @@ pub(crate) struct ScenarioSearch {
 /// download.
 pub(crate) fn search_scenarios(query: &str) -> ScenarioSearch {
     let mut found = ScenarioSearch::default();
-    for result in reference::find_matches(query) {
+    for result in dojo_reference::find_matches(query) {
         let article = result.article();
         match article.body {
             Body::Lesson(entry) if entry.is_repair_drill() => found.ids.push(entry.id),

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use dojo_view::reference::{Body, Match};
+use dojo_reference::{Body, Match};
 use yew::prelude::*;
 
 use crate::web::{

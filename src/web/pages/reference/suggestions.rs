@@ -1,6 +1,6 @@
 //! What the Reference page shows before a search.
 
-use dojo_view::reference::{Article, common_errors, common_questions};
+use dojo_reference::{Article, common_errors, common_questions};
 use yew::prelude::*;
 
 use super::guide_list::guide_list;

@@ -1,6 +1,6 @@
 //! Asks which version to use when another tab has changed the same runbook.
 
-use dojo_view::runbook::Variable;
+use dojo_runbook::Variable;
 use yew::prelude::*;
 
 use super::{Draft, Sheet};

@@ -1,6 +1,6 @@
 //! A runbook's table of contents, which also shows how far the reader has gotten.
 
-use dojo_view::runbook::{RESUME_TITLE, RunbookPart, RunbookStep};
+use dojo_runbook::{RESUME_TITLE, RunbookPart, RunbookStep};
 use yew::prelude::*;
 
 use super::{Sheet, resume, step::element_id};

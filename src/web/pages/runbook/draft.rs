@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use dojo_view::runbook::Runbook;
+use dojo_runbook::Runbook;
 
 use crate::web::storage::RunbookRecord;
 

@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 pub(crate) use self::surprise::{SurpriseButton, SurpriseOffer};
 use dojo_lab::course::{Exercise, practice::has_surprises};
-use dojo_view::runbook::{IAM_POLICY_NOTICE, RESUME_TITLE, Runbook, SIGN_OFF};
+use dojo_runbook::{IAM_POLICY_NOTICE, RESUME_TITLE, Runbook, SIGN_OFF};
 
 use self::{draft::Draft, sheet::Sheet};
 use super::not_found;

@@ -1,6 +1,6 @@
 //! The section that helps a reader continue in a new shell.
 
-use dojo_view::runbook::{RESUME_INTRODUCTION, Runbook};
+use dojo_runbook::{RESUME_INTRODUCTION, Runbook};
 use yew::prelude::*;
 
 use super::step::paragraph;

@@ -5,7 +5,7 @@ use std::{
     rc::Rc,
 };
 
-use dojo_view::runbook::{Entry, Runbook, RunbookStep, Values, Variable};
+use dojo_runbook::{Entry, Runbook, RunbookStep, Values, Variable};
 use yew::prelude::*;
 
 use super::Draft;

@@ -1,6 +1,6 @@
 //! Renders a runbook's steps.
 
-use dojo_view::runbook::{CHANGED_STEP, Entry, RunbookPart, RunbookStep};
+use dojo_runbook::{CHANGED_STEP, Entry, RunbookPart, RunbookStep};
 use yew::prelude::*;
 
 use super::Sheet;

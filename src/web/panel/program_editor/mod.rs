@@ -7,7 +7,7 @@ mod plain;
 mod text_area;
 
 use dojo_base::{console::EditRequest, program::FileFailure};
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use yew::prelude::*;
 
 use self::{

@@ -3,10 +3,8 @@
 use std::{cell::RefCell, rc::Rc};
 
 use dojo_base::console::EditRequest;
-use dojo_lab::lab::Input;
-use dojo_view::view::editing::{
-    EditorKey, EditorKeys, KeyResponse, Nano, OpenFile, TextBuffer, Vi,
-};
+use dojo_lab::Input;
+use dojo_view::editing::{EditorKey, EditorKeys, KeyResponse, Nano, OpenFile, TextBuffer, Vi};
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 use yew::prelude::*;
 

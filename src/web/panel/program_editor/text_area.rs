@@ -1,6 +1,6 @@
-//! Connects a `<textarea>` to the editor key bindings in [`dojo_view::view::editing`].
+//! Connects a `<textarea>` to the editor key bindings in [`dojo_view::editing`].
 
-use dojo_view::view::editing::{EditorKey, TextBuffer};
+use dojo_view::editing::{EditorKey, TextBuffer};
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 
 use crate::web::browser;

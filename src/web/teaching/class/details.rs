@@ -4,8 +4,7 @@ use std::rc::Rc;
 
 use dojo_base::text::escape_control;
 use dojo_classroom::results::{self, Grade, ResultFile, TranscriptEntry};
-use dojo_lab::lab::FIRST_TERMINAL;
-use dojo_view::view;
+use dojo_lab::FIRST_TERMINAL;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{
@@ -163,7 +162,7 @@ fn entry(entry: &TranscriptEntry) -> Html {
     };
     html! {
         <li>
-            <span class="elapsed">{ view::format_stopwatch(entry.seconds) }</span>
+            <span class="elapsed">{ dojo_view::format_stopwatch(entry.seconds) }</span>
             <pre translate="no">
                 <b>{ safe_text(&(terminal + &entry.input)) }</b>
                 { "\n" }

@@ -13,7 +13,6 @@ use std::rc::Rc;
 
 use dojo_base::text::{escape_bidi, escape_control};
 use dojo_classroom::results::{self, ExerciseSummary, ResultFile, VERIFICATION_DISCLAIMER};
-use dojo_view::view;
 use yew::prelude::*;
 
 use self::{

@@ -2,7 +2,6 @@
 
 use dojo_base::text::escape_control;
 use dojo_classroom::results::{CommonMistake, ExerciseSummary};
-use dojo_view::view;
 use yew::prelude::*;
 
 use crate::web::{

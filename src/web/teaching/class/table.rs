@@ -5,7 +5,6 @@ use std::{cmp::Reverse, rc::Rc};
 use dojo_base::text::escape_control;
 use dojo_classroom::results::{Grade, WarningKind};
 use dojo_lab::course::Achievement;
-use dojo_view::view;
 use yew::prelude::*;
 
 use super::files::Class;
@@ -133,7 +132,7 @@ fn row(grade: &Grade, class: &Class, on_select: &Callback<usize>) -> Html {
     let score = grade
         .final_points()
         .map(|points| format!("{points} of {}", class.total_points(index)));
-    let time = grade.seconds.map(view::format_stopwatch);
+    let time = grade.seconds.map(dojo_view::format_stopwatch);
     // Completed would only repeat the result.
     let achievement = grade
         .best_achievement

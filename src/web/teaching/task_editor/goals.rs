@@ -6,8 +6,7 @@ use dojo_classroom::authoring::{
     ungraded_changes,
 };
 use dojo_lab::course::drill::parse_inline;
-use dojo_view::view;
-use dojo_world::host::World;
+use dojo_world::World;
 use yew::prelude::*;
 
 use crate::web::{

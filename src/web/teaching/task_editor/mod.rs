@@ -10,7 +10,6 @@ mod start;
 use std::rc::Rc;
 
 use dojo_classroom::authoring::Draft;
-use dojo_view::view;
 use yew::prelude::*;
 
 use self::goals::{GoalEditor, UngradedChanges};

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub use self::start::{all_runbooks, starting_point};
 use dojo_machine::Flavour;
-use dojo_view::runbook::{Entry, RunbookStep, Terminal, Values};
+use dojo_runbook::{Entry, RunbookStep, Terminal, Values};
 
 /// What the reader enters for each password placeholder. Lessons that start with an active cluster
 /// already have the admins' and the test user's passwords.

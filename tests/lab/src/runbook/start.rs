@@ -1,11 +1,8 @@
 //! The state that each built-in runbook starts from.
 
 use dojo_base::console::Effect;
-use dojo_lab::{
-    course,
-    lab::{Driver, FIRST_TERMINAL},
-};
-use dojo_view::runbook::{Runbook, Values};
+use dojo_lab::{Driver, FIRST_TERMINAL, course};
+use dojo_runbook::{Runbook, Values};
 
 use crate::Terminal;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use dojo_cluster::inferred;
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use regex_lite::{Captures, Regex};
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! Compares KMU's output with `docs/reference/kmu.md`.
 
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use regex_lite::Regex;
 
 use crate::{

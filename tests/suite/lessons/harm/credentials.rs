@@ -2,7 +2,7 @@
 
 use dojo_cluster::hsm::{PublicKey, TrustVerdict, User};
 use dojo_machine::MachineId;
-use dojo_world::host::World;
+use dojo_world::World;
 
 use super::{Done, current, done, hsms, run};
 

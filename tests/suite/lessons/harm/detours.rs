@@ -7,10 +7,9 @@ use dojo_cluster::{
     hsm::{Flag, Key, UserType},
     secret::Secret,
 };
-use dojo_lab::lab::{FIRST_TERMINAL, Input};
+use dojo_lab::{FIRST_TERMINAL, Input};
 use dojo_machine::MachineId;
-use dojo_view::view;
-use dojo_world::host::{ClientPaths, World};
+use dojo_world::{ClientPaths, World};
 
 use super::{
     Failures, SEED, close_remote_access, exercises, on_each_hsm, run, share_key, solution, states,
@@ -107,7 +106,7 @@ fn result_after(
         terminal.apply(Input::WaitUntil(terminal.lab.world().clock));
     }
     terminal.play(rest);
-    let label = view::result_label(&terminal.lab);
+    let label = dojo_view::result_label(&terminal.lab);
     (terminal, label)
 }
 

@@ -16,13 +16,10 @@ use dojo_cluster::{
     secret::Secret,
     service::network::{DEFAULT_GROUP, HSM_PORTS, Rule},
 };
-use dojo_lab::{
-    course::drill::Level,
-    lab::{Input, Lab, Start},
-};
+use dojo_lab::{Input, Lab, Start, course::drill::Level};
 use dojo_lesson::DamageKind;
 use dojo_machine::MachineId;
-use dojo_world::host::{ClientPaths, Preset, World, trust};
+use dojo_world::{ClientPaths, Preset, World, trust};
 
 use super::common::Failures;
 use crate::support::{

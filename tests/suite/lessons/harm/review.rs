@@ -8,11 +8,7 @@ use dojo_cluster::{
 };
 use dojo_lesson::{DamageKind, ReviewCheck, ReviewStatus};
 use dojo_machine::{Flavour, MachineId};
-use dojo_world::{
-    damage::Comparison,
-    host::{ClientPaths, World},
-    review,
-};
+use dojo_world::{ClientPaths, World, damage::Comparison, review};
 use strum::VariantArray;
 
 use super::{

@@ -1,7 +1,7 @@
 //! Undoes each scenario's and ticket's work after proving it, before the exercise completes.
 
-use dojo_lab::{course::Entry, lab::FIRST_TERMINAL};
-use dojo_world::host::World;
+use dojo_lab::{FIRST_TERMINAL, course::Entry};
+use dojo_world::World;
 
 use super::{Failures, HARMS, delete_trust_anchor, hsms, remove_hsms, solution};
 use crate::support::{Terminal, assert_contains, effort, lessons};

@@ -1,7 +1,7 @@
 //! Invariants that must hold after every step, regardless of the input.
 
 use dojo_cluster::{cloud::ClusterState, hsm::UserType};
-use dojo_world::host::World;
+use dojo_world::World;
 
 /// Checks that audit logs are chronological with no gaps, that a PRECO exists exactly when the
 /// cluster is `INITIALIZED`, and that every HSM has a CO or a PRECO. These cover invariants 3, 4,

@@ -19,7 +19,7 @@ use dojo_cluster::{
     secret::Secret,
 };
 use dojo_machine::Flavour;
-use dojo_world::host::World;
+use dojo_world::World;
 use proptest::{prelude::*, sample::select, test_runner::TestCaseResult};
 
 use self::{

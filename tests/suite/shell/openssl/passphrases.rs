@@ -1,7 +1,7 @@
 //! Tests how `openssl` prompts for, validates, and hides passphrases.
 
 use dojo_lesson::{Fact, Goal, PromptName};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use super::{exit_status, transcript};
 use crate::support::{Terminal, assert_contains, load_lab};

@@ -7,7 +7,7 @@ use std::{
 };
 
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::support::{
     aws_shell::Shell,

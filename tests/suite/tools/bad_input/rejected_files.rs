@@ -2,7 +2,7 @@
 //! notice that explains the cause.
 
 use dojo_machine::Flavour;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 
 use crate::{
     support::{

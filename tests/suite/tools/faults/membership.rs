@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use dojo_cluster::hsm::{Opcode, UserType};
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use dojo_machine::Flavour;
-use dojo_world::host::{NodeChange, Preset};
+use dojo_world::{NodeChange, Preset};
 
 use super::{SECOND, change_hsm, enter_in_terminal};
 use crate::support::{

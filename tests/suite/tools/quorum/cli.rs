@@ -2,7 +2,7 @@
 
 use dojo_base::event::ToolEvent;
 use dojo_cluster::hsm::Client;
-use dojo_world::host::{Preset, World};
+use dojo_world::{Preset, World};
 use serde_json::{Value, json};
 
 use super::{

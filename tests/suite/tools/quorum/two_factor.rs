@@ -1,8 +1,8 @@
 //! Tests two-factor authentication, which CMU calls 2FA and CloudHSM CLI calls MFA.
 
 use dojo_cluster::{cloud::Fault, hsm::Client};
-use dojo_lab::lab::Input;
-use dojo_world::host::{NodeChange, Preset, World};
+use dojo_lab::Input;
+use dojo_world::{NodeChange, Preset, World};
 
 use super::{
     admin_response, cli_response, register_key, screen_after, sign_authdata, sign_tokens,

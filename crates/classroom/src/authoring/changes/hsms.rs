@@ -4,7 +4,7 @@ use dojo_cluster::{
     cloud::Cluster,
     hsm::{Hsm, Service},
 };
-use dojo_world::host::World;
+use dojo_world::World;
 
 use super::{Change, has_comparable_hsms, token_keys, users};
 

@@ -6,7 +6,7 @@ use dojo_cluster::{
     hsm::{Class, Key},
     service::KMS_USER,
 };
-use dojo_world::host::{
+use dojo_world::{
     World,
     keys::{self, format_condition},
 };

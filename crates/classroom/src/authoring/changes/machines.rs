@@ -2,7 +2,7 @@
 
 use dojo_lesson::Milestone;
 use dojo_machine::{Machine, files::Path};
-use dojo_world::host::{World, account};
+use dojo_world::{World, account};
 
 use super::Change;
 

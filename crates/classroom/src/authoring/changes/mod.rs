@@ -11,7 +11,7 @@ mod machines;
 mod users;
 
 pub(super) use self::copies::{token_keys, users};
-use dojo_world::host::World;
+use dojo_world::World;
 
 use super::TaskCriterion;
 

@@ -7,7 +7,7 @@ use dojo_cluster::{
     hsm_text::user_type_name,
     service::KMS_USER,
 };
-use dojo_world::host::World;
+use dojo_world::World;
 
 use super::{Change, copies::users};
 

@@ -11,8 +11,7 @@ use dojo_base::{
     text::escape_control,
 };
 use dojo_cluster::assets::Certificates;
-use dojo_lab::lab::{Lab, ReplayRunner};
-use dojo_view::view;
+use dojo_lab::{Lab, ReplayRunner};
 
 use self::{
     cases::{Case, Cases},

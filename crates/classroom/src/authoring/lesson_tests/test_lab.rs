@@ -9,12 +9,8 @@ use dojo_base::{
     saved,
     text::escape_control,
 };
-use dojo_lab::{
-    course,
-    lab::{Driver, FIRST_TERMINAL, Input, Lab, TerminalId},
-};
+use dojo_lab::{Driver, FIRST_TERMINAL, Input, Lab, TerminalId, course};
 use dojo_lesson::{Change, Goal, Lesson, Situation, Step, did_you_mean, loader::Route};
-use dojo_view::view;
 
 use crate::authoring::{
     script::{self, ScriptDriver},
@@ -303,7 +299,7 @@ impl TestLab {
     }
 
     pub(super) fn check_question(&self, id: &str) -> TestResult {
-        let asked = view::quiz::questions(&self.lab);
+        let asked = dojo_view::quiz::questions(&self.lab);
         if asked.iter().any(|question| question.id == id) {
             return Ok(());
         }
@@ -313,7 +309,7 @@ impl TestLab {
     }
 
     pub(super) fn check_step_question(&self, step: &Step) -> TestResult {
-        view::quiz::step_question(&self.lab, step)
+        dojo_view::quiz::step_question(&self.lab, step)
             .map(drop)
             .ok_or_else(|| "the answer has a placeholder with no value after this step.".to_owned())
     }

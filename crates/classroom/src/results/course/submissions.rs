@@ -7,11 +7,10 @@ use std::{
 
 use dojo_base::text::escape_control;
 use dojo_lab::{
+    ReplayRunner,
     course::{Achievement, Course, Exercise},
-    lab::ReplayRunner,
 };
 use dojo_lesson::Lesson;
-use dojo_view::view;
 
 use super::{CourseResult, LessonVersion};
 use crate::results::{
@@ -153,7 +152,7 @@ impl Submissions {
                 .map(Rc::new)
                 .ok_or_else(|| "its lesson couldn't be loaded".to_owned())
         };
-        dojo_lab::lab::run_blocking(run, async |runner| {
+        dojo_lab::run_blocking(run, async |runner| {
             Self::check(file, text, load, runner).await
         })
     }

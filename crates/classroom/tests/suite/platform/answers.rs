@@ -2,7 +2,7 @@
 
 use dojo_base::saved;
 use dojo_classroom::platform::{Edition, Record};
-use dojo_view::view::quiz;
+use dojo_view::quiz;
 
 use super::{SCORM_12, complete_lesson, deliver, record_for, report, round_trip};
 

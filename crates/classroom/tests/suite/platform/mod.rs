@@ -7,7 +7,7 @@ mod scorm;
 mod unaided;
 
 use dojo_classroom::platform::{self, Edition, Interaction, Record, Report, Standard};
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 
 use crate::support::Terminal;
 

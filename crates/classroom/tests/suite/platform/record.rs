@@ -1,11 +1,10 @@
 //! Tests for the learner's progress record in the LMS: scoring, size limits, and merging with the
 //! browser's copy.
 
-use dojo_base::crypto::Fingerprint;
-use dojo_base::saved;
+use dojo_base::{crypto::Fingerprint, saved};
 use dojo_classroom::platform::{self, Record, ResumeFrom, Standard};
 use dojo_lab::course;
-use dojo_view::view::quiz;
+use dojo_view::quiz;
 
 use super::{
     SCORM_12, SCORM_2004, STEPS, complete_lesson, deliver, record_for, report, round_trip,

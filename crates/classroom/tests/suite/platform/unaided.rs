@@ -2,7 +2,7 @@
 
 use dojo_base::saved;
 use dojo_classroom::platform::Record;
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 
 use super::{SCORM_12, complete_lesson, complete_unaided, deliver, record_for, report, round_trip};
 use crate::support::Terminal;

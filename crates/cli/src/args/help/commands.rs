@@ -1,6 +1,6 @@
 //! The help pages for the subcommands and the simulated tools.
 
-use dojo_world::host::Tool;
+use dojo_world::Tool;
 
 use super::{
     option_table,

@@ -12,8 +12,7 @@ use dojo_cluster::{
 use dojo_lab::course::Scene;
 use dojo_lesson::{Comparison, Fact, Quantifier, ReviewStatus};
 use dojo_world::{
-    host::{ClientConfig, ClientEntry, ClientFiles, ClientPaths, World, keys},
-    probe::Component,
+    ClientConfig, ClientEntry, ClientFiles, ClientPaths, World, keys, probe::Component,
     review::Review,
 };
 

@@ -5,7 +5,7 @@ use dojo_cluster::{
     service::network::is_region,
 };
 use dojo_lesson::{AwsFact, Fact};
-use dojo_world::host::World;
+use dojo_world::World;
 
 use super::Condition;
 

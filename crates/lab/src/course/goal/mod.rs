@@ -20,9 +20,7 @@ use dojo_lesson::{
     UserKind,
 };
 use dojo_world::{
-    host::{
-        ClientFiles, KEY_FILE, Session, World, account, cli_release, keys, registry, resources,
-    },
+    ClientFiles, KEY_FILE, Session, World, account, cli_release, keys, registry, resources,
     review::KNOWN_PASSWORDS,
 };
 use sha2::{Digest, Sha256};

@@ -13,7 +13,7 @@ use dojo_cluster::{
 };
 use dojo_lesson::{CmuMode, EventPattern, Goal, Place, PromptName, Stream, UserKind};
 use dojo_machine::{Flavour, MachineId};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use strum::IntoEnumIterator;
 
 use super::*;

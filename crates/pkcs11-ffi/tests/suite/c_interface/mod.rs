@@ -10,7 +10,7 @@ use std::{
 };
 
 use dojo_store::{Origin, SharedWorld, State, StateFile};
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use pkcs11_sys::*;
 use tempfile::TempDir;
 

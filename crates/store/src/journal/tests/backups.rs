@@ -8,7 +8,10 @@ use dojo_cluster::{
     hsm::{Key, UserType},
     secret::Secret,
 };
-use dojo_lab::lab::{ChunkReader, Driver, FIRST_TERMINAL, Lab, SavedLab, Start};
+use dojo_lab::{
+    Driver, FIRST_TERMINAL, Lab, Start,
+    save::{SavedLab, chunks::ChunkReader},
+};
 use proptest::{prelude::*, test_runner::RngSeed};
 
 use super::*;

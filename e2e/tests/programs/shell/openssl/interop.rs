@@ -8,9 +8,9 @@ use dojo_base::{
     crypto::{Job, JobOutput, KeyKind},
 };
 use dojo_e2e::real_programs;
-use dojo_lab::lab::Input;
+use dojo_lab::Input;
 use dojo_machine::MachineId;
-use dojo_world::host::Preset;
+use dojo_world::Preset;
 use tempfile::TempDir;
 
 use crate::support::{

@@ -1,0 +1,6 @@
+//! Judges the learner's work beyond a step's goal: what it damaged, and how much credit it earns.
+
+pub(crate) mod damage;
+mod drill_goals;
+pub(crate) mod task_goals;
+mod ticket_goals;

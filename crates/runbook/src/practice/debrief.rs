@@ -1,0 +1,241 @@
+//! Judges how a surprise ended, and explains it.
+
+use dojo_lab::{
+    Lab,
+    course::{Progress, StepState},
+};
+
+use super::{
+    Surprise, first_missing, job,
+    tables::{Problem, Response},
+};
+use crate::{Runbook, RunbookStep};
+
+const NOTHING_HIDDEN: &str = "Nothing. About one surprise in four hides no problem.";
+
+const COST_OF_STOPPING: &str = "Stopping is always safer than guessing. But the job would have to be \
+    rescheduled, and AWS would keep billing you for any HSMs until then.";
+
+/// How a surprise ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// Nothing was hidden, and the job is done.
+    Finished,
+    /// No problem was overlooked, but the job isn't done.
+    Unfinished,
+    /// The learner dealt with the problem, and the job is done.
+    Recovered,
+    /// The learner stopped at a failed check whose advice was to stop.
+    RightlyStopped,
+    /// The learner stopped before any check had failed, or at one that they could have fixed.
+    StoppedNeedlessly,
+    /// The learner continued past the problem.
+    Missed,
+}
+
+impl Outcome {
+    /// Returns the usual heading for an ending with this outcome.
+    pub const fn heading(self) -> &'static str {
+        match self {
+            Self::Finished => "The job is done",
+            Self::Unfinished => "The job isn't done",
+            Self::Recovered => "You recovered",
+            Self::RightlyStopped => "You were right to stop",
+            Self::StoppedNeedlessly => "You stopped needlessly",
+            Self::Missed => "You missed a problem",
+        }
+    }
+}
+
+/// What to tell the learner at the end of a surprise.
+#[derive(Debug)]
+pub struct Debrief<'a> {
+    /// The verdict.
+    pub outcome: Outcome,
+    /// The verdict in words.
+    pub heading: &'static str,
+    /// Each paragraph's heading and text, which marks code with backticks.
+    pub sections: Vec<(&'static str, String)>,
+    /// The step at which a different decision would have changed a poor outcome.
+    pub turning_point: Option<&'a RunbookStep>,
+}
+
+/// Returns `None` unless `lab` is a surprise that has ended.
+pub fn debrief<'a>(runbook: &'a Runbook, lab: &Lab) -> Option<Debrief<'a>> {
+    let surprise = Surprise::of(lab).filter(|_| lab.current_step().is_none())?;
+    let progress = lab.progress()?;
+    let find = |id: &str| runbook.steps().find(|step| step.id == id);
+    let stop = (lab.steps().into_iter())
+        .find(|(step, state)| {
+            *state == StepState::Skipped && !step.optional && !progress.predates(step.since)
+        })
+        .and_then(|(step, _)| find(&step.id));
+    let missing = first_missing(runbook, lab).map(|it| it.step);
+
+    let Some(problem) = surprise.problem() else {
+        return Some(without_problem(stop, missing));
+    };
+    let encounter = Encounter {
+        problem,
+        step: find(&problem.noticed_by)?,
+        stop,
+        is_handled: is_handled(problem, progress, lab),
+        progress,
+    };
+    let outcome = encounter.outcome(missing.is_none());
+    Some(Debrief {
+        outcome,
+        heading: match outcome {
+            Outcome::Missed if progress.is_marked_failed(&problem.noticed_by) => {
+                "You saw a problem, but mishandled it"
+            }
+            _ => outcome.heading(),
+        },
+        sections: encounter.sections(outcome),
+        turning_point: match outcome {
+            Outcome::Missed => Some(encounter.step),
+            Outcome::StoppedNeedlessly => stop,
+            Outcome::Unfinished => missing,
+            _ => None,
+        },
+    })
+}
+
+fn without_problem<'a>(
+    stop: Option<&'a RunbookStep>,
+    missing: Option<&'a RunbookStep>,
+) -> Debrief<'a> {
+    let mut sections = vec![("What was hidden", NOTHING_HIDDEN.to_owned())];
+    let outcome = match (stop, missing) {
+        (Some(step), _) => {
+            let action = format!(
+                "You stopped at step {}. If a check failed, the cause was in what you entered or \
+                 left out.",
+                step.number
+            );
+            sections.push(("What you did", action));
+            sections.push(("On a real cluster", COST_OF_STOPPING.to_owned()));
+            Outcome::StoppedNeedlessly
+        }
+        (None, Some(_)) => Outcome::Unfinished,
+        (None, None) => Outcome::Finished,
+    };
+    Debrief {
+        outcome,
+        heading: outcome.heading(),
+        sections,
+        turning_point: stop.or(missing),
+    }
+}
+
+/// Returns `true` if the problem was fixed or, where the advice is to stop, nothing was harmed.
+fn is_handled(problem: &Problem, progress: &Progress, lab: &Lab) -> bool {
+    let is_acknowledged = problem.is_harmless && progress.is_marked_failed(&problem.noticed_by);
+    let requirement = problem.handled.as_ref();
+    is_acknowledged || requirement.is_none_or(|it| job::is_met(it, &problem.id, lab))
+}
+
+/// What the learner did about a hidden problem.
+struct Encounter<'a, 'p> {
+    problem: &'static Problem,
+    /// The step that shows the problem.
+    step: &'a RunbookStep,
+    /// The step at which the learner stopped.
+    stop: Option<&'a RunbookStep>,
+    is_handled: bool,
+    progress: &'p Progress,
+}
+
+impl Encounter<'_, '_> {
+    fn is_checked_off(&self) -> bool {
+        self.progress.done().contains(&self.step.id)
+    }
+
+    fn stopped_too_early(&self) -> bool {
+        !self.is_checked_off() && !self.progress.last_typed_in(&self.step.id)
+    }
+
+    fn outcome(&self, is_job_done: bool) -> Outcome {
+        if self.stopped_too_early() {
+            return Outcome::StoppedNeedlessly;
+        }
+        match self.problem.outcome {
+            Response::Stop if self.is_handled && !self.is_checked_off() => Outcome::RightlyStopped,
+            Response::Stop => Outcome::Missed,
+            Response::Recover if !self.is_handled && self.is_checked_off() => Outcome::Missed,
+            Response::Recover if self.stop.is_some() => Outcome::StoppedNeedlessly,
+            Response::Recover if is_job_done => Outcome::Recovered,
+            Response::Recover => Outcome::Unfinished,
+        }
+    }
+
+    fn sections(&self, outcome: Outcome) -> Vec<(&'static str, String)> {
+        let mut sections = vec![
+            ("What was hidden", format!("{}.", self.problem.title)),
+            ("Which output showed it", self.evidence()),
+            ("What you did", self.action(outcome)),
+        ];
+        let cost = self.problem.cost.clone();
+        sections.push(match outcome {
+            Outcome::Missed => ("On a real cluster", cost),
+            Outcome::StoppedNeedlessly => ("On a real cluster", COST_OF_STOPPING.to_owned()),
+            _ => ("If you ignore it on a real cluster", cost),
+        });
+        if matches!(outcome, Outcome::Missed | Outcome::StoppedNeedlessly) {
+            let advice = self.step.on_failure.clone();
+            sections.extend(advice.map(|text| ("What the runbook advises", text)));
+        }
+        sections
+    }
+
+    fn evidence(&self) -> String {
+        let RunbookStep { number, title, .. } = self.step;
+        let start = format!("With this problem, step {number}, \"{title},\"");
+        match (&self.problem.shows, &self.step.expected) {
+            (Some(shown), Some(expected)) => {
+                format!("{start} prints `{shown}` instead of `{expected}`.")
+            }
+            (Some(shown), None) => format!("{start} prints `{shown}`."),
+            (None, Some(expected)) => format!("{start} doesn't print `{expected}`."),
+            (None, None) => format!("{start} fails."),
+        }
+    }
+
+    fn action(&self, outcome: Outcome) -> String {
+        let number = self.step.number;
+        let stop = self.stop.map_or(number, |step| step.number);
+        match outcome {
+            Outcome::StoppedNeedlessly if self.stopped_too_early() => {
+                format!("You stopped at step {stop}, before you had run the check that shows it.")
+            }
+            Outcome::StoppedNeedlessly if self.is_handled => {
+                format!("You dealt with the problem, but then stopped at step {stop}.")
+            }
+            Outcome::StoppedNeedlessly => {
+                format!("You stopped at step {stop}, although its advice has a way forward.")
+            }
+            Outcome::RightlyStopped => format!("You stopped at step {stop}, as its advice says."),
+            Outcome::Missed => self.oversight(),
+            Outcome::Unfinished => "You dealt with the problem, but left other work undone.".into(),
+            Outcome::Finished | Outcome::Recovered => {
+                "You dealt with the problem, and finished the job.".into()
+            }
+        }
+    }
+
+    fn oversight(&self) -> String {
+        let number = self.step.number;
+        let mut sentences = vec![if !self.is_checked_off() {
+            format!("You stopped at step {number}, but only after you had changed something.")
+        } else if self.progress.is_marked_failed(&self.step.id) {
+            format!("You marked step {number} as failed, and then checked it off.")
+        } else {
+            format!("You checked off step {number} without marking it as failed.")
+        }];
+        let unmet = self.problem.handled.as_ref().filter(|_| !self.is_handled);
+        sentences.extend(unmet.map(|it| it.missing.clone()));
+        let later_stop = self.stop.filter(|_| self.is_checked_off());
+        sentences.extend(later_stop.map(|it| format!("You stopped at step {}.", it.number)));
+        sentences.join(" ")
+    }
+}

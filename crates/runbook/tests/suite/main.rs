@@ -1,0 +1,13 @@
+//! Tests for the runbooks and their practice labs.
+
+#![cfg(not(target_arch = "wasm32"))]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "tests may use files, clocks, and environment variables, unlike the simulator"
+)]
+
+mod runbooks;
+
+use dojo_test_lab as support;

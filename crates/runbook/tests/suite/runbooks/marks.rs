@@ -1,0 +1,105 @@
+//! Tests what a saved check mark means after a value or a step changes.
+
+use std::collections::BTreeSet;
+
+use dojo_runbook::{Entry, Runbook, RunbookStep, Values};
+
+use super::all_runbooks;
+
+fn step(runbook: &str, id: &str) -> RunbookStep {
+    let runbook = Runbook::find(runbook).unwrap();
+    runbook.steps().find(|step| step.id == id).unwrap().clone()
+}
+
+#[test]
+fn every_check_box_in_a_runbook_has_its_own_id() {
+    for runbook in all_runbooks() {
+        let mut ids: BTreeSet<_> = runbook.steps().map(|step| step.id.as_str()).collect();
+        for text in &runbook.prerequisites {
+            let id = runbook.mark_id(text);
+            assert!(!id.contains(' ') && ids.insert(id), "{}: {id}", runbook.id);
+        }
+    }
+}
+
+#[test]
+fn check_marks_apply_only_to_the_cluster_that_they_were_made_for() {
+    for (id, name, old, kept) in [
+        ("tear-down", "CLUSTER_ID", "old", Some(0)),
+        ("tear-down", "CLUSTER_ID", " new ", None),
+        ("tear-down", "CLUSTER_ID", "", None),
+        ("tear-down", "HSM_IP", "old", None),
+        ("activate-windows", "HSM_IP", "old", Some(0)),
+        ("back-up-and-restore", "TEST_CLUSTER_ID", "old", Some(8)),
+    ] {
+        let runbook = Runbook::find(id).unwrap();
+        let ids = || runbook.steps().map(|step| step.id.clone());
+        let [old, new] = [old, "new"].map(|value| Values::from([(name.into(), value.into())]));
+        let expected: BTreeSet<_> = ids().take(kept.unwrap_or(usize::MAX)).collect();
+        assert_eq!(
+            runbook.valid_marks(&ids().collect(), &old, &new),
+            expected,
+            "{id} {old:?}"
+        );
+    }
+}
+
+#[test]
+fn a_mark_approves_the_commands_and_the_pass_condition() {
+    let original = step("tear-down", "check-target");
+    let approved = original.fingerprint();
+    let has_changed = |edit: fn(&mut RunbookStep)| {
+        let mut step = original.clone();
+        edit(&mut step);
+        step.has_changed_since(Some(&approved))
+    };
+    assert!(has_changed(|step| step
+        .entries
+        .push(Entry::Command("true".into()))));
+    assert!(has_changed(|step| step.expected = Some("OK".into())));
+    assert!(has_changed(
+        |step| step.meaning = Some("It proves more.".into())
+    ));
+    assert!(!has_changed(|step| {
+        step.number += 1;
+        step.title.push('!');
+        step.text = None;
+        step.on_failure = None;
+    }));
+
+    let mut manual = step("tear-down", "reduce-permissions");
+    let approved = manual.fingerprint();
+    manual.text = Some("Do something else.".into());
+    assert!(manual.has_changed_since(Some(&approved)));
+}
+
+#[test]
+fn a_mark_without_a_fingerprint_approves_the_steps_first_release() {
+    for (runbook, id, has_changed) in [
+        ("recover-in-another-region", "check-standby-keys", true),
+        ("tear-down", "check-secrets", true),
+        ("tear-down", "reduce-permissions", true),
+        ("tear-down", "take-inventory", true),
+        ("back-up-and-restore", "configure-for-production", true),
+        ("tear-down", "preflight", false),
+        ("tear-down", "delete-hsms", false),
+        ("build-a-cluster", "initialize", false),
+        ("activate-linux", "start-cmu", false),
+        ("activate-windows", "start-cmu", false),
+    ] {
+        assert_eq!(
+            step(runbook, id).has_changed_since(None),
+            has_changed,
+            "{id}"
+        );
+    }
+}
+
+#[test]
+fn a_download_keeps_the_mark_and_flags_the_changed_step() {
+    let runbook = Runbook::find("tear-down").unwrap();
+    let markdown =
+        runbook.to_markdown_with_changes(&Values::new(), &|_| true, &|step| step.number == 1);
+    assert!(markdown.contains("- [x] Done\n\n> **Needs another look.**"));
+    assert_eq!(markdown.matches("Needs another look").count(), 1);
+}

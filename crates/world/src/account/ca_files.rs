@@ -1,0 +1,81 @@
+//! Recognizes a CA's keys and certificates by fingerprint, for goals. Unlike `trust`, this doesn't
+//! need an X.509 parser, so it can be in the web app's first download.
+
+use dojo_base::crypto::Fingerprint;
+use dojo_cluster::{cloud::Cluster, hsm::first_certificate};
+use dojo_machine::Machine;
+
+use crate::World;
+
+/// Returns each certificate in a PEM file, in DER format.
+pub(super) fn certificates(file: &[u8]) -> Vec<Vec<u8>> {
+    if file.is_empty() {
+        return Vec::new();
+    }
+    String::from_utf8_lossy(file)
+        .split_inclusive("-----END CERTIFICATE-----")
+        .filter_map(first_certificate)
+        .collect()
+}
+
+/// Returns `true` if a PEM file has the certificate with this SHA-256 `fingerprint`.
+pub fn has_certificate(file: &[u8], fingerprint: &str) -> bool {
+    certificates(file)
+        .iter()
+        .any(|der| Fingerprint::of(der).as_str() == fingerprint)
+}
+
+/// Returns the keys of the CAs that the learner initialized `cluster` with, if any.
+fn ca_keys(cluster: &Cluster) -> Vec<Fingerprint> {
+    certificates(cluster.custom_trust_anchor().unwrap_or_default().as_bytes())
+        .iter()
+        .filter_map(|der| Fingerprint::of_certified_key(der))
+        .collect()
+}
+
+/// Returns `true` if `machine` might have the private key with this `fingerprint`, in any form.
+/// `None` stands for any key in the cluster's CA chain.
+pub fn has_private_key(machine: &Machine, cluster: &Cluster, fingerprint: Option<&str>) -> bool {
+    let ca_keys = ca_keys(cluster);
+    let stored = machine.files.private_keys();
+    stored
+        .iter()
+        .any(|key| match (&key.fingerprint, fingerprint) {
+            (Some(actual), Some(wanted)) => actual.as_str() == wanted,
+            (Some(actual), None) => ca_keys.contains(actual),
+            (None, _) => true,
+        })
+}
+
+/// Returns `true` if the local computer has an encrypted copy of every key in the CA chain. Until
+/// the learner has given the cluster a CA, any encrypted key counts.
+pub(super) fn is_key_kept(world: &World, cluster: &Cluster) -> bool {
+    let mut stored = world.laptop.files.private_keys();
+    stored.retain(|key| key.is_encrypted);
+    !stored.is_empty()
+        && ca_keys(cluster)
+            .iter()
+            .all(|ca| stored.iter().any(|key| key.might_be(ca)))
+}
+
+/// Returns `true` if the local computer has the cluster's trust anchor, under any name.
+pub(super) fn is_certificate_copied(world: &World, cluster: &Cluster) -> bool {
+    first_certificate(cluster.trust_anchor()).is_some_and(|anchor| {
+        let files = &world.laptop.files;
+        files.has_contents(|file| certificates(file).contains(&anchor))
+    })
+}
+
+/// Returns `true` if the local computer has the trust anchor and its key. The key can be
+/// unencrypted only if it's an exact copy of `customerCA.key` on the instance.
+pub(super) fn is_ca_copied(world: &World, cluster: &Cluster) -> bool {
+    let has_exact_copy = |original: &[u8]| {
+        has_private_key(&world.laptop, cluster, None)
+            && world.laptop.files.has_contents(|file| file == original)
+    };
+    is_certificate_copied(world, cluster)
+        && (is_key_kept(world, cluster)
+            || world
+                .home_file("customerCA.key")
+                .is_some_and(has_exact_copy))
+}
