@@ -7,9 +7,6 @@ use crate::{FACTS, ReviewCheck};
 use crate::{did_you_mean, spelling::closest};
 
 /// Where an event comes from.
-///
-/// Don't rename the variants. Their `Debug` output is hashed into `Lesson::goals_digest`, and
-/// changing that digest makes saved labs forget which events have already happened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Stream {
@@ -20,9 +17,6 @@ pub enum Stream {
 }
 
 /// Matches events by their source, name, and field values.
-///
-/// Don't rename or reorder anything here. The `Debug` output is hashed into `Lesson::goals_digest`,
-/// and changing that digest makes saved labs forget which events have already happened.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EventPattern {
     /// Whether to match program events or audit log records.

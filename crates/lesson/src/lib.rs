@@ -18,6 +18,7 @@ mod facts;
 mod goal;
 mod lesson;
 pub mod loader;
+mod migrate;
 mod question;
 mod resource;
 mod review;

@@ -8,6 +8,7 @@
     reason = "tests may use files, clocks, and environment variables, unlike the simulator"
 )]
 
+mod lesson_identity;
 mod many_errors;
 mod platform;
 mod task_capture;

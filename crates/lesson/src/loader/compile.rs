@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Condition, LineNumbers, LoadedLesson, StepTests, digest,
+    Condition, LineNumbers, LoadedLesson, StepTests,
     fields::{StepIds, check_step_id, conditions},
     hosts,
     raw::{
@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{
     Change, Checkpoint, ConditionalText, DamagePattern, DamageRules, DrillScoring, Goal, Lesson,
-    LessonCredential, Note, Situation, Step, did_you_mean,
+    LessonCredential, Note, Situation, Step, did_you_mean, migrate,
 };
 
 /// The valid values of a step's `conceals` field.
@@ -242,17 +242,10 @@ impl Source<'_> {
             .iter()
             .map(|step| self.step(step, step_ids))
             .collect();
-        let events: Vec<_> = steps
-            .iter()
-            .flat_map(|step| {
-                step.conditions()
-                    .map(|goal| (&step.id, goal.event_patterns()))
-            })
-            .collect();
         Lesson {
             damage: self.damage_rules(raw),
             scoring: DrillScoring::default(),
-            goals_digest: digest(&format!("{events:?}")),
+            goals_digest: migrate::goals_digest(&steps),
             id: self.required_text(&raw.id, "id"),
             title: self.required_text(&raw.title, "title"),
             summary: self.required_text(&raw.summary, "summary"),

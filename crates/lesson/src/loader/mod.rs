@@ -21,8 +21,6 @@ mod shape;
 mod source;
 mod unaided;
 
-use std::hash::{DefaultHasher, Hash, Hasher};
-
 use serde::Deserialize;
 use toml::{
     Spanned,
@@ -267,11 +265,4 @@ fn read_format(lesson: &DeTable) -> Result<u32, hosts::Error> {
         _ => format!("format: the value must be a whole number without quotes; {advice}"),
     };
     Err((format.span(), message))
-}
-
-/// Returns a short, noncryptographic hash of `text` as 8 hex digits.
-pub fn digest(text: &str) -> String {
-    let mut hasher = DefaultHasher::new();
-    text.hash(&mut hasher);
-    format!("{:08x}", hasher.finish() >> 32)
 }

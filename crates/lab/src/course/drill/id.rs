@@ -9,30 +9,29 @@ use super::{ACTIVATION, CLI_ACTIVATION, COVERAGE, QUORUM, TEMPLATE, prng::Prng};
 pub(in crate::course) const RANDOM_NUMBERS: u32 = 100_000;
 
 /// A drill's difficulty or topic, which determines the kind and number of its problems.
-// The discriminants are part of a drill's random seed, so reordering the variants would change
-// existing drills.
+// The discriminants seed the drills, so they can't change. 0 is for drills without a level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
     /// A drill with one problem, which is visible in the `listUsers` output.
-    Easy,
+    Easy = 1,
     /// A drill with two problems of any kind.
-    Medium,
+    Medium = 2,
     /// A drill with three or four problems of any kind.
-    Hard,
+    Hard = 3,
     /// A drill in which the learner uses CloudHSM CLI to repair users that differ between HSMs.
-    Coverage,
+    Coverage = 4,
     /// A drill in which the learner finds out why the HSMs reject a colleague's quorum approval.
-    Quorum,
+    Quorum = 5,
     /// Like [`Self::Easy`], with CloudHSM CLI.
-    CliEasy,
+    CliEasy = 6,
     /// Like [`Self::Medium`], with CloudHSM CLI.
-    CliMedium,
+    CliMedium = 7,
     /// Like [`Self::Hard`], with CloudHSM CLI.
-    CliHard,
+    CliHard = 8,
     /// A drill in which one problem stands in the way of activating a cluster with CMU.
-    Activation,
+    Activation = 9,
     /// Like [`Self::Activation`], with CloudHSM CLI.
-    CliActivation,
+    CliActivation = 10,
 }
 
 impl Level {
@@ -173,7 +172,7 @@ impl DrillId {
     /// Returns a random number generator seeded from the drill's level and number, so drills with
     /// the same number at different levels are unrelated.
     pub(super) fn prng(self) -> Prng {
-        let level = self.level.map_or(0, |level| level as u64 + 1);
+        let level = self.level.map_or(0, |level| level as u64);
         Prng::new((level << 32) | u64::from(self.number))
     }
 }
@@ -193,6 +192,22 @@ impl fmt::Display for DrillId {
         match self.level {
             Some(level) => write!(f, "{TEMPLATE}-{}-{}", level.name(), self.number),
             None => write!(f, "{TEMPLATE}-{}", self.number),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_level_keeps_its_seed() {
+        let prefixes = "drill drill-easy drill-medium drill-hard drill-coverage drill-quorum \
+            drill-cli-easy drill-cli-medium drill-cli-hard drill-activation drill-cli-activation";
+        for (level, prefix) in (0_u64..).zip(prefixes.split(' ')) {
+            let mut actual = DrillId::parse(&format!("{prefix}-7")).unwrap().prng();
+            let mut expected = Prng::new(level << 32 | 7);
+            assert_eq!(actual.below(1 << 30), expected.below(1 << 30), "{prefix}");
         }
     }
 }
