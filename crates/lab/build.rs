@@ -13,6 +13,7 @@
 )]
 
 use std::{
+    collections::BTreeMap,
     env,
     error::Error,
     fmt::Write,
@@ -22,7 +23,7 @@ use std::{
 };
 
 use dojo_lesson::{
-    Lesson,
+    IndexedEvents, Lesson,
     loader::library::{LessonKind, Library, Listing, Section},
 };
 use serde_json::json;
@@ -68,11 +69,17 @@ fn compile() -> Result<(), Box<dyn Error>> {
         }
         Ok(catalog_entry(lesson, &name, digest, unaided))
     };
+    let mut indexed_events = read_indexed_events()?;
     let mut ids = Vec::new();
     for (section, listed) in library.manifest.lessons() {
         for version in library.load(section, listed)? {
-            let lesson = version.lesson;
-            let unaided = version.unaided.map(|version| version.lesson);
+            let mut lesson = version.lesson;
+            let mut unaided = version.unaided.map(|version| version.lesson);
+            for lesson in [&mut lesson].into_iter().chain(&mut unaided) {
+                // While a lesson's events are unchanged, its own goals say the same thing.
+                lesson.indexed_events = (indexed_events.remove(&lesson.id))
+                    .filter(|events| events.digests != [lesson.goals_digest.as_str()]);
+            }
             let unaided_entry = match &unaided {
                 Some(unaided) => format!("Some(&{})", write_lesson(unaided, "None")?),
                 None => "None".to_owned(),
@@ -124,6 +131,11 @@ fn compile() -> Result<(), Box<dyn Error>> {
         copy_lessons(&lessons_dir, profile_dir)?;
     }
     Ok(())
+}
+
+fn read_indexed_events() -> Result<BTreeMap<String, IndexedEvents>, Box<dyn Error>> {
+    let text = fs::read_to_string("../../static/courses/indexed-events.json")?;
+    Ok(serde_json::from_str(&text)?)
 }
 
 /// Describes a course for the listing, with the ID of each lesson's Linux version.

@@ -100,7 +100,7 @@ async fn exported_lab_can_be_imported() {
     let output = page.output();
     let (name, file) = capture_download(&page, "Export this lab").await;
     assert_eq!(name, "hsm-dojo-activate-linux.json");
-    assert_contains(&file, "\"program\":\"hsm-dojo\",\"format\":1");
+    assert_contains(&file, "\"program\":\"hsm-dojo\",\"format\":4");
     assert!(!file.contains("admin password"), "{file}");
 
     page.click("Start over").await;
@@ -263,7 +263,7 @@ async fn invalid_file_is_rejected_without_changes() {
             "isn't an HSM Dojo file",
         ),
         (edited("\"format\":1", "\"format\":2"), "only part of a lab"),
-        (edited("\"format\":1", "\"format\":4"), "a newer version"),
+        (edited("\"format\":1", "\"format\":6"), "a newer version"),
         (
             "{\"program\":\"hsm-dojo\",\"format\":2,\"records\":{}}".to_owned(),
             "a newer version",

@@ -22,6 +22,7 @@ mod failure;
 mod grading;
 mod input;
 mod lesson;
+mod migrate;
 mod practice;
 mod recording;
 mod revision;

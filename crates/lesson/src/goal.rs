@@ -27,8 +27,7 @@ pub enum Goal {
 }
 
 impl Goal {
-    /// Returns the goal's event patterns in source order. [`Self::is_met`] identifies each pattern
-    /// by its index in this list.
+    /// Returns the goal's event patterns in source order.
     pub fn event_patterns(&self) -> Vec<&EventPattern> {
         let mut patterns = Vec::new();
         self.collect_patterns(&mut patterns);
@@ -72,39 +71,16 @@ impl Goal {
         }
     }
 
-    /// Returns `true` if the goal is met.
-    ///
-    /// `happened` takes an index into [`Self::event_patterns`] and returns whether a matching event
-    /// has happened.
-    pub fn is_met(&self, scene: &dyn FactSource, happened: &dyn Fn(usize) -> bool) -> bool {
-        self.evaluate(scene, happened, &mut 0)
-    }
-
-    /// Evaluates the goal and advances `index` past its event patterns. Once the result is
-    /// known, the remaining subgoals are only counted, because some facts are slow to check.
-    fn evaluate(
-        &self,
-        scene: &dyn FactSource,
-        happened: &dyn Fn(usize) -> bool,
-        index: &mut usize,
-    ) -> bool {
-        let mut any_is = |wanted: bool, goals: &[Goal]| {
-            let mut goals = goals.iter();
-            let found = goals.any(|goal| goal.evaluate(scene, happened, index) == wanted);
-            *index += goals.flat_map(Self::event_patterns).count();
-            found
-        };
+    /// Returns `true` if the goal is met. `happened` says whether an event has matched a pattern.
+    pub fn is_met(&self, scene: &dyn FactSource, happened: &dyn Fn(&EventPattern) -> bool) -> bool {
+        let is_met = |goal: &Self| goal.is_met(scene, happened);
         match self {
-            Self::AllOf(goals) => !any_is(false, goals),
-            Self::AnyOf(goals) => any_is(true, goals),
-            Self::NoneOf(goals) => !any_is(true, goals),
+            Self::AllOf(goals) => goals.iter().all(is_met),
+            Self::AnyOf(goals) => goals.iter().any(is_met),
+            Self::NoneOf(goals) => !goals.iter().any(is_met),
             Self::Fact(fact) => scene.is_true(fact),
-            Self::Event(_) => {
-                let current = *index;
-                *index += 1;
-                happened(current)
-            }
-            Self::WithMessage(goal, _) => goal.evaluate(scene, happened, index),
+            Self::Event(pattern) => happened(pattern),
+            Self::WithMessage(goal, _) => is_met(goal),
         }
     }
 
@@ -115,10 +91,10 @@ impl Goal {
     pub fn unmet_messages(
         &self,
         scene: &dyn FactSource,
-        happened: &dyn Fn(usize) -> bool,
+        happened: &dyn Fn(&EventPattern) -> bool,
     ) -> Vec<&[Inline]> {
         let mut messages = Vec::new();
-        self.collect_unmet(scene, happened, &mut 0, &mut messages);
+        self.collect_unmet(scene, happened, &mut messages);
         messages
     }
 
@@ -131,17 +107,14 @@ impl Goal {
         }
     }
 
-    /// Appends the messages for the goal's unmet parts, and advances `index` past its event
-    /// patterns.
+    /// Appends the messages for the goal's unmet parts.
     fn collect_unmet<'a>(
         &'a self,
         scene: &dyn FactSource,
-        happened: &dyn Fn(usize) -> bool,
-        index: &mut usize,
+        happened: &dyn Fn(&EventPattern) -> bool,
         messages: &mut Vec<&'a [Inline]>,
     ) {
-        let mut subgoal_index = *index;
-        if self.evaluate(scene, happened, index) {
+        if self.is_met(scene, happened) {
             return;
         }
 
@@ -151,12 +124,12 @@ impl Goal {
             }
             Self::AllOf(goals) => {
                 for goal in goals {
-                    goal.collect_unmet(scene, happened, &mut subgoal_index, messages);
+                    goal.collect_unmet(scene, happened, messages);
                 }
             }
             Self::AnyOf(goals) => {
                 if let Some(first) = goals.first() {
-                    first.collect_unmet(scene, happened, &mut subgoal_index, messages);
+                    first.collect_unmet(scene, happened, messages);
                 }
             }
             _ => {}

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use strum::VariantArray;
 
 use crate::{
-    CertificateProblem, DamageRules, Document, FactSource, Goal, Inline, Question, ReviewCheck,
-    Stage,
+    CertificateProblem, DamageRules, Document, FactSource, Goal, IndexedEvents, Inline, Question,
+    ReviewCheck, Stage,
 };
 
 /// The lessons in `static/runbooks/index.toml`. The runbooks are compiled in a crate that depends on
@@ -101,10 +101,13 @@ pub struct Lesson {
     pub current_tool_version: Option<String>,
     /// The steps, in their intended order.
     pub steps: Vec<Step>,
-    /// A digest of the event patterns in the steps' goals. Saved progress refers to those patterns
-    /// by index, so if the digest changes, the saved indexes are no longer valid.
+    /// A digest of the event patterns in the steps' goals. Labs in formats 1 to 3 refer to those
+    /// patterns by index, and name this digest.
     #[serde(rename = "goals")]
     pub goals_digest: String,
+    /// What those labs' indexes stand for, in a built-in lesson whose events have changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub indexed_events: Option<IndexedEvents>,
     /// States in which a step's solution won't work. If several match, the first one is used.
     pub situations: Vec<Situation>,
     /// The coach's notes, which appear in response to what the learner does.
@@ -277,8 +280,8 @@ pub struct Step {
     pub solution: Vec<String>,
     /// The condition that completes the step.
     pub goal: Goal,
-    /// A lesson revision, and the goal for attempts that began before it. Both goals have the same
-    /// event patterns.
+    /// A lesson revision, and the goal for attempts that began before it. Its event patterns are
+    /// all in `goal` too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earlier_goal: Option<(u32, Goal)>,
     /// What the learner must also have done by the time they meet the goal.

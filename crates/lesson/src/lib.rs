@@ -36,6 +36,7 @@ pub use lesson::{
     Change, Checkpoint, ConditionalText, DrillScoring, LESSONS_WITH_RUNBOOKS, Lesson,
     LessonCredential, Note, Situation, Step, UNAIDED_SUFFIX, UserState, WorldChange,
 };
+pub use migrate::IndexedEvents;
 pub use question::{Question, QuestionKind, QuestionOption};
 pub use resource::{Resource, ResourceKind};
 pub use review::{ReviewCheck, ReviewStatus};

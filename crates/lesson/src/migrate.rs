@@ -1,8 +1,21 @@
 //! What saved data from earlier releases depends on.
 
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
 use siphasher::sip::SipHasher13;
 
 use crate::{EventPattern, Step, Stream};
+
+/// A built-in lesson's event patterns as of version 0.1.2, the last release to save them by index.
+/// `static/courses/indexed-events.json` has one for each lesson, and never changes.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct IndexedEvents {
+    /// The goals digests for which these indexes are valid.
+    pub digests: Vec<String>,
+    /// The patterns in order, by the ID of their step or checkpoint.
+    pub goals: BTreeMap<String, Vec<EventPattern>>,
+}
 
 /// Computes [`Lesson::goals_digest`](crate::Lesson::goals_digest). Saved labs and the IDs of custom
 /// lessons contain the result, so neither the text that's hashed nor the hash can change.

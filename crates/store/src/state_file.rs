@@ -669,8 +669,8 @@ mod tests {
                 "choose \"Export this lab\" in Settings",
             ),
             (
-                br#"{"program":"hsm-dojo","format":4}"#,
-                "saved by a newer version of HSM Dojo (format 4)",
+                br#"{"program":"hsm-dojo","format":6}"#,
+                "saved by a newer version of HSM Dojo (format 6)",
             ),
         ] {
             fs::write(&path, bytes).unwrap();

@@ -87,7 +87,11 @@ fn rejects_invalid_state_files_without_modifying_them() {
             "an HSM Dojo state file",
         ),
         ("--state", damaged(&lab), "corrupted"),
-        ("--state", with_format(&lab, 4), "newer version"),
+        (
+            "--state",
+            lab.replacen("\"format\":4", "\"format\":6", 1),
+            "newer version",
+        ),
         ("--state", with_format(&lab, 2), "\"Export this lab\""),
         ("--state", "[".repeat(200), "nested deeper"),
         (

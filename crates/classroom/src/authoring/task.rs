@@ -289,6 +289,7 @@ impl Draft {
             credentials: Vec::new(),
             steps: vec![step],
             goals_digest: String::new(),
+            indexed_events: None,
             situations: Vec::new(),
             coach: Vec::new(),
             damage,

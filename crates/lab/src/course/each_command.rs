@@ -85,7 +85,6 @@ impl Progress {
     /// has produced so far.
     pub(crate) fn observe_command(&mut self, lesson: &Lesson, scene: &Scene, console: &Console) {
         if self.earlier.start.is_none() {
-            self.discard_outdated_matches(lesson);
             self.earlier.start = Some(Box::new(self.clone()));
             let goals = lesson.steps.iter().flat_map(Step::conditions);
             for pattern in goals.flat_map(Goal::event_patterns) {
@@ -116,10 +115,10 @@ impl Progress {
         self.update_checkpoints(lesson, &events, scene);
         // Later steps wait for the end of the input, unless this command matched one of their events.
         let mut is_reached = true;
-        for (step, indexes) in step_matches {
+        for (step, matches) in step_matches {
             let can_complete =
-                (is_reached || !indexes.is_empty()) && !self.waits_for_end_of_input(lesson, step);
-            if self.update_step(step, indexes, scene, can_complete) {
+                (is_reached || !matches.is_empty()) && !self.waits_for_end_of_input(lesson, step);
+            if self.update_step(step, matches, scene, can_complete) {
                 self.complete(step);
                 self.earlier.completed.push(step.id.clone());
             } else if !step.optional && !self.predates(step.since) {

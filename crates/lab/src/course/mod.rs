@@ -23,7 +23,6 @@ mod hint;
 mod placeholders;
 pub mod practice;
 mod progress;
-mod revised_goals;
 mod tally;
 
 pub use achievement::Achievement;

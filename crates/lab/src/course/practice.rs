@@ -79,6 +79,7 @@ pub(super) fn without_steps(exercise: Exercise, mut template: Lesson) -> Lesson 
         current_tool_version: None,
         steps: Vec::new(),
         goals_digest: String::new(),
+        indexed_events: None,
         situations: Vec::new(),
         coach: Vec::new(),
         damage: None,

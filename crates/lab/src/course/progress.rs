@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_base::event::ToolEvent;
-use dojo_lesson::{Checkpoint, Goal, Inline, Lesson, Note, ReviewCheck, ReviewStatus, Step};
+use dojo_lesson::{
+    Checkpoint, EventPattern, Goal, Inline, Lesson, Note, ReviewCheck, ReviewStatus, Step,
+};
 use dojo_world::registry;
 use serde::{Deserialize, Serialize};
 
-use super::{MatchableEvent, Scene, each_command::EarlierCommands, revised_goals::is_compatible};
+use super::{MatchableEvent, Scene, each_command::EarlierCommands};
 
 /// A learner's progress through one lesson. A completed step stays completed, even if its goal is
 /// no longer met.
@@ -22,13 +24,18 @@ pub struct Progress {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     checkpoints: BTreeSet<String>,
     /// The event patterns matched so far for each incomplete step or checkpoint, keyed by its ID.
-    /// The values are indexes into `Goal::event_patterns`.
+    #[serde(
+        rename = "matched",
+        default,
+        skip_serializing_if = "BTreeMap::is_empty"
+    )]
+    pub(crate) matched_events: BTreeMap<String, Vec<EventPattern>>,
+    /// How formats 1 to 3 saved `matched_events`. Opening the lab converts and empties it.
     #[serde(rename = "happened")]
-    matched_events: BTreeMap<String, Vec<usize>>,
-    /// The value of [`Lesson::goals_digest`] when `matched_events` was recorded. A different digest
-    /// means that the goals were edited, so the saved indexes are no longer valid.
+    pub(crate) matched_indexes: BTreeMap<String, Vec<usize>>,
+    /// The [`Lesson::goals_digest`] that `matched_indexes` refers to.
     #[serde(rename = "goals", default)]
-    goals_digest: String,
+    pub(crate) indexed_digest: String,
     /// The number of audit events that have already been processed, by HSM ID.
     #[serde(rename = "read")]
     audit_positions: BTreeMap<String, usize>,
@@ -129,11 +136,11 @@ impl Progress {
         }
     }
 
-    /// Returns `true` if the event pattern at `index` has matched in the open step or checkpoint.
-    pub(crate) fn has_matched(&self, id: &str, index: usize) -> bool {
+    /// Returns `true` if `pattern` has matched in the open step or checkpoint.
+    pub(crate) fn has_matched(&self, id: &str, pattern: &EventPattern) -> bool {
         self.matched_events
             .get(id)
-            .is_some_and(|matched| matched.contains(&index))
+            .is_some_and(|matched| matched.contains(pattern))
     }
 
     /// Returns `true` if the checkpoint's goal has been met, even if it no longer is.
@@ -198,11 +205,7 @@ impl Progress {
             .into_iter()
             .chain(checkpoints)
         {
-            let matched: &[usize] = match self.matched_events.get(id) {
-                Some(indexes) if is_compatible(&self.goals_digest, lesson) => indexes,
-                _ => &[],
-            };
-            for message in goal.unmet_messages(scene, &|index| matched.contains(&index)) {
+            for message in goal.unmet_messages(scene, &|pattern| self.has_matched(id, pattern)) {
                 if !messages.contains(&message) {
                     messages.push(message);
                 }
@@ -243,7 +246,6 @@ impl Progress {
         cause: InputSource,
         accept: &mut dyn FnMut() -> bool,
     ) -> Observation {
-        self.discard_outdated_matches(lesson);
         let earlier = std::mem::take(&mut self.earlier);
         let mut events = earlier.unseen(events);
         events.extend(self.new_audit_events(scene));
@@ -251,7 +253,7 @@ impl Progress {
 
         // Match events against every step before completing any. Otherwise, one event could both
         // complete a step and match a pattern that's only active `after` that step.
-        let step_matches: Vec<(&Step, Vec<usize>)> = lesson
+        let step_matches: Vec<_> = lesson
             .steps
             .iter()
             .map(|step| (step, self.new_matches(&step.goal, &events, scene)))
@@ -260,11 +262,14 @@ impl Progress {
         let start = earlier.start.as_deref().unwrap_or(self);
         let current = start.current(lesson).map(|step| step.id.clone());
         let triggered = lesson.coach.iter().filter(|note| {
-            let mut indexes = start.new_matches(&note.when, &events, scene);
+            let mut matches = start.new_matches(&note.when, &events, scene);
             if !earlier.events.is_empty() {
-                indexes.extend(start.new_matches(&note.when, &earlier.events, scene));
+                matches.extend(start.new_matches(&note.when, &earlier.events, scene));
             }
-            !self.predates(note.since) && note.when.is_met(scene, &|index| indexes.contains(&index))
+            !self.predates(note.since)
+                && note
+                    .when
+                    .is_met(scene, &|pattern| matches.contains(&pattern))
         });
         let notes = without_overridden(triggered.collect());
         self.update_checkpoints(lesson, &events, scene);
@@ -278,11 +283,11 @@ impl Progress {
 
         let mut completed = Vec::new();
         let mut is_after_current = false;
-        for (step, indexes) in step_matches {
+        for (step, matches) in step_matches {
             let is_current = current.as_ref() == Some(&step.id);
             let can_complete = !lesson.ends_on_confirmation(step)
                 || (is_current && cause == InputSource::DoneCheck);
-            let is_accepted = self.update_step(step, indexes, scene, can_complete)
+            let is_accepted = self.update_step(step, matches, scene, can_complete)
                 && (!self.is_last_required(lesson, step) || accept());
             if is_accepted || earlier.completed.contains(&step.id) {
                 self.complete(step);
@@ -384,33 +389,23 @@ impl Progress {
         !step.optional && !self.predates(step.since) && !self.done.contains(&step.id)
     }
 
-    /// Discards the saved matches if they refer to another version of the lesson's goals.
-    pub(super) fn discard_outdated_matches(&mut self, lesson: &Lesson) {
-        if !is_compatible(&self.goals_digest, lesson) {
-            self.matched_events.clear();
-        }
-        self.goals_digest.clone_from(&lesson.goals_digest);
-    }
-
-    /// Returns the indexes of the event patterns in `goal` that match any of `events`. A pattern
+    /// Returns the event patterns in `goal` that match any of `events`. A pattern
     /// with an `after` step is ignored until that step is complete.
-    pub(super) fn new_matches(
+    pub(super) fn new_matches<'a>(
         &self,
-        goal: &Goal,
+        goal: &'a Goal,
         events: &[MatchableEvent],
         scene: &Scene,
-    ) -> Vec<usize> {
+    ) -> Vec<&'a EventPattern> {
         goal.event_patterns()
-            .iter()
-            .enumerate()
-            .filter(|(_, pattern)| {
+            .into_iter()
+            .filter(|pattern| {
                 let is_active = pattern
                     .after
                     .as_ref()
                     .is_none_or(|id| self.done.contains(id) || self.checkpoints.contains(id));
                 is_active && events.iter().any(|event| event.matches(pattern, scene))
             })
-            .map(|(index, _)| index)
             .collect()
     }
 
@@ -419,7 +414,7 @@ impl Progress {
     pub(super) fn update_step(
         &mut self,
         step: &Step,
-        new_matches: Vec<usize>,
+        new_matches: Vec<&EventPattern>,
         scene: &Scene,
         can_complete: bool,
     ) -> bool {
@@ -454,8 +449,8 @@ impl Progress {
         let updates: Vec<_> = checkpoints
             .map(|checkpoint| {
                 let is_undone = checkpoint.undone_by.as_ref().is_some_and(|trigger| {
-                    let indexes = self.new_matches(trigger, events, scene);
-                    trigger.is_met(scene, &|index| indexes.contains(&index))
+                    let matches = self.new_matches(trigger, events, scene);
+                    trigger.is_met(scene, &|pattern| matches.contains(&pattern))
                 });
                 (
                     checkpoint,
@@ -478,21 +473,18 @@ impl Progress {
         }
     }
 
-    fn record_matches(&mut self, id: &str, indexes: Vec<usize>) {
-        for index in indexes {
+    fn record_matches(&mut self, id: &str, patterns: Vec<&EventPattern>) {
+        for pattern in patterns {
             let matched = self.matched_events.entry(id.to_owned()).or_default();
-            if !matched.contains(&index) {
-                matched.push(index);
+            if !matched.contains(pattern) {
+                matched.push(pattern.clone());
             }
         }
     }
 
     /// Evaluates the goal of the step or checkpoint `id`, using the events recorded for it.
     fn meets(&self, id: &str, goal: &Goal, scene: &Scene) -> bool {
-        let matched = self.matched_events.get(id);
-        goal.is_met(scene, &|index| {
-            matched.is_some_and(|it| it.contains(&index))
-        })
+        goal.is_met(scene, &|pattern| self.has_matched(id, pattern))
     }
 
     /// Returns an event for each watched review check that has started to fail or warn since the
@@ -561,39 +553,4 @@ fn without_overridden(mut notes: Vec<&Note>) -> Vec<String> {
         notes.retain(|note| note.overrides || note.dead_end || note.takeaway.is_none());
     }
     notes.into_iter().map(|note| note.id.clone()).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use dojo_machine::Flavour;
-    use dojo_world::Preset;
-
-    use super::*;
-    use crate::course;
-
-    #[test]
-    fn events_matched_by_another_lesson_version_are_discarded() {
-        let lesson = course::built_in("several-hsms").unwrap();
-        let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-        let scene = Scene::new(&world, None);
-        let step = lesson
-            .steps
-            .iter()
-            .rfind(|step| !step.goal.event_patterns().is_empty())
-            .unwrap();
-
-        for (digest, expect_kept) in [(lesson.goals_digest.as_str(), true), ("", false)] {
-            let mut progress = Progress {
-                goals_digest: digest.to_owned(),
-                ..Progress::start(&scene)
-            };
-            progress.matched_events.insert(step.id.clone(), vec![0]);
-            progress.observe(&lesson, &scene, &[], InputSource::Other);
-            assert_eq!(
-                progress.matched_events.contains_key(&step.id) || progress.done.contains(&step.id),
-                expect_kept
-            );
-            assert_eq!(progress.goals_digest, lesson.goals_digest);
-        }
-    }
 }

@@ -3,7 +3,7 @@
 //! Only replay calls this, which keeps it out of the web app's first download and keeps the misses
 //! out of a running exam's saved data.
 
-use dojo_lesson::{DamageKind, Goal, Step, plain_sentence};
+use dojo_lesson::{DamageKind, EventPattern, Goal, Step, plain_sentence};
 
 use super::task_goals::NO_DAMAGE;
 use crate::{
@@ -71,15 +71,13 @@ struct Ticket<'a> {
 impl Ticket<'_> {
     fn goals(&self, step: &Step, progress: &Progress) -> Vec<GoalResult> {
         let mut goals = Vec::new();
-        let mut first_event = 0;
         for condition in conditions(progress.goal_of(step)) {
-            let happened = |index| progress.has_matched(&step.id, first_event + index);
+            let happened = |pattern: &EventPattern| progress.has_matched(&step.id, pattern);
             let met = self.is_complete || condition.is_met(&self.now, &happened);
             goals.push(self.result(condition, met, &happened));
-            first_event += condition.event_patterns().len();
         }
         for checkpoint in &step.checkpoints {
-            let happened = |index| progress.has_matched(&checkpoint.id, index);
+            let happened = |pattern: &EventPattern| progress.has_matched(&checkpoint.id, pattern);
             // A safeguard isn't recorded as passed until the first input.
             let is_intact = [&self.start, &self.now]
                 .iter()
@@ -90,7 +88,12 @@ impl Ticket<'_> {
         goals
     }
 
-    fn result(&self, goal: &Goal, met: bool, happened: &dyn Fn(usize) -> bool) -> GoalResult {
+    fn result(
+        &self,
+        goal: &Goal,
+        met: bool,
+        happened: &dyn Fn(&EventPattern) -> bool,
+    ) -> GoalResult {
         let safeguard = goal.is_met(&self.start, &|_| false);
         let unmet = if met {
             Vec::new()

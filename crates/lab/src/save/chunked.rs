@@ -25,7 +25,9 @@ use super::chunks::{AccountChunks, ChunkKey, ChunkReader, ChunkSource, ChunkWrit
 use crate::{
     CustomLesson, Lab, Start,
     course::Tally,
-    save::{BACKUPS_FORMAT, CHUNKED_FORMAT, LoadError, SavedHeader, SavedLab},
+    save::{
+        BACKUPS_FORMAT, CHUNKED_FORMAT, CHUNKED_LESSON_FORMAT, LoadError, SavedHeader, SavedLab,
+    },
     state::State,
     undo::UndoHistory,
 };
@@ -159,7 +161,9 @@ impl Detached {
 
         Head {
             program: PROGRAM.to_owned(),
-            format: if accounts.is_empty() {
+            format: if start.lesson.is_some() {
+                CHUNKED_LESSON_FORMAT
+            } else if accounts.is_empty() {
                 CHUNKED_FORMAT
             } else {
                 BACKUPS_FORMAT
@@ -260,7 +264,7 @@ pub(crate) fn write_bundle(
     let mut writer = ChunkWriter::default();
     let mut head = lab_head(start, state, tally, custom_lesson, &mut writer);
     let keys = writer.reachable(head.roots());
-    head.format = BACKUPS_FORMAT;
+    head.format = head.format.max(BACKUPS_FORMAT);
     head.chunks = Some(
         keys.into_iter()
             .filter_map(|key| writer.text(&key).map(|text| (key, text)))
@@ -378,7 +382,8 @@ pub fn is_chunked(head: &str) -> bool {
 
 fn is_head(tree: &Value) -> bool {
     saved::from_value::<SavedHeader>(tree).is_ok_and(|header| {
-        header.program == PROGRAM && [CHUNKED_FORMAT, BACKUPS_FORMAT].contains(&header.format)
+        header.program == PROGRAM
+            && [CHUNKED_FORMAT, BACKUPS_FORMAT, CHUNKED_LESSON_FORMAT].contains(&header.format)
     })
 }
 

@@ -5,10 +5,7 @@ pub mod chunks;
 
 use std::{fmt, rc::Rc};
 
-use dojo_base::{
-    saved::{self, PROGRAM},
-    text::{MASK, has_mask},
-};
+use dojo_base::saved::{self, PROGRAM};
 use dojo_cluster::hsm::Client;
 use dojo_lesson::Lesson;
 use dojo_world::World;
@@ -20,18 +17,27 @@ use super::{
     state::State,
     undo::{Snapshot, UndoHistory},
 };
-use crate::course::{Exercise, Tally};
+use crate::{
+    course::{Exercise, Tally},
+    migrate,
+};
 
-/// The format version of a lab that's saved as a single JSON document without chunks.
+/// The format version of a sandbox that's saved as a single JSON document without chunks.
 pub const SAVE_FORMAT: u32 = 1;
 
 /// The format version of a lab whose audit logs and keys are saved as separate chunks. The main
 /// document, called the head, refers to each chunk by its `ChunkKey`.
 pub(crate) const CHUNKED_FORMAT: u32 = 2;
 
-/// The latest format version. Unlike [`CHUNKED_FORMAT`], it also saves backups as chunks and allows
+/// Like [`CHUNKED_FORMAT`], but it also saves backups as chunks and allows
 /// bundles, which embed all of a lab's chunks in its main document.
 pub(crate) const BACKUPS_FORMAT: u32 = 3;
+
+/// Like [`SAVE_FORMAT`], for a lab with a lesson, whose matched events are saved by content.
+const LESSON_FORMAT: u32 = 4;
+
+/// Like [`BACKUPS_FORMAT`], for a lab with a lesson. This is the latest version.
+const CHUNKED_LESSON_FORMAT: u32 = 5;
 
 /// A lab saved as a single document, with no separate chunks. `T` is either one state or an undo
 /// history.
@@ -83,8 +89,8 @@ impl LoadError {
     /// Returns `None` if that version doesn't use chunks.
     pub fn for_format(format: u64) -> Option<Self> {
         match u32::try_from(format).unwrap_or(u32::MAX) {
-            0..=SAVE_FORMAT => None,
-            CHUNKED_FORMAT | BACKUPS_FORMAT => Some(Self::MissingChunks),
+            0..=SAVE_FORMAT | LESSON_FORMAT => None,
+            CHUNKED_FORMAT | BACKUPS_FORMAT | CHUNKED_LESSON_FORMAT => Some(Self::MissingChunks),
             newer => Some(Self::NewerFormat(newer)),
         }
     }
@@ -106,7 +112,7 @@ impl fmt::Display for LoadError {
                 write!(
                     f,
                     "this lab was saved by a newer version of HSM Dojo (it uses format {format}, \
-                     and this version reads up to format {BACKUPS_FORMAT})"
+                     and this version reads up to format {CHUNKED_LESSON_FORMAT})"
                 )
             }
             Self::Corrupted(problem) => write!(f, "this lab is corrupted ({problem})"),
@@ -231,7 +237,7 @@ impl SavedLab {
     pub fn open(self, lesson: Option<Rc<Lesson>>) -> Lab {
         let Self {
             start,
-            state,
+            mut state,
             tally,
             custom_lesson,
         } = self;
@@ -240,6 +246,7 @@ impl SavedLab {
             .map(|custom| Rc::clone(custom.lesson()))
             .or(lesson);
         start.assert_lesson_matches(lesson.as_deref());
+        migrate::match_events_by_content(&mut state, lesson.as_deref());
         Lab {
             tally,
             custom_lesson,
@@ -271,43 +278,6 @@ impl Lab {
         )
     }
 
-    /// Returns a warning if this lab's files or shell state may have been damaged by an earlier
-    /// release, which masked anything that looked like a password when saving. Only the first call
-    /// can return the warning.
-    pub fn take_mask_notice(&mut self) -> Option<String> {
-        for snapshot in self.history.snapshots_mut() {
-            if !snapshot.state.world.whole {
-                Rc::make_mut(&mut snapshot.state).world.whole = true;
-            }
-        }
-        let world = &mut self.state.world;
-        if world.whole {
-            return None;
-        }
-        world.whole = true;
-
-        let mut paths = world.instance.files.masked_paths();
-        paths.extend(world.laptop.files.masked_paths());
-        let files = paths.join(", ");
-
-        let mut advice = String::new();
-        if !files.is_empty() {
-            advice += &format!(" Check these files and restore any missing text: {files}.");
-        }
-        if has_mask(saved::write(&self.state.sessions).as_bytes()) {
-            advice += " Check your shell variables and history, and press Ctrl-C to cancel any \
-                       unfinished command.";
-        }
-        if advice.is_empty() {
-            return None;
-        }
-
-        Some(format!(
-            "This lab was saved by an earlier version of HSM Dojo, which replaced anything that \
-             looked like a password with {MASK}.{advice}"
-        ))
-    }
-
     /// Replaces the undo history with the output of [`Lab::save_undo_history`]. Does nothing if the
     /// lab has been used since that history was saved.
     ///
@@ -335,7 +305,9 @@ impl Lab {
         }
 
         for snapshot in history.snapshots_mut() {
-            Rc::make_mut(&mut snapshot.state).serve_files();
+            let state = Rc::make_mut(&mut snapshot.state);
+            state.serve_files();
+            migrate::match_events_by_content(state, self.lesson());
         }
         let is_valid = |Snapshot { state, .. }: &Snapshot| {
             state.is_valid() && state.progress.is_some() == self.state.progress.is_some()
@@ -371,7 +343,11 @@ fn write(
 ) -> String {
     let saved = Saved {
         program: PROGRAM.to_owned(),
-        format: SAVE_FORMAT,
+        format: if start.lesson.is_some() {
+            LESSON_FORMAT
+        } else {
+            SAVE_FORMAT
+        },
         start,
         state,
         tally: tally.clone(),

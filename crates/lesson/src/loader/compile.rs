@@ -246,6 +246,7 @@ impl Source<'_> {
             damage: self.damage_rules(raw),
             scoring: DrillScoring::default(),
             goals_digest: migrate::goals_digest(&steps),
+            indexed_events: None,
             id: self.required_text(&raw.id, "id"),
             title: self.required_text(&raw.title, "title"),
             summary: self.required_text(&raw.summary, "summary"),

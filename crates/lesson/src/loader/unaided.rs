@@ -76,7 +76,7 @@ pub(super) struct RawUnaided {
 pub(super) struct RawEarlierGoal {
     /// The revision that replaced this goal.
     before: u32,
-    /// The goal. It must have the same events as the current one, in the same order.
+    /// The goal. It can use only events that the current one uses.
     goal: Spanned<RawGoal>,
 }
 
@@ -219,9 +219,10 @@ impl Source<'_> {
     ) -> (u32, Goal) {
         let field = format!("{table}.earlier.goal");
         let goal = self.goal(&raw.goal, step_ids, &field, RawGoal::to_goal_with_messages);
-        // Saved progress refers to events by index.
-        if goal.event_patterns() != current.event_patterns() {
-            let message = format!("{field}: the events must be the same as in {table}.goal");
+        // Only the current goal's events are watched.
+        let watched = current.event_patterns();
+        if !goal.event_patterns().iter().all(|it| watched.contains(it)) {
+            let message = format!("{field}: every event must also be in {table}.goal");
             self.error(raw.goal.span(), &message);
         }
         (raw.before, goal)

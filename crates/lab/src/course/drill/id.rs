@@ -207,7 +207,7 @@ mod tests {
         for (level, prefix) in (0_u64..).zip(prefixes.split(' ')) {
             let mut actual = DrillId::parse(&format!("{prefix}-7")).unwrap().prng();
             let mut expected = Prng::new(level << 32 | 7);
-            assert_eq!(actual.below(1 << 30), expected.below(1 << 30), "{prefix}");
+            assert_eq!(actual.roll(1 << 30), expected.roll(1 << 30), "{prefix}");
         }
     }
 }

@@ -553,13 +553,13 @@ fn terminal_facts_track_mode_and_logins_per_server() {
 }
 
 #[test]
-fn event_indexes_account_for_nested_goals() {
-    let event = || Goal::Event(pattern("a", &[]));
-    let either = Goal::AnyOf(vec![Goal::AllOf(vec![event(), event()]), event()]);
+fn nested_goals_ask_about_each_event_pattern() {
+    let event = |name| Goal::Event(pattern(name, &[]));
+    let either = Goal::AnyOf(vec![Goal::AllOf(vec![event("a"), event("b")]), event("c")]);
     let world = &Preset::Activation.world(Flavour::Linux, 1);
     let scene = Scene::new(world, None);
-    assert!(either.is_met(&scene, &|index| index == 2));
-    assert!(!either.is_met(&scene, &|index| index == 1));
+    assert!(either.is_met(&scene, &|pattern| pattern.name == "c"));
+    assert!(!either.is_met(&scene, &|pattern| pattern.name == "b"));
 }
 
 #[test]

@@ -1,0 +1,122 @@
+//! Brings labs, attempts, and custom lessons from earlier releases up to date.
+
+use std::{mem, rc::Rc};
+
+use dojo_base::{
+    saved,
+    text::{MASK, has_mask},
+};
+use dojo_lesson::{EventPattern, Lesson};
+
+use crate::{Lab, state::State};
+
+/// Converts matched events that were saved by index. An index is dropped if its meaning is unknown.
+pub(crate) fn match_events_by_content(state: &mut State, lesson: Option<&Lesson>) {
+    let Some((progress, lesson)) = state.progress.as_mut().zip(lesson) else {
+        return;
+    };
+    let digest = mem::take(&mut progress.indexed_digest);
+    for (id, indexes) in mem::take(&mut progress.matched_indexes) {
+        let patterns = indexed_patterns(lesson, &digest, &id).unwrap_or_default();
+        for &pattern in indexes.iter().filter_map(|index| patterns.get(*index)) {
+            let matched = progress.matched_events.entry(id.clone()).or_default();
+            matched.push(pattern.clone());
+        }
+    }
+}
+
+/// Returns the patterns that the step or checkpoint `id` had when the goals digest was `digest`.
+fn indexed_patterns<'a>(
+    lesson: &'a Lesson,
+    digest: &str,
+    id: &str,
+) -> Option<Vec<&'a EventPattern>> {
+    if digest != lesson.goals_digest {
+        let events = lesson.indexed_events.as_ref()?;
+        events.digests.iter().find(|it| *it == digest)?;
+        return Some(events.goals.get(id)?.iter().collect());
+    }
+    let mut checkpoints = lesson.steps.iter().flat_map(|step| &step.checkpoints);
+    let goal = match lesson.step(id) {
+        Some(step) => &step.goal,
+        None => &checkpoints.find(|it| it.id == id)?.goal,
+    };
+    Some(goal.event_patterns())
+}
+
+impl Lab {
+    /// Returns a warning if this lab's files or shell state may have been damaged by an earlier
+    /// release, which masked anything that looked like a password when saving. Only the first call
+    /// can return the warning.
+    pub fn take_mask_notice(&mut self) -> Option<String> {
+        for snapshot in self.history.snapshots_mut() {
+            if !snapshot.state.world.whole {
+                Rc::make_mut(&mut snapshot.state).world.whole = true;
+            }
+        }
+        let world = &mut self.state.world;
+        if world.whole {
+            return None;
+        }
+        world.whole = true;
+
+        let mut paths = world.instance.files.masked_paths();
+        paths.extend(world.laptop.files.masked_paths());
+        let files = paths.join(", ");
+
+        let mut advice = String::new();
+        if !files.is_empty() {
+            advice += &format!(" Check these files and restore any missing text: {files}.");
+        }
+        if has_mask(saved::write(&self.state.sessions).as_bytes()) {
+            advice += " Check your shell variables and history, and press Ctrl-C to cancel any \
+                       unfinished command.";
+        }
+        if advice.is_empty() {
+            return None;
+        }
+
+        Some(format!(
+            "This lab was saved by an earlier version of HSM Dojo, which replaced anything that \
+             looked like a password with {MASK}.{advice}"
+        ))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        Start,
+        course::{self, Exercise},
+        save::SavedLab,
+    };
+
+    /// Opens `lesson` from a save in which the `look` step matched the event at index 0.
+    fn matched_after_opening(lesson: &Lesson, digest: &str) -> Vec<String> {
+        let start = Start::lesson(Exercise::find(&lesson.id).unwrap(), 1).unwrap();
+        let lesson = Some(Rc::new(lesson.clone()));
+        let indexed = format!(r#""happened":{{"look":[0,99]}},"goals":"{digest}""#);
+        let text = Lab::new(start, lesson.clone()).save();
+        let text = text.replace(r#""happened":{},"goals":"""#, &indexed);
+        let converted = SavedLab::read(&text).unwrap().open(lesson.clone()).save();
+        let lab = SavedLab::read(&converted).unwrap().open(lesson);
+        let matched = lab.progress().unwrap().matched_events.values().flatten();
+        matched.map(|pattern| pattern.name.clone()).collect()
+    }
+
+    #[test]
+    fn an_index_means_what_it_meant_when_it_was_saved() {
+        let mut lesson = course::built_in("first-key").unwrap();
+        for digest in ["afb4fff6", "23054b19"] {
+            assert_eq!(matched_after_opening(&lesson, digest), ["keys-listed"]);
+        }
+        assert!(matched_after_opening(&lesson, "00000000").is_empty());
+
+        lesson.goals_digest = "edited".to_owned();
+        for step in &mut lesson.steps {
+            step.goal = dojo_lesson::Goal::AnyOf(Vec::new());
+        }
+        assert_eq!(matched_after_opening(&lesson, "23054b19"), ["keys-listed"]);
+    }
+}
