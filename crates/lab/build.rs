@@ -76,6 +76,10 @@ fn compile() -> Result<(), Box<dyn Error>> {
             let mut lesson = version.lesson;
             let mut unaided = version.unaided.map(|version| version.lesson);
             for lesson in [&mut lesson].into_iter().chain(&mut unaided) {
+                let (id, highest) = (&lesson.id, lesson.highest_since());
+                if lesson.revision < highest {
+                    return Err(format!("{id}: set revision = {highest} after the ID").into());
+                }
                 // While a lesson's events are unchanged, its own goals say the same thing.
                 lesson.indexed_events = (indexed_events.remove(&lesson.id))
                     .filter(|events| events.digests != [lesson.goals_digest.as_str()]);

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize, Serializer};
 use sha2::{Digest, Sha256};
 
 use super::{FIRST_TERMINAL, Lab, Start, state::State};
-use crate::course::Progress;
+use crate::{course::Progress, migrate};
 
 /// The prefix of every custom lesson's ID. It's followed by 12 hex digits.
 pub const CUSTOM_ID_PREFIX: &str = "own-";
@@ -115,6 +115,7 @@ impl TryFrom<Value> for CustomLesson {
             }
         }
 
+        migrate::declare_revision(&mut lesson);
         lesson.id = CUSTOM_ID_PREFIX.to_owned() + &to_hex(&Sha256::digest(&text)[..6]);
         Ok(Self {
             json,

@@ -8,7 +8,28 @@ use dojo_base::{
 };
 use dojo_lesson::{EventPattern, Lesson};
 
-use crate::{Lab, state::State};
+use crate::{Lab, Start, state::State};
+
+/// The lessons whose attempts at revision 1 didn't record it.
+const UNRECORDED_REVISION_1: [&str; 5] = [
+    "back-up-and-restore",
+    "install-and-configure",
+    "install-and-configure-windows",
+    "second-admin-and-hsm",
+    "tear-down",
+];
+
+/// Returns the revision to replay an attempt at. Releases up to 0.1.2 didn't always record one.
+pub(crate) fn replayed_revision(start: &Start, recorded: Option<u32>) -> u32 {
+    let id = start.lesson.as_deref().unwrap_or_default();
+    let lowest = u32::from(UNRECORDED_REVISION_1.contains(&id));
+    recorded.unwrap_or(0).max(lowest)
+}
+
+/// Lets a custom lesson that uses `since` without declaring a revision keep everything in it.
+pub(crate) fn declare_revision(lesson: &mut Lesson) {
+    lesson.revision = lesson.revision.max(lesson.highest_since());
+}
 
 /// Converts matched events that were saved by index. An index is dropped if its meaning is unknown.
 pub(crate) fn match_events_by_content(state: &mut State, lesson: Option<&Lesson>) {
@@ -87,7 +108,6 @@ impl Lab {
 mod tests {
     use super::*;
     use crate::{
-        Start,
         course::{self, Exercise},
         save::SavedLab,
     };

@@ -22,15 +22,18 @@ use super::{
     FIRST_TERMINAL, GoalResult, Input, Lab, Start, TerminalId, terminals::first_line,
     undo::Snapshot,
 };
-use crate::course::{Counter, Tally};
+use crate::{
+    course::{Counter, Tally},
+    migrate,
+};
 
 /// A recording of one attempt at a lesson, with everything needed to replay it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Attempt {
     /// The starting parameters, used to create a fresh lab for replay.
     pub start: Start,
-    /// The lesson revision to pass to [`Lab::at_revision`] for replay. It's `None` if the lesson
-    /// still had its original starting world.
+    /// The lesson revision to pass to [`Lab::at_revision`] for replay. Only an attempt from 0.1.2
+    /// or earlier can lack one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub revision: Option<u32>,
     /// The attempt's sequence number within its lab, starting at 1.
@@ -315,7 +318,7 @@ impl Lab {
             .saturating_add(1);
         let attempt = Attempt {
             start: self.start.clone(),
-            revision: self.revision(),
+            revision: Some(self.revision()),
             number,
             inputs: Vec::new(),
             outcome: self.outcome(),
@@ -327,8 +330,10 @@ impl Lab {
     /// attempts. If none matches, begins a new one that starts with a [`RecordedInput::Gap`].
     fn resume_attempt(&mut self, count: usize) {
         let outcome = self.outcome();
+        let replayed = |revision| migrate::replayed_revision(&self.start, revision);
         let matching = self.attempts[..count].iter().rposition(|attempt| {
-            attempt.revision == self.revision() && attempt.outcome.is_same_point(&outcome)
+            replayed(attempt.revision) == replayed(Some(self.revision()))
+                && attempt.outcome.is_same_point(&outcome)
         });
         if let Some(index) = matching {
             let attempt = self.attempts.remove(index);

@@ -35,13 +35,13 @@ const NEW_CUSTOMER_CA: &str = "customerRootCA.crt";
 /// `until` step, which is the step that would end it, or if it's newer than `revision`.
 pub(super) fn apply_due(
     lesson: &Lesson,
-    revision: Option<u32>,
+    revision: u32,
     is_due: impl Fn(Option<&str>) -> bool,
     is_completed: impl Fn(&str) -> bool,
     world: &mut World,
 ) {
     for change in &lesson.changes {
-        if change.since <= revision
+        if change.since <= Some(revision)
             && is_due(change.after.as_deref())
             && !change.until.as_deref().is_some_and(&is_completed)
         {
@@ -53,7 +53,7 @@ pub(super) fn apply_due(
 }
 
 /// Applies the lesson's scripted changes that no step triggers.
-pub(super) fn apply_at_start(lesson: &Lesson, revision: Option<u32>, world: &mut World) {
+pub(super) fn apply_at_start(lesson: &Lesson, revision: u32, world: &mut World) {
     apply_due(lesson, revision, |after| after.is_none(), |_| false, world);
 }
 
@@ -368,7 +368,7 @@ mod tests {
             let is_completed = |step: &str| retry_completed && step == "retry";
             apply_due(
                 &lesson,
-                None,
+                0,
                 |after| after == Some("repair"),
                 is_completed,
                 &mut world,

@@ -13,7 +13,7 @@ use dojo_machine::{Flavour, MachineId};
 use dojo_world::{Preset, Session, Software, World};
 use serde::{Deserialize, Serialize};
 
-use super::{FIRST_TERMINAL, TerminalId, revision, staging, story::Chapter};
+use super::{FIRST_TERMINAL, TerminalId, staging, story::Chapter};
 use crate::{
     course::{Exercise, Progress, Scene},
     grading::damage::Ledger,
@@ -90,14 +90,10 @@ impl Start {
     }
 
     pub(super) fn initial_state(&self, lesson: Option<&Lesson>) -> State {
-        self.state_at_revision(lesson, lesson.and_then(revision::latest))
+        self.state_at_revision(lesson, lesson.map_or(0, |lesson| lesson.revision))
     }
 
-    pub(super) fn state_at_revision(
-        &self,
-        lesson: Option<&Lesson>,
-        revision: Option<u32>,
-    ) -> State {
+    pub(super) fn state_at_revision(&self, lesson: Option<&Lesson>, revision: u32) -> State {
         let software = lesson
             .and_then(|lesson| Software::find(&lesson.client))
             .unwrap_or_default();

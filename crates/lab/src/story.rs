@@ -12,7 +12,7 @@ use super::staging;
 use crate::course::{Course, Exercise};
 
 /// The revision in which the lessons began to share a cluster.
-pub(super) const REVISION: u32 = 2;
+const REVISION: u32 = 2;
 
 const COURSE: &str = "build-a-cluster";
 
@@ -59,12 +59,12 @@ impl Chapter {
     }
 
     /// Like [`Self::of`], but also returns `None` for an attempt that predates the story.
-    pub(super) fn at_revision(lesson: &Lesson, revision: Option<u32>) -> Option<Self> {
-        Self::of(lesson).filter(|_| revision >= Some(REVISION))
+    pub(super) fn at_revision(lesson: &Lesson, revision: u32) -> Option<Self> {
+        Self::of(lesson).filter(|_| revision >= REVISION)
     }
 
     /// Turns the preset's `world` into the one that `lesson` starts in.
-    pub(super) fn stage(&self, lesson: &Lesson, revision: Option<u32>, world: &mut World) {
+    pub(super) fn stage(&self, lesson: &Lesson, revision: u32, world: &mut World) {
         let flavour = world.instance.flavour;
         if has_own_cluster(lesson) {
             *world = World {

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use dojo_base::console::{Console, Effect};
 use serde::{Deserialize, Serialize};
 
-use super::{Lab, TerminalId, revision, state::State};
+use super::{Lab, TerminalId, state::State};
 use crate::course::{Counter, Tally};
 
 /// The maximum number of commands that can be undone.
@@ -237,7 +237,7 @@ impl Lab {
         }
     }
 
-    pub(super) fn starting_state(&self, revision: Option<u32>) -> State {
+    pub(super) fn starting_state(&self, revision: u32) -> State {
         let task_state = self
             .custom_lesson
             .as_ref()
@@ -252,7 +252,7 @@ impl Lab {
         self.history
             .push("Start over".to_owned(), &self.state, Some(tally));
 
-        self.replace_state(self.starting_state(self.lesson().and_then(revision::latest)));
+        self.replace_state(self.starting_state(self.lesson().map_or(0, |lesson| lesson.revision)));
         self.failures.forget();
         self.switch_attempt(terminal, true);
 

@@ -99,6 +99,9 @@ pub struct Lesson {
     /// The ID of the built-in lesson that does the same job with CloudHSM CLI.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub current_tool_version: Option<String>,
+    /// The revision that a new attempt begins at. No `since` in the lesson is higher.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub revision: u32,
     /// The steps, in their intended order.
     pub steps: Vec<Step>,
     /// A digest of the event patterns in the steps' goals. Labs in formats 1 to 3 refer to those
@@ -116,6 +119,10 @@ pub struct Lesson {
     /// exceptions, and a custom lesson or task isn't checked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub damage: Option<DamageRules>,
+}
+
+fn is_zero(number: &u32) -> bool {
+    *number == 0
 }
 
 /// A login that a lesson gives the learner.
@@ -389,6 +396,16 @@ impl Lesson {
     /// Returns `true` for a generated drill that's scored by the problems that the learner fixes.
     pub fn is_repair_drill(&self) -> bool {
         !self.scoring.repairs.is_empty()
+    }
+
+    /// Returns the latest revision that added a step, note, or change, or that replaced a goal.
+    pub fn highest_since(&self) -> u32 {
+        let steps = self.steps.iter().map(|step| step.since);
+        let goals = (self.steps.iter()).map(|step| step.earlier_goal.as_ref().map(|it| it.0));
+        let notes = self.coach.iter().map(|note| note.since);
+        let changes = self.changes.iter().map(|change| change.since);
+        let all = steps.chain(goals).chain(notes).chain(changes);
+        all.flatten().max().unwrap_or(0)
     }
 
     /// Looks up a step by its ID.

@@ -56,7 +56,7 @@ fn starting_over_moves_to_the_latest_revision_until_it_is_undone() {
         .iter()
         .map(|it| (it.revision, it.claim.complete))
         .collect();
-    assert_eq!(attempts, [(None, true), (Some(1), true)]);
+    assert_eq!(attempts, [(Some(0), true), (Some(1), true)]);
     assert!(matches!(verdict(&result.write()), Verdict::Verified(_)));
 }
 

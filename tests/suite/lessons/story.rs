@@ -87,6 +87,15 @@ fn an_attempt_without_a_revision_keeps_every_step_and_gets_no_new_files() {
 }
 
 #[test]
+fn an_attempt_cannot_drop_steps_by_claiming_a_revision_that_was_never_recorded() {
+    let id = "install-and-configure";
+    let lesson = Rc::new(course::built_in(id).unwrap());
+    let mut terminal = Terminal::from_lab(Lab::at_revision(start(id, 1), lesson, Some(0)));
+    terminal.play(&["^connect", "^install"]);
+    assert_eq!(terminal.lab.current_step().unwrap().id, "copy-key");
+}
+
+#[test]
 fn starting_over_joins_the_story_and_both_attempts_verify() {
     let mut learner = Learner::new(unrecorded("verify-identity", 1));
     for _ in 0..2 {
@@ -98,7 +107,7 @@ fn starting_over_joins_the_story_and_both_attempts_verify() {
     let attempts: Vec<_> = (result.attempts.iter())
         .map(|it| (it.revision, it.claim.complete))
         .collect();
-    assert_eq!(attempts[..2], [(None, true), (Some(2), true)]);
+    assert_eq!(attempts[..2], [(Some(0), true), (Some(2), true)]);
     assert!(matches!(verdict(&result.write()), Verdict::Verified(_)));
 }
 

@@ -58,9 +58,9 @@ pub struct Progress {
     /// The IDs of the steps that the learner marked as failed, in a runbook's surprise.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) marked_failed: BTreeSet<String>,
-    /// The highest `since` value in the lesson when the lab was started.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    revision: Option<u32>,
+    /// The lesson's revision when the lab was started.
+    #[serde(default, skip_serializing_if = "dojo_base::saved::is_default")]
+    revision: u32,
 }
 
 /// How a step appears in the lesson's list of steps.
@@ -120,11 +120,11 @@ impl Progress {
     }
 
     /// Records which revision of the lesson the lab starts with.
-    pub(crate) fn at_revision(self, revision: Option<u32>) -> Self {
+    pub(crate) fn at_revision(self, revision: u32) -> Self {
         Self { revision, ..self }
     }
 
-    pub(crate) fn revision(&self) -> Option<u32> {
+    pub(crate) fn revision(&self) -> u32 {
         self.revision
     }
 
@@ -175,7 +175,7 @@ impl Progress {
     /// Returns `true` if the lab was started before the revision `since`. Its world may lack
     /// what a newer step needs, and work that was complete has to stay complete.
     pub fn predates(&self, since: Option<u32>) -> bool {
-        self.revision < since
+        Some(self.revision) < since
     }
 
     /// Returns a sentence for each unmet part of the current step's goal.

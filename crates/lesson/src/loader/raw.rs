@@ -47,6 +47,9 @@ pub(super) struct RawLesson {
     pub format: u32,
     /// A short identifier for the lesson, such as `new-application`.
     pub id: Spanned<String>,
+    /// For a built-in lesson, the revision that new attempts begin at.
+    #[serde(default)]
+    pub revision: u32,
     /// The title that learners see.
     pub title: Spanned<String>,
     /// One or two sentences that describe what the lesson covers.

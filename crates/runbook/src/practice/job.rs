@@ -11,7 +11,7 @@ use crate::{Runbook, RunbookStep};
 
 /// The practice labs' revision that began to remember results that don't last, such as a test
 /// cluster.
-pub(super) const REVISION: Option<u32> = Some(4);
+pub(super) const REVISION: u32 = 4;
 
 /// A result that the lab doesn't have.
 #[derive(Debug)]
@@ -39,7 +39,8 @@ pub fn first_missing<'a>(runbook: &'a Runbook, lab: &Lab) -> Option<Missing<'a>>
 pub(super) fn is_met(requirement: &Requirement, owner: &str, lab: &Lab) -> bool {
     if let Some(checkpoint) = requirement.checkpoint(owner) {
         let progress = lab.progress();
-        return progress.is_some_and(|it| it.predates(REVISION) || it.has_passed(&checkpoint));
+        return progress
+            .is_some_and(|it| it.predates(Some(REVISION)) || it.has_passed(&checkpoint));
     }
 
     let world = lab.world();

@@ -82,17 +82,13 @@ pub fn lesson(exercise: Exercise, template: Lesson) -> Option<Lesson> {
     let mut lesson = exercise.instantiate(template);
     let additions = setup(&runbook.id).into_iter().flat_map(|it| &it.changes);
     lesson.changes.extend(additions.cloned().map(change));
-    // This changes nothing, but it sets the revision that a new lab records.
-    lesson.changes.push(Change {
-        since: job::REVISION,
-        ..change(WorldChange::RunLines(Vec::new()))
-    });
     for part in &runbook.parts {
         let optional = runbook.condition(part).is_some();
         lesson
             .steps
             .extend(part.steps.iter().map(|step| unjudged(step, optional)));
     }
+    lesson.revision = lesson.highest_since().max(job::REVISION);
     if let Some(surprise) = Surprise::find(exercise) {
         hide(surprise, &runbook, &mut lesson);
     }
