@@ -6,7 +6,7 @@
 use crate::{
     clock::LabTime,
     crypto::{Job, keys::Hash},
-    event::{Clue, ToolEvent},
+    event::ToolEvent,
     record::Record,
     text::{Meaning, Text, escape_control},
 };
@@ -258,11 +258,6 @@ impl Console {
             record.add_event(&event);
         }
         self.events.push(event);
-    }
-
-    /// Records evidence about the rejection that's reported next.
-    pub fn report_clue(&mut self, clue: Clue) {
-        self.report(ToolEvent::Clue(clue));
     }
 
     /// Returns the events reported so far, oldest first.

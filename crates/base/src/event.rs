@@ -151,20 +151,19 @@ pub enum ToolEvent {
         program: &'static str,
         status: i32,
     },
-    /// Evidence about the [`Self::CommandRejected`] that follows. Lessons can't match it.
-    #[strum(serialize = "diagnostic")]
-    Clue(Clue),
+    /// A `describe` command succeeded, but showed a resource that has failed. `state` is the state
+    /// or error code in the response, such as `DEGRADED`. Lessons can't match this event.
+    FailedResource { state: String },
 }
 
-/// The name of the events that only serve to explain a failure.
+/// The name of a rejection that lessons can't match.
 const DIAGNOSTIC: &str = "diagnostic";
 
 /// Something that a tool knows about a failure, but that its error doesn't say.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each variant's comment explains its fields")]
 pub enum Clue {
     /// A scheduled fault made an HSM return the error.
-    #[default]
     InjectedFault,
     /// A login failed. `user_type` is CMU's name for the type, and `right_password` is `true` if
     /// the password is correct on at least one HSM.
@@ -182,10 +181,7 @@ pub enum Clue {
     /// The PKCS #11 library returned `code`, such as `CKR_PIN_INCORRECT`, and logged why.
     ReturnCode { code: String, logged: String },
     /// The more specific reason behind a general error.
-    Underlying(#[serde(skip)] Reason),
-    /// A `describe` command succeeded, but showed a resource that has failed. `state` is the state
-    /// or error code in the response, such as `DEGRADED`. No rejection follows this clue.
-    FailedResource { state: String },
+    Underlying(Reason),
 }
 
 /// A change that a tool made on one HSM. A `placeholder` field is `true` if the learner typed a
@@ -282,8 +278,11 @@ pub struct Rejection {
     pub program: &'static str,
     /// The command's name, or an empty string if the failure isn't tied to a specific command.
     pub command: String,
-    /// The ID of a [`Reason`].
-    pub reason: &'static str,
+    /// Why the command failed, as far as the tool's error says.
+    pub reason: Reason,
+    /// What else the tool knows about the failure. Lessons can't match these.
+    #[serde(skip)]
+    pub clues: Vec<Clue>,
     /// The user type specified in the command, if any.
     pub user_type: Option<String>,
     /// The username specified in the command, if any.
@@ -300,29 +299,25 @@ impl ToolEvent {
         Self::CommandRejected(Rejection {
             program,
             command: command.to_owned(),
-            reason: reason.id(),
+            reason,
             ..Rejection::default()
         })
     }
 
-    /// Like [`Self::failed`], for a program outside HSM Dojo that has reasons of its own.
-    pub fn rejected(program: &'static str, command: &str, reason: &'static str) -> Self {
-        Self::CommandRejected(Rejection {
-            program,
-            command: command.to_owned(),
-            reason,
-            ..Rejection::default()
-        })
+    /// Adds evidence to a rejection. Any other event is returned unchanged.
+    #[must_use]
+    pub fn with_clues(mut self, clues: impl IntoIterator<Item = Clue>) -> Self {
+        if let Self::CommandRejected(rejection) = &mut self {
+            rejection.clues.extend(clues);
+        }
+        self
     }
 
     /// Returns the name that lessons use for this event.
     pub fn name(&self) -> &'static str {
         match self {
             Self::Changed(change, _) => change.into(),
-            Self::CommandRejected(rejection)
-                if Reason::from_id(rejection.reason)
-                    .is_some_and(|reason| !reason.is_visible_to_lessons()) =>
-            {
+            Self::CommandRejected(rejection) if !rejection.reason.is_visible_to_lessons() => {
                 DIAGNOSTIC
             }
             event => event.into(),

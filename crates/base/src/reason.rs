@@ -5,11 +5,12 @@
     reason = "the catalog in `static/errors/` explains each reason"
 )]
 
+use serde::{Serialize, Serializer};
 use strum::{IntoStaticStr, VariantArray};
 
 /// Why a command failed. Lessons and saved faults refer to a reason by its [ID](Self::id), so an
 /// ID must never change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "kebab-case", const_into_str)]
 pub enum Reason {
     // Errors from an HSM
@@ -134,6 +135,7 @@ pub enum Reason {
     NotFound,
     NotRelated,
     OneZone,
+    #[default]
     Other,
     OtherCa,
     OtherKey,
@@ -205,11 +207,17 @@ pub enum Reason {
     ReferenceWithoutModule,
 }
 
+impl Serialize for Reason {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.id())
+    }
+}
+
 impl Reason {
     /// Every reason.
     pub const ALL: &[Self] = Self::VARIANTS;
 
-    /// Returns the ID that appears in [`Rejection::reason`](crate::event::Rejection::reason).
+    /// Returns the ID that lessons and the error catalog use, such as `user-missing`.
     pub const fn id(self) -> &'static str {
         self.into_str()
     }

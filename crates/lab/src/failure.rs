@@ -2,10 +2,7 @@
 
 use std::rc::Rc;
 
-use dojo_base::{
-    console::Effect,
-    event::{Clue, ToolEvent},
-};
+use dojo_base::{console::Effect, event::ToolEvent};
 use dojo_world::{Session, World};
 
 use super::{Lab, TerminalId};
@@ -101,7 +98,7 @@ impl Lab {
         let is_failure = |event: &ToolEvent| {
             matches!(
                 event,
-                ToolEvent::CommandRejected(_) | ToolEvent::Clue(Clue::FailedResource { .. })
+                ToolEvent::CommandRejected(_) | ToolEvent::FailedResource { .. }
             )
         };
         if events.iter().any(is_failure)

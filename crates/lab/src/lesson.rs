@@ -3,6 +3,7 @@
 use dojo_base::{
     console::{Console, Effect, PromptKind},
     event::{Rejection, ToolEvent},
+    reason::Reason,
 };
 use dojo_lesson::{Document, Fact, Inline, Lesson, Note, Quantifier, ReviewCheck, Situation, Step};
 use dojo_world::registry;
@@ -333,7 +334,7 @@ impl Lab {
             matches!(
                 event,
                 ToolEvent::CommandRejected(Rejection {
-                    reason: "bad-user-name",
+                    reason: Reason::BadUserName,
                     ..
                 })
             )

@@ -149,7 +149,8 @@ impl From<ClientError> for Error {
             ClientError::Hsm(error)
             | ClientError::KeyOperation(error)
             | ClientError::MechanismNotAllowed(error)
-            | ClientError::InvalidApproval(error) => error.into(),
+            | ClientError::InvalidApproval(error)
+            | ClientError::InvalidApprover { error, .. } => error.into(),
             ClientError::TooFewApprovals { .. } => HsmError::QuorumMissing.into(),
             ClientError::KeyUnavailable => Code::FUNCTION_FAILED.because(
                 "The key availability check failed: a token key must be on at least two reachable \

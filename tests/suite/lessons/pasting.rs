@@ -60,7 +60,7 @@ fn closest<'a>(moments: &'a [Moment], line: &str) -> Option<&'a Moment> {
 /// Enters `line`, and returns `false` if the program that reads it has no such command.
 fn enter(lab: &mut Lab, terminal: TerminalId, line: &str) -> bool {
     Driver::line(lab, terminal, line).finish(lab);
-    let unknown = [Reason::UnknownCommand, Reason::CommandNotFound].map(Reason::id);
+    let unknown = [Reason::UnknownCommand, Reason::CommandNotFound];
     let failure = lab.last_failure().filter(|_| lab.has_just_failed());
     let mut events = failure.into_iter().flat_map(|failure| failure.events());
     !events.any(|it| matches!(it, ToolEvent::CommandRejected(it) if unknown.contains(&it.reason)))

@@ -670,7 +670,7 @@ fn every_rejection_is_printed_reported_and_audited() {
 
         let rejection = cmu.rejections().next().expect(id);
         let command = &rejection.command;
-        assert_eq!(rejection.reason, id, "{input:?}");
+        assert_eq!(rejection.reason.id(), id, "{input:?}");
         assert!(
             command.is_empty() || input[0].starts_with(command),
             "{input:?}: {command}"

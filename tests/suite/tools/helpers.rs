@@ -43,7 +43,7 @@ pub fn enter_lines(tool: &mut StandaloneTool, world: &mut World, lines: &[&str])
 /// Returns the reason ID, such as `max-users`, of each rejection that `tool` has reported.
 pub fn rejection_reasons(tool: &StandaloneTool) -> Vec<&str> {
     tool.rejections()
-        .map(|rejection| rejection.reason)
+        .map(|rejection| rejection.reason.id())
         .collect()
 }
 

@@ -1,7 +1,12 @@
 //! Errors from `aws` commands, and the message that each AWS CLI version prints for them
 //! (`docs/reference/host.md` §6.1, `docs/reference/cluster-setup.md` §4).
 
-use dojo_base::{SIMULATOR, clock::Era, event::ToolEvent, reason::Reason};
+use dojo_base::{
+    SIMULATOR,
+    clock::Era,
+    event::{Clue, ToolEvent},
+    reason::Reason,
+};
 
 use super::{Context, Exit, PROGRAM, Version};
 use crate::service::ApiError;
@@ -124,9 +129,7 @@ impl Failure {
             Self::NoRegion => (STATUS_CONFIGURATION, Reason::NoRegion),
             Self::NoCredentials => (STATUS_CONFIGURATION, Reason::NoCredentials),
             Self::Service(_, error) | Self::OutOfRetries(_, error) => {
-                let reason = Reason::from_id(error.reason);
-                debug_assert!(reason.is_some(), "{} isn't a Reason", error.reason);
-                (STATUS_SERVICE_ERROR, reason.unwrap_or(Reason::Other))
+                (STATUS_SERVICE_ERROR, error.reason)
             }
             Self::Other(_) => (STATUS_GENERAL_ERROR, Reason::Other),
             Self::NotSimulated(_) | Self::NotSimulatedInQuery(_) | Self::Help(_) => {
@@ -162,9 +165,12 @@ impl Failure {
             }
         }
 
-        context
-            .console
-            .report(ToolEvent::failed(PROGRAM, command, reason));
+        context.console.report(match reason {
+            // Lessons know this as one of the ways to pass a certificate for another key.
+            Reason::SameCertificate => ToolEvent::failed(PROGRAM, command, Reason::OtherKey)
+                .with_clues([Clue::Underlying(reason)]),
+            _ => ToolEvent::failed(PROGRAM, command, reason),
+        });
         Exit {
             status,
             output,

@@ -38,9 +38,7 @@ use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
     console::Console,
-    event::Clue,
     program::{Event, Waiting},
-    reason::Reason,
     replay::{self, Need, RecordedResponse},
 };
 pub use home::{Home, VARIABLES, take_variables, variable_argument};
@@ -284,7 +282,6 @@ fn run_operation(
         );
     }
 
-    let repeats_anchor = clues::repeats_trust_anchor(&request);
     let mut send = |request: &_| client.send(request, options, replay, context);
     let responses = match paginator {
         Some(paginator) => paginator.collect(request, &mut send).map(|pages| {
@@ -302,15 +299,10 @@ fn run_operation(
     ) {
         client.finish(responses.is_ok(), context);
     }
-    let clue = match &responses {
-        Ok(pages) => clues::failed_resource(pages, context.account),
-        Err(Stop::Ended(Failure::Service(_, error))) => (repeats_anchor
-            && error.reason == Reason::OtherKey.id())
-        .then_some(Clue::Underlying(Reason::SameCertificate)),
-        Err(_) => None,
-    };
-    if let Some(clue) = clue {
-        context.console.report_clue(clue);
+    if let Ok(pages) = &responses
+        && let Some(event) = clues::failed_resource(pages, context.account)
+    {
+        context.console.report(event);
     }
 
     let mut output = String::new();

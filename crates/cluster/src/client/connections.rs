@@ -1,6 +1,6 @@
 //! A tool's connections to individual HSMs, one for each configured server.
 
-use dojo_base::{clock::LabTime, reason::Reason};
+use dojo_base::clock::LabTime;
 use serde::{Deserialize, Serialize};
 
 use super::{MICROS_PER_SERVER, Network, Server};
@@ -39,18 +39,12 @@ pub enum Encryption {
 #[serde(transparent)]
 pub struct Connections {
     servers: Vec<Server>,
-    /// What was wrong with an approver, from the rejection until the tool reports it.
-    #[serde(skip)]
-    pub(crate) approver_problem: Option<Reason>,
 }
 
 impl Connections {
     /// Creates a connection list without opening any sessions.
     pub fn new(servers: Vec<Server>) -> Self {
-        Self {
-            servers,
-            approver_problem: None,
-        }
+        Self { servers }
     }
 
     /// Returns the servers in configuration order.

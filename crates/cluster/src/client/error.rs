@@ -1,6 +1,6 @@
 //! The error type for key operations and quorum approvals.
 
-use dojo_base::replay::Stop;
+use dojo_base::{reason::Reason, replay::Stop};
 
 use crate::hsm::HsmError;
 
@@ -24,9 +24,15 @@ pub enum ClientError {
         /// The quorum's M value, which is the minimum number of approvals.
         required: u32,
     },
-    /// A quorum approval is invalid: the signer isn't authorized, signed the wrong data, or used a
-    /// spent token.
+    /// A quorum approval is invalid: the signer signed the wrong data or used a spent token.
     InvalidApproval(HsmError),
+    /// A quorum approval is from someone who can't approve the token.
+    InvalidApprover {
+        /// The HSM's error, which several problems share.
+        error: HsmError,
+        /// What's wrong with the approver.
+        problem: Reason,
+    },
 }
 
 impl From<HsmError> for ClientError {

@@ -1,6 +1,6 @@
 //! A tool's route to the cluster that it's configured for.
 
-use dojo_base::{clock::LabTime, console::Console, event::Clue};
+use dojo_base::{clock::LabTime, event::Clue};
 
 use super::{Connections, Server};
 use crate::{
@@ -81,11 +81,10 @@ impl<'a> Network<'a> {
         }
     }
 
-    /// Reports a clue if a scheduled fault has rejected an operation during the current event.
-    pub(crate) fn report_injected_fault(&self, console: &mut Console) {
-        if self.clusters.scheduled_failures() < self.scheduled_failures {
-            console.report_clue(Clue::InjectedFault);
-        }
+    /// Returns a clue if a scheduled fault has rejected an operation during the current event.
+    pub(crate) fn injected_fault(&self) -> Option<Clue> {
+        (self.clusters.scheduled_failures() < self.scheduled_failures)
+            .then_some(Clue::InjectedFault)
     }
 
     fn set_target(&mut self, index: ClusterIndex) {

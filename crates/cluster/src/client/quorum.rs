@@ -91,13 +91,7 @@ impl ClusterClient<'_> {
                 // This HSM may have spent its token already, in an earlier attempt that succeeded
                 // on only some HSMs.
                 Err(HsmError::NoSuchToken) => {}
-                Err(error) => {
-                    self.connections.approver_problem = self
-                        .connections
-                        .hsm(*server, self.network.cluster())
-                        .and_then(|hsm| hsm.approver_problem(error, records, approvals));
-                    return Err(self.approval_error(error, *server, records, approvals.len()));
-                }
+                Err(error) => return Err(self.approval_error(error, *server, records, approvals)),
             }
         }
 
@@ -115,7 +109,7 @@ impl ClusterClient<'_> {
         error: HsmError,
         server: usize,
         records: &[u8],
-        submitted: usize,
+        approvals: &[Approval],
     ) -> ClientError {
         match (error, self.connections.hsm(server, self.network.cluster())) {
             (HsmError::QuorumMissing, Some(hsm)) => {
@@ -126,12 +120,15 @@ impl ClusterClient<'_> {
                     .iter()
                     .find(|token| is_in_request(token.record()));
                 ClientError::TooFewApprovals {
-                    submitted,
+                    submitted: approvals.len(),
                     required: token.map_or(0, |token| hsm.required_approvals(token)),
                 }
             }
-            (HsmError::BadSignature | HsmError::NoSuchUser | HsmError::InvalidInput, _) => {
-                ClientError::InvalidApproval(error)
+            (HsmError::BadSignature | HsmError::NoSuchUser | HsmError::InvalidInput, hsm) => {
+                match hsm.and_then(|hsm| hsm.approver_problem(error, records, approvals)) {
+                    Some(problem) => ClientError::InvalidApprover { error, problem },
+                    None => ClientError::InvalidApproval(error),
+                }
             }
             _ => error.into(),
         }

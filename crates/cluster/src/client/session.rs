@@ -77,7 +77,7 @@ impl ConnectError {
             Self::ClientCertificateRejected,
         ]
         .into_iter()
-        .find(|error| error.reason().id() == rejection.reason)
+        .find(|error| error.reason() == rejection.reason)
     }
 }
 

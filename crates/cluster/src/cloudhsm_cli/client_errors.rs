@@ -1,7 +1,7 @@
 //! CloudHSM CLI's messages for each [`ClientError`] (`docs/reference/cloudhsm-cli.md` §10,
 //! `docs/reference/cloudhsm-cli-keys.md` §3).
 
-use dojo_base::{reason::Reason, replay};
+use dojo_base::{event::Clue, reason::Reason, replay};
 
 use super::{replay::Stop, reply::CommandError};
 use crate::{client::ClientError, hsm::HsmError, inferred};
@@ -38,6 +38,9 @@ impl From<ClientError> for CommandError {
                 too_few_approvals(approvals, required),
             ),
             ClientError::InvalidApproval(error) => Self::new(error.reason(), INVALID_APPROVAL),
+            ClientError::InvalidApprover { error, problem } => {
+                Self::new(error.reason(), INVALID_APPROVAL).with_clue(Clue::Underlying(problem))
+            }
         }
     }
 }

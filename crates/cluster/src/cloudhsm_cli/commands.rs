@@ -299,16 +299,12 @@ impl CloudhsmCli {
         let mut attempts = self.login_attempts;
         let result = self.client(context).log_in(&login, &mut attempts);
         self.login_attempts = attempts;
-        if result.is_err() {
-            let clue = login_clue(login.user_type, name, password, context.network.cluster());
-            context.console.report_clue(clue);
-        }
 
         let factor_missing = || CommandError {
             id: Reason::SecondFactorRequired,
             ..HsmError::LoginFailure.into()
         };
-        result.map_err(|error| match error {
+        let result = result.map_err(|error| match error {
             LoginError::AlreadyLoggedIn => {
                 CommandError::new(Reason::LoggedIn, inferred::CLI_LOGGED_IN)
             }
@@ -331,7 +327,10 @@ impl CloudhsmCli {
                     error.into()
                 }
             }
-        })
+        });
+        let cluster = context.network.cluster();
+        result
+            .map_err(|error| error.with_clue(login_clue(login.user_type, name, password, cluster)))
     }
 
     /// Sets a user's password. Depending on the options, also registers or removes the user's MFA

@@ -44,7 +44,7 @@ use dojo_base::{
     clock::LabTime,
     console::{Console, Prompt},
     crypto,
-    event::{Clue, ToolEvent},
+    event::ToolEvent,
     program::{Event, FileRequest, InputKind, Outcome, Waiting},
     reason::Reason,
     replay::Need,
@@ -387,16 +387,9 @@ impl CloudhsmCli {
         match result {
             Ok(output) => context.console.print_line(&output),
             Err(error) => {
-                context.network.report_injected_fault(context.console);
-                let approver = self.connections.approver_problem.take();
-                if let Some(clue) = approver
-                    .map(Clue::Underlying)
-                    .or_else(|| error.clue.clone())
-                {
-                    context.console.report_clue(clue);
-                }
                 let event = request.rejection_event(PROGRAM, &error, context.network.cluster());
-                context.console.report(event);
+                let fault = context.network.injected_fault();
+                context.console.report(event.with_clues(fault));
                 context.console.print_line(&reply::failure(&error));
                 context.console.explain(error.notice);
             }

@@ -9,7 +9,6 @@ use dojo_base::{
         KeyReference,
         keys::{Hash, KeyMaterial, Scheme},
     },
-    event::ToolEvent,
     reason::Reason,
 };
 
@@ -34,7 +33,9 @@ impl CloudhsmCli {
             }
             None => Err(CommandError::new(Reason::ModulePin, inferred::MODULE_PIN)),
         };
-        result.map_err(|error| report(error, context)).ok()
+        result
+            .map_err(|error| super::reply::report_without_json(error, context.console))
+            .ok()
     }
 
     /// Has an HSM authorize one signature with the key that `reference` names.
@@ -45,7 +46,9 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Option<KeyMaterial> {
         let result = self.use_referenced_key(reference, hash, context);
-        result.map_err(|error| report(error, context)).ok()
+        result
+            .map_err(|error| super::reply::report_without_json(error, context.console))
+            .ok()
     }
 
     /// Closes the module's sessions.
@@ -83,14 +86,4 @@ impl CloudhsmCli {
         client.use_key(&found, Flag::Sign, 0)?;
         Ok(KeyMaterial::clone(&found.key().material))
     }
-}
-
-fn report(error: CommandError, context: &mut Context) {
-    let console = &mut context.console;
-    console.print_error(&format!("{}\n", error.message));
-    if let Some(clue) = error.clue {
-        console.report_clue(clue);
-    }
-    console.report(ToolEvent::failed(PROGRAM, "", error.id));
-    console.explain(error.notice);
 }

@@ -1,7 +1,13 @@
 //! The JSON object that the tool prints after each command
 //! (`docs/reference/cloudhsm-cli.md` §4 and 10).
 
-use dojo_base::{clock::LabTime, event::Clue, reason::Reason, saved};
+use dojo_base::{
+    clock::LabTime,
+    console::Console,
+    event::{Clue, ToolEvent},
+    reason::Reason,
+    saved,
+};
 use serde::Serialize;
 
 use crate::{
@@ -49,6 +55,13 @@ impl CommandError {
     pub fn password_mismatch() -> Self {
         Self::new(Reason::PasswordMismatch, inferred::HPSWD_MISMATCH)
     }
+}
+
+/// Prints and reports an error that occurs outside a command, such as a failure to connect.
+pub(super) fn report_without_json(error: CommandError, console: &mut Console) {
+    console.print_error(&format!("{}\n", error.message));
+    console.report(ToolEvent::failed(super::PROGRAM, "", error.id).with_clues(error.clue));
+    console.explain(error.notice);
 }
 
 impl From<HsmError> for CommandError {

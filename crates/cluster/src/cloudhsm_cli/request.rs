@@ -348,7 +348,8 @@ impl Request {
         ToolEvent::CommandRejected(Rejection {
             program,
             command: self.action.command().to_owned(),
-            reason: error.id.id(),
+            reason: error.id,
+            clues: error.clue.iter().cloned().collect(),
             user_type: self.role.map(|role| role.name().to_owned()),
             user: self.role.map(|_| self.username.clone()),
             placeholder: self.password.as_ref().is_some_and(Secret::is_placeholder),

@@ -108,10 +108,13 @@ impl CloudhsmCli {
             Ok(servers) => servers,
             Err(message) => {
                 self.log_failure(Reason::ConfigFile, &message, context);
-                if message.contains(config::ADDRESS_PLACEHOLDER) {
-                    context.console.report_clue(Clue::AddressPlaceholder);
-                }
-                return fail(Reason::ConfigFile, &message, context);
+                let clue = message
+                    .contains(config::ADDRESS_PLACEHOLDER)
+                    .then_some(Clue::AddressPlaceholder);
+                return fail(
+                    CommandError::new(Reason::ConfigFile, message).with_clue(clue),
+                    context,
+                );
             }
         };
 
@@ -190,12 +193,7 @@ impl CloudhsmCli {
             }),
             Err(Stop::Ended(error)) => {
                 self.close(CloseReason::Quit, context);
-                if let Some(clue) = error.clue {
-                    context.console.report_clue(clue);
-                }
-                let outcome = fail(error.id, &error.message, context);
-                context.console.explain(error.notice);
-                outcome
+                fail(error, context)
             }
             Ok(()) => {
                 self.logging = None;
@@ -361,12 +359,7 @@ impl CloudhsmCli {
     }
 }
 
-/// Exits after a startup failure. The message goes to standard error, because standard output is
-/// reserved for JSON.
-fn fail(reason: Reason, message: &str, context: &mut Context) -> Outcome {
-    context.console.print_error(&format!("{message}\n"));
-    context
-        .console
-        .report(ToolEvent::failed(PROGRAM, "", reason));
+fn fail(error: CommandError, context: &mut Context) -> Outcome {
+    super::reply::report_without_json(error, context.console);
     Outcome::Exited(1)
 }

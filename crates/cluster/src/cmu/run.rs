@@ -51,6 +51,7 @@ impl Cmu {
         if command.availability == Availability::RejectedInGlobalMode && self.server_mode.is_none()
         {
             return Err(CommandError {
+                clue: None,
                 id: Reason::ServerModeOnly,
                 reason: inferred::fill(inferred::SERVER_MODE_ONLY, &[("cmd", command.name)]),
             });
@@ -61,6 +62,7 @@ impl Cmu {
         {
             let values = [("cmd", command.name), ("value", word)];
             return Err(CommandError {
+                clue: None,
                 id: Reason::BadServerNumber,
                 reason: inferred::fill(inferred::BAD_SERVER_NUMBER, &values),
             });
@@ -70,6 +72,7 @@ impl Cmu {
             let server = &self.servers()[index];
             if !command.works_unencrypted && server.is_unencrypted(context.network.cluster()) {
                 return Err(CommandError {
+                    clue: None,
                     id: Reason::LimitedMode,
                     reason: wording::failed_line(
                         command.name,
@@ -376,7 +379,7 @@ impl Cmu {
             server,
         );
         context.console.print(&lines);
-        commands::report_rejected_request(request, error.id, context);
+        commands::report_rejected_request(request, error.id, error.clue.clone(), context);
     }
 
     /// Parses a server number, or returns `None` if there's no such server
@@ -431,6 +434,7 @@ fn enter_password(task: &mut Task, context: &mut Context) -> Next {
 
     if entries.windows(2).any(|pair| pair[0] != pair[1]) {
         let error = CommandError {
+            clue: None,
             id: Reason::HpswdMismatch,
             reason: inferred::HPSWD_MISMATCH.to_owned(),
         };

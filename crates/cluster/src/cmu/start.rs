@@ -28,7 +28,7 @@ impl Cmu {
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
         let [path] = arguments else {
             context.console.print_line(inferred::START_USAGE);
-            commands::report_startup_error(Reason::ConfigArgument, context);
+            commands::report_startup_error(Reason::ConfigArgument, None, context);
             return Outcome::Exited(1);
         };
         self.state = State::Configuring { path: path.clone() };
@@ -54,24 +54,30 @@ impl Cmu {
             context
                 .console
                 .explain(file.and_then(|file| diagnosis::explain(path, &file, Expected::Text)));
-            commands::report_startup_error(Reason::ConfigFile, context);
+            commands::report_startup_error(Reason::ConfigFile, None, context);
             return Outcome::Exited(1);
         };
 
         self.connections = Connections::new(servers);
         context.network.select(&self.connections);
         context.console.print(wording::START);
-        self.connect(0, context)
+        self.connect(0, None, context)
     }
 
     /// Starts connecting to server `next`, or goes to the main prompt if there are no servers left.
-    fn connect(&mut self, next: usize, context: &mut Context) -> Outcome {
+    /// `clue` is why the previous server's session isn't encrypted.
+    fn connect(&mut self, next: usize, clue: Option<Clue>, context: &mut Context) -> Outcome {
         let Some(server) = self.servers().get(next) else {
             // Startup has now tried to encrypt every session, so any unencrypted one is a failure.
             let failed = self
                 .connections
                 .has_unencrypted_session(context.network.cluster());
-            encryption::report_outcome(&Request::bare(&encryption::ENABLE_E2E), failed, context);
+            encryption::report_outcome(
+                &Request::bare(&encryption::ENABLE_E2E),
+                failed,
+                clue,
+                context,
+            );
             context
                 .console
                 .report(ToolEvent::ProgramStarted { program: PROGRAM });
@@ -98,8 +104,11 @@ impl Cmu {
                 .console
                 .print(&wording::connection_failed(server, cause));
             let tried = vec![(server.hostname.clone(), server.port)];
-            context.console.report_clue(Clue::Unreachable(tried));
-            commands::report_startup_error(Reason::ServerUnreachable, context);
+            commands::report_startup_error(
+                Reason::ServerUnreachable,
+                Some(Clue::Unreachable(tried)),
+                context,
+            );
             self.connections
                 .close(CloseReason::Quit, &mut context.network);
             return Outcome::Exited(1);
@@ -119,7 +128,8 @@ impl Cmu {
         context: &mut Context,
     ) -> Outcome {
         let request = Request::bare(&encryption::ENABLE_E2E);
-        if let Err(error) = encryption::encrypt(&mut self.target(next), file.as_deref(), context) {
+        let outcome = encryption::encrypt(&mut self.target(next), file.as_deref(), context);
+        let clue = outcome.unwrap_or_else(|error| {
             self.fail(
                 &request,
                 Some(wording::FAILED_ON_SERVER),
@@ -127,7 +137,8 @@ impl Cmu {
                 next,
                 context,
             );
-        }
-        self.connect(next + 1, context)
+            None
+        });
+        self.connect(next + 1, clue, context)
     }
 }

@@ -21,7 +21,7 @@ use std::fmt;
 use dojo_base::{
     clock::LabTime,
     crypto::Job,
-    event::EventOrigin,
+    event::{Clue, EventOrigin},
     program::InputKind,
     reason::Reason,
     replay::{self, Need, Replay},
@@ -59,6 +59,9 @@ pub(super) struct Task {
     pub collected: Vec<Collected>,
     /// Whether the command has failed on any server.
     pub failed: bool,
+    /// Why the latest server failed, if that's reported only when the command ends.
+    #[serde(skip)]
+    pub clue: Option<Clue>,
     /// Whether the current server's simulated network delay has already passed.
     pub waited: bool,
 }
@@ -246,6 +249,7 @@ pub(super) struct CommandError {
     pub id: Reason,
     /// The message to print. If the failure is on a server, CMU prints the command name first.
     pub reason: String,
+    pub clue: Option<Clue>,
 }
 
 impl From<HsmError> for CommandError {
@@ -257,6 +261,7 @@ impl From<HsmError> for CommandError {
         Self {
             id: error.reason(),
             reason: reason.to_owned(),
+            clue: None,
         }
     }
 }
@@ -277,6 +282,7 @@ impl Task {
             earlier_inputs: 0,
             collected: Vec::new(),
             failed: false,
+            clue: None,
             waited: false,
         }
     }

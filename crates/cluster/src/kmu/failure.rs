@@ -1,6 +1,6 @@
 //! Describes why a KMU command failed and what to print as a result.
 
-use dojo_base::{console::Console, reason::Reason, replay::Stop};
+use dojo_base::{console::Console, event::Clue, reason::Reason, replay::Stop};
 
 use super::{
     table::Request,
@@ -16,6 +16,7 @@ use crate::{
 pub struct Failure {
     /// The error ID to report in events, such as `no-daemon`.
     pub reason: Reason,
+    pub clue: Option<Clue>,
     output: Output,
     notice: Option<Notice>,
 }
@@ -44,6 +45,7 @@ impl Failure {
     pub fn new(reason: Reason, text: String) -> Self {
         Self {
             reason,
+            clue: None,
             output: Output::Text(text),
             notice: None,
         }
@@ -57,6 +59,7 @@ impl Failure {
         };
         Self {
             reason,
+            clue: None,
             output: Output::Call(function, error),
             notice: None,
         }

@@ -347,12 +347,11 @@ impl Kmu {
             }
             Err(replay::Stop::Ended(failure)) => {
                 failure.print(context.wording, context.console);
-                context.network.report_injected_fault(context.console);
-                context.console.report(ToolEvent::failed(
-                    PROGRAM,
-                    &request.command,
-                    failure.reason,
-                ));
+                let clues = [failure.clue, context.network.injected_fault()];
+                let event = ToolEvent::failed(PROGRAM, &request.command, failure.reason);
+                context
+                    .console
+                    .report(event.with_clues(clues.into_iter().flatten()));
                 self.finish_command(false, context)
             }
             Err(replay::Stop::Waiting(need)) => self.wait_in(State::Replaying {

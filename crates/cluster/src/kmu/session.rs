@@ -50,18 +50,18 @@ impl Kmu {
             self.client(context)
                 .log_in(user_type, request.text("-s"), password, &mut attempts);
         self.login_attempts = attempts;
-        if result.is_err() {
-            let cluster = context.network.cluster();
-            let clue = login_clue(user_type, request.text("-s"), password, cluster);
-            context.console.report_clue(clue);
-        }
 
-        let nodes = result.map_err(|error| match (context.wording, error) {
+        let result = result.map_err(|error| match (context.wording, error) {
             (Wording::Late, DaemonError::Rejected(error @ HsmError::LoginFailure)) => {
                 Failure::new(error.reason(), wording::late_login_failure())
             }
             (_, error @ DaemonError::NotConnected) => Failure::from_error(FUNCTION, error),
             (form, error) => Failure::from_error(FUNCTION, error).in_session_style(form),
+        });
+        let nodes = result.map_err(|mut failure| {
+            let cluster = context.network.cluster();
+            failure.clue = Some(login_clue(user_type, request.text("-s"), password, cluster));
+            failure
         })?;
         Ok(wording::session_success(context.wording, FUNCTION, &nodes))
     }

@@ -30,7 +30,7 @@ impl ApiFaultKind {
         ApiError {
             code,
             message: message.to_owned(),
-            reason: Reason::Fault.id(),
+            reason: Reason::Fault,
             notice: Some("This error was injected with 'hsm-dojo fault'.".to_owned()),
         }
     }

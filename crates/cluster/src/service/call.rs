@@ -22,8 +22,8 @@ pub struct ApiError {
     pub code: &'static str,
     /// The error message, in the service's wording.
     pub message: String,
-    /// A keyword for the cause, such as `wrong-state`. Lessons use it to match events.
-    pub reason: &'static str,
+    /// The cause, which the error code alone doesn't identify.
+    pub reason: Reason,
     /// An explanation that the simulator adds when the service's message doesn't give the cause.
     pub notice: Option<String>,
 }
@@ -78,7 +78,7 @@ pub(super) fn invalid_request(reason: Reason, message: impl Into<String>) -> Sto
     Stop::Ended(ApiError {
         code: INVALID_REQUEST,
         message: message.into(),
-        reason: reason.id(),
+        reason,
         notice: None,
     })
 }
@@ -88,7 +88,7 @@ pub(super) fn invalid_request_with_notice(reason: Reason, message: &str, notice:
     Stop::Ended(ApiError {
         code: INVALID_REQUEST,
         message: message.to_owned(),
-        reason: reason.id(),
+        reason,
         notice: Some(notice),
     })
 }
@@ -98,7 +98,7 @@ pub(super) fn not_found(message: String) -> Stop {
     Stop::Ended(ApiError {
         code: "CloudHsmResourceNotFoundException",
         message,
-        reason: Reason::NotFound.id(),
+        reason: Reason::NotFound,
         notice: None,
     })
 }
@@ -113,7 +113,7 @@ pub(super) fn not_simulated(feature: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
         code: NOT_SIMULATED,
         message: feature.into(),
-        reason: Reason::NotSimulated.id(),
+        reason: Reason::NotSimulated,
         notice: None,
     })
 }

@@ -81,7 +81,7 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
         return Err(Stop::Ended(ApiError {
             code: "CloudHsmServiceException",
             message: "Cluster limit reached for the account.".to_owned(),
-            reason: Reason::Quota.id(),
+            reason: Reason::Quota,
             notice: Some(format!(
                 "The default quota is {CLUSTERS_MAX} clusters in each Region."
             )),

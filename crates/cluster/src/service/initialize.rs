@@ -61,10 +61,12 @@ pub(super) fn initialize(call: &mut Call) -> ApiResult {
         .iter()
         .all(|csr| csr.public_key != certificate.public_key)
     {
-        return Err(invalid_request(
-            Reason::OtherKey,
-            inferred::API_KEY_MISMATCH,
-        ));
+        let reason = if signed == anchor {
+            Reason::SameCertificate
+        } else {
+            Reason::OtherKey
+        };
+        return Err(invalid_request(reason, inferred::API_KEY_MISMATCH));
     }
     if anchors.len() > CHAIN_CERTIFICATES_MAX || anchor.len() > CHAIN_KILOBYTES_MAX * 1_024 {
         return Err(invalid_anchor(format!(

@@ -123,7 +123,7 @@ fn invalid_token(operation: &Operation) -> Stop {
     Stop::Ended(ApiError {
         code,
         message: inferred::API_TOKEN.to_owned(),
-        reason: Reason::Malformed.id(),
+        reason: Reason::Malformed,
         notice: None,
     })
 }

@@ -46,7 +46,7 @@ pub(super) fn merge_requested(call: &Call, mut tags: Tags) -> Result<Tags, Stop>
         return Err(Stop::Ended(ApiError {
             code: "CloudHsmResourceLimitExceededException",
             message: quota_message("tags", TAGS_MAX),
-            reason: Reason::Quota.id(),
+            reason: Reason::Quota,
             notice: None,
         }));
     }

@@ -290,7 +290,7 @@ fn rejection(service: Service, sentences: &[String]) -> Stop {
     Stop::Ended(ApiError {
         code,
         message,
-        reason: reason.id(),
+        reason,
         notice: None,
     })
 }

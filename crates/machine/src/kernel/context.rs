@@ -341,13 +341,6 @@ impl ProgramContext<'_> {
             .report(ToolEvent::failed("shell", command, reason));
     }
 
-    /// Like [`Self::reject`], for an extension that has reasons of its own.
-    #[allow(clippy::disallowed_methods, reason = "this method is banned too")]
-    pub fn report_rejection(&mut self, command: &str, reason: &'static str) {
-        self.console
-            .report(ToolEvent::rejected("shell", command, reason));
-    }
-
     /// Returns `true` if the program `name` is installed on the other machine (the laptop or the
     /// instance) but not on this one.
     pub fn is_on_other_machine(&self, name: &str) -> bool {

@@ -12,7 +12,7 @@ use super::{Failure, Finding};
 
 pub(super) fn unreachable(failure: &Failure, scene: &Scene) -> Option<Finding> {
     let world = scene.world;
-    let tried = failure.clues.iter().find_map(|clue| match clue {
+    let tried = failure.rejection.clues.iter().find_map(|clue| match clue {
         Clue::Unreachable(tried) => Some(tried),
         _ => None,
     });

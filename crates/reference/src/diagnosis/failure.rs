@@ -14,7 +14,6 @@ pub(super) struct Failure<'a> {
     pub rejection: &'a Rejection,
     /// The most specific reason that the tool knew.
     pub reason: Reason,
-    pub clues: Vec<&'a Clue>,
     /// Everything that happened during the input.
     pub events: &'a [ToolEvent],
     /// What happened after the rejection.
@@ -24,35 +23,24 @@ pub(super) struct Failure<'a> {
 impl<'a> Failure<'a> {
     /// Returns `None` unless the event at `index` is a rejection.
     pub fn at(events: &'a [ToolEvent], index: usize) -> Option<Self> {
-        let (earlier, [ToolEvent::CommandRejected(rejection), later @ ..]) = events.split_at(index)
-        else {
+        let [ToolEvent::CommandRejected(rejection), later @ ..] = &events[index..] else {
             return None;
         };
-        let clues: Vec<_> = earlier
-            .iter()
-            .rev()
-            .take_while(|event| !matches!(event, ToolEvent::CommandRejected(_)))
-            .filter_map(|event| match event {
-                ToolEvent::Clue(clue) => Some(clue),
-                _ => None,
-            })
-            .collect();
-        let underlying = clues.iter().find_map(|clue| match clue {
+        let underlying = rejection.clues.iter().find_map(|clue| match clue {
             Clue::Underlying(reason) => Some(*reason),
             _ => None,
         });
-        let reason = underlying.or_else(|| Reason::from_id(rejection.reason))?;
+        let reason = underlying.unwrap_or(rejection.reason);
         Some(Self {
             rejection,
             reason,
-            clues,
             events,
             later,
         })
     }
 
     pub fn has_clue(&self, clue: &Clue) -> bool {
-        self.clues.contains(&clue)
+        self.rejection.clues.contains(clue)
     }
 
     pub fn command(&self) -> &'a str {
@@ -84,7 +72,7 @@ impl<'a> Failure<'a> {
     }
 
     fn fits_return_code(&self, entry: &ErrorEntry, cause: &Cause) -> bool {
-        self.clues.iter().any(|clue| match clue {
+        self.rejection.clues.iter().any(|clue| match clue {
             Clue::ReturnCode { code, logged } => {
                 entry.id.eq_ignore_ascii_case(&code.replace('_', "-"))
                     && cause.logged.as_ref().is_none_or(|it| logged.contains(it))

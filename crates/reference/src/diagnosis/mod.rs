@@ -52,7 +52,7 @@ pub fn diagnose(events: &[ToolEvent], scene: &Scene) -> Option<Diagnosis> {
         .peekable();
     if failures.peek().is_none() {
         return events.iter().find_map(|event| match event {
-            ToolEvent::Clue(Clue::FailedResource { state }) => explain_state(state, scene),
+            ToolEvent::FailedResource { state } => explain_state(state, scene),
             _ => None,
         });
     }

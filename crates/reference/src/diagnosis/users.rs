@@ -25,7 +25,7 @@ struct Subject<'a> {
 impl<'a> Subject<'a> {
     fn of(failure: &Failure<'a>) -> Option<Self> {
         let rejection = failure.rejection;
-        let login = failure.clues.iter().find_map(|clue| match clue {
+        let login = failure.rejection.clues.iter().find_map(|clue| match clue {
             Clue::Login {
                 user_type,
                 user,

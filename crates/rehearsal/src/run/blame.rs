@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use dojo_base::{
     event::Rejection,
-    reason::Reason,
     record::{Kind, ROOT},
 };
 use dojo_lab::ReplayRunner;
@@ -86,7 +85,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         // OpenSSL's missing key or certificate is a file, not something on an HSM.
         let is_general = |it: &Rejection| ["shell", "openssl"].contains(&it.program);
         if let Some(rejection) = rejection.filter(|it| !is_general(it))
-            && let Some(state) = Reason::from_id(rejection.reason).and_then(needs::of_rejection)
+            && let Some(state) = needs::of_rejection(rejection.reason)
         {
             found.extend(state);
             return found;

@@ -26,7 +26,6 @@ pub(super) fn is_misspelled(rejection: &Rejection) -> bool {
         Reason::NoMode,
         Reason::Syntax,
     ]
-    .map(Reason::id)
     .contains(&rejection.reason)
 }
 
@@ -40,7 +39,7 @@ pub(super) fn is_always_wrong(rejection: &Rejection) -> bool {
         Reason::HsmType,
         Reason::ConfigureArguments,
     ];
-    is_misspelled(rejection) || bad_arguments.map(Reason::id).contains(&rejection.reason)
+    is_misspelled(rejection) || bad_arguments.contains(&rejection.reason)
 }
 
 /// Explains `rejection`, which is one of `events`, from the error catalog.

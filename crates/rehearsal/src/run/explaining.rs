@@ -75,9 +75,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if let Some(mistake) = tree[ROOT].events.iter().find_map(coach::copy_mistake) {
             return mistake.to_owned();
         }
-        if rejection.is_some_and(|it| {
-            it.reason == Reason::CommandNotFound.id() && it.command.starts_with('-')
-        }) {
+        if rejection
+            .is_some_and(|it| it.reason == Reason::CommandNotFound && it.command.starts_with('-'))
+        {
             return STRAY_OPTION.to_owned();
         }
         let scene = Scene::new(self.state.lab.world(), self.session());
@@ -100,7 +100,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let parts: Vec<_> = [diagnosis, details, hint].into_iter().flatten().collect();
         match tree.calls[index].program() {
             _ if !parts.is_empty() => parts.join(" "),
-            _ if rejection.is_some_and(|it| it.reason == Reason::Syntax.id()) => {
+            _ if rejection.is_some_and(|it| it.reason == Reason::Syntax) => {
                 "The shell can't parse this command.".into()
             }
             "exit" => "The script exits here with an error.".into(),

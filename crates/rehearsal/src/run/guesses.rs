@@ -53,7 +53,7 @@ struct Failure<'a> {
 impl Failure<'_> {
     fn is_about(self, reasons: &[Reason]) -> bool {
         self.rejection
-            .is_some_and(|it| reasons.iter().any(|reason| reason.id() == it.reason))
+            .is_some_and(|it| reasons.contains(&it.reason))
     }
 }
 
@@ -238,7 +238,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     fn missing<'t>(&self, tree: &'t Tree, index: usize) -> Option<Missing<'t>> {
         let call = &tree.calls[index];
         let cluster = self.state.lab.world().cluster.current();
-        let (kind, name, value) = match Reason::from_id(tree.rejection(index)?.reason)? {
+        let (kind, name, value) = match tree.rejection(index)?.reason {
             Reason::UserMissing | Reason::LoginFailure => {
                 let name =
                     needs::users(call, &tree[index].events).find(|it| !cluster.has_user(it))?;

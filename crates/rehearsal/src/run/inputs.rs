@@ -141,7 +141,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             !state.launch.is_root && !regex!(r"(?m)^[^#\x22']*\bsudo ").is_match(&state.source);
         // Most Unix programs report no event when they can't open a file.
         let says = |text| tree[index].output.contains(text);
-        let is_denied = reason == Some(Reason::PermissionDenied.id())
+        let is_denied = reason == Some(Reason::PermissionDenied)
             || says("Permission denied")
             || says("Operation not permitted");
         let mut supplied = (state.launch.arguments.iter()).chain(state.launch.environment.values());
@@ -150,8 +150,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 && !state.has_file(path)
                 && says("No such file")
         };
-        if reason == Some(Reason::NotLoggedIn.id()) && !logs_in && call.program() == "cloudhsm-cli"
-        {
+        if reason == Some(Reason::NotLoggedIn) && !logs_in && call.program() == "cloudhsm-cli" {
             Some(LOGIN.to_owned())
         } else if is_denied && is_for_root {
             Some(ROOT.to_owned())

@@ -135,10 +135,12 @@ pub(super) fn users<'a>(
 ) -> impl Iterator<Item = &'a str> {
     call.username()
         .into_iter()
-        .chain(events.iter().filter_map(|event| match event {
-            ToolEvent::Clue(Clue::Login { user, .. }) => Some(user.as_str()),
-            ToolEvent::CommandRejected(rejection) => rejection.user.as_deref(),
-            _ => None,
+        .chain(super::coach::rejections(events).flat_map(|rejection| {
+            let logins = rejection.clues.iter().filter_map(|clue| match clue {
+                Clue::Login { user, .. } => Some(user.as_str()),
+                _ => None,
+            });
+            logins.chain(rejection.user.as_deref())
         }))
 }
 

@@ -38,7 +38,7 @@ pub(super) fn missing_from_lab(rejection: &Rejection, call: &Invocation) -> Opti
         || name.starts_with("/opt/cloudhsm/"))
         && !OTHER_CLIENTS.contains(&rejected.program());
     let names_client = call.mentions("cloudhsm");
-    let text = match (rejection.program, Reason::from_id(rejection.reason)?) {
+    let text = match (rejection.program, rejection.reason) {
         (_, Reason::NotSimulated) => "HSM Dojo doesn't simulate this command.",
         ("shell", Reason::CommandNotFound) if !is_hsm_tool && !name.starts_with('-') => {
             return Some(format!("The lab has no program named `{name}`."));
@@ -66,14 +66,13 @@ pub(super) fn missing_from_lab(rejection: &Rejection, call: &Invocation) -> Opti
 /// Returns `true` if a program didn't even start, which is rarely the failure that a script tests for.
 pub(super) fn is_launch_failure(rejection: &Rejection) -> bool {
     let is_tool_path =
-        rejection.reason == Reason::NoSuchFile.id() && rejection.command.contains("/cloudhsm/");
-    rejection.program == "shell"
-        && (rejection.reason == Reason::CommandNotFound.id() || is_tool_path)
+        rejection.reason == Reason::NoSuchFile && rejection.command.contains("/cloudhsm/");
+    rejection.program == "shell" && (rejection.reason == Reason::CommandNotFound || is_tool_path)
 }
 
 /// Explains an AWS error about an ID that the runbook spells out, which can only be a real account's.
 pub(super) fn foreign_id(rejection: &Rejection, state: &State, output: &str) -> Option<String> {
-    if ![Reason::NotFound.id(), Reason::Ec2.id()].contains(&rejection.reason) {
+    if ![Reason::NotFound, Reason::Ec2].contains(&rejection.reason) {
         return None;
     }
     // The event doesn't say which ID is missing, and the command may have it in a variable.
@@ -169,14 +168,14 @@ pub(super) fn taken_for_granted(
     if !state.is_inferred {
         return None;
     }
-    let missing_key = [Reason::NoKey, Reason::NoObject, Reason::BadObjectHandle].map(Reason::id);
+    let missing_key = [Reason::NoKey, Reason::NoObject, Reason::BadObjectHandle];
     match rejection.filter(|it| !["shell", "openssl"].contains(&it.program)) {
         Some(rejection)
             if missing_key.contains(&rejection.reason)
                 && call.selected_labels().next().is_none() =>
         {
             let mut words = call.arguments().iter();
-            let is_by_handle = rejection.reason == Reason::BadObjectHandle.id()
+            let is_by_handle = rejection.reason == Reason::BadObjectHandle
                 || words.any(|word| word.starts_with("key-reference="));
             if state.overview.has_keys {
                 is_by_handle.then(|| "The lab's keys have other handles. Use a label, or a placeholder such as `<key handle>`.".into())

@@ -97,7 +97,7 @@ fn try_line(line: &str, tool: Option<Tool>, era: Era, has_real_values: bool) -> 
         Driver::line(&lab, FIRST_TERMINAL, text).finish(&mut lab);
     }
     let events = lab.collect_events();
-    if coach::rejections(&events).any(|it| it.reason == Reason::NotSimulated.id()) {
+    if coach::rejections(&events).any(|it| it.reason == Reason::NotSimulated) {
         return None;
     }
     let rejection = coach::rejections(&events).find(|it| {

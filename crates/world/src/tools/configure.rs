@@ -1,7 +1,10 @@
 //! The Client SDK 3 `configure` tool. Only the options that set which HSMs the client connects to
 //! are simulated (`docs/reference/cmu.md` §2.3, `docs/reference/host.md` §9).
 
-use dojo_base::{event::Clue, reason::Reason};
+use dojo_base::{
+    event::{Clue, ToolEvent},
+    reason::Reason,
+};
 use dojo_cluster::{
     client::CMU_PORT,
     inferred::{self, fill},
@@ -116,8 +119,10 @@ fn configure_from_cluster(address: &str, context: &mut ProgramContext) -> Result
         Some(index) if can_connect => index,
         _ => {
             context.console.explain(explain_trust_anchor(world));
-            context.console.report_clue(connection_clue(address, world));
-            context.reject("configure", Reason::NoHsm);
+            let event = ToolEvent::failed("shell", "configure", Reason::NoHsm);
+            context
+                .console
+                .report(event.with_clues([connection_clue(address, world)]));
             return Err(fill(inferred::CONFIGURE_NO_HSM, &[("value", address)]));
         }
     };

@@ -4,7 +4,7 @@
 use dojo_base::{
     arguments::{self, BinName, CommandSpec, EarlyExit, Matches, Opt, Value},
     diagnosis::{self, Expected},
-    event::Clue,
+    event::{Clue, ToolEvent},
     reason::Reason,
     saved,
 };
@@ -321,12 +321,11 @@ impl Component {
         if let Some(entries) = file["clusters"].as_array_mut() {
             self.change_clusters(entries, blank_entry, matches, addresses)
                 .inspect_err(|_| {
-                    if matches.command() == REMOVE_CLUSTER.name {
-                        context
-                            .console
-                            .report_clue(Clue::Underlying(Reason::OtherCluster));
-                    }
-                    context.reject(self.table.name, Reason::SeveralClusters);
+                    let is_removal = matches.command() == REMOVE_CLUSTER.name;
+                    let clue = is_removal.then_some(Clue::Underlying(Reason::OtherCluster));
+                    let event =
+                        ToolEvent::failed("shell", self.table.name, Reason::SeveralClusters);
+                    context.console.report(event.with_clues(clue));
                 })?;
         }
         for (option, field) in [

@@ -221,15 +221,18 @@ fn as_module_event(event: ToolEvent, kind: ModuleKind) -> Option<ToolEvent> {
     match event {
         ToolEvent::ProgramStarted {
             program: cli::PROGRAM,
-        }
-        | ToolEvent::Clue(Clue::AddressPlaceholder) => None,
+        } => None,
         ToolEvent::CommandRejected(rejection) => {
-            let reason = match Reason::from_id(rejection.reason)? {
+            let reason = match rejection.reason {
                 Reason::ConfigFile => Reason::ModuleConfig,
                 Reason::QuorumMissing | Reason::ApprovalTooFew => Reason::ModuleQuorum,
                 other => other,
             };
-            Some(ToolEvent::failed("openssl", kind.name(), reason))
+            let clues = rejection
+                .clues
+                .into_iter()
+                .filter(|clue| *clue != Clue::AddressPlaceholder);
+            Some(ToolEvent::failed("openssl", kind.name(), reason).with_clues(clues))
         }
         other => Some(other),
     }

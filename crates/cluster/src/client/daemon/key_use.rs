@@ -53,7 +53,8 @@ impl From<ClientError> for DaemonError {
             ClientError::Hsm(error)
             | ClientError::KeyOperation(error)
             | ClientError::MechanismNotAllowed(error)
-            | ClientError::InvalidApproval(error) => error,
+            | ClientError::InvalidApproval(error)
+            | ClientError::InvalidApprover { error, .. } => error,
             ClientError::TooFewApprovals { .. } => HsmError::QuorumMissing,
             ClientError::KeyUnavailable | ClientError::WeakHash => HsmError::PolicyViolation,
         })

@@ -33,25 +33,25 @@ pub static ENABLE_E2E: CmuCommand = CmuCommand {
 
 fn enable(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let file = task.replay().read(&target.server().owner_cert_path)?;
-    if encrypt(target, file, context)? {
-        Ok(Next::Done)
-    } else {
-        Ok(Next::Failed)
-    }
+    let Some(clue) = encrypt(target, file, context)? else {
+        return Ok(Next::Done);
+    };
+    task.clue = Some(clue);
+    Ok(Next::Failed)
 }
 
 fn finish(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-    report_outcome(&task.request, task.failed, context);
+    report_outcome(&task.request, task.failed, task.clue.take(), context);
     Ok(Next::Done)
 }
 
 /// Tries to encrypt a server's session and prints the outcome. `file` is the contents of the trust
-/// anchor file, or `None` if it couldn't be read. Returns `true` if the session is now encrypted.
+/// anchor file, or `None` if it couldn't be read. Returns the cause if the session stays unencrypted.
 pub fn encrypt(
     target: &mut Target,
     file: Option<&[u8]>,
     context: &mut Context,
-) -> Result<bool, CommandError> {
+) -> Result<Option<Clue>, CommandError> {
     let encryption = target
         .connections
         .encrypt(target.index, file, &mut context.network)?;
@@ -71,10 +71,6 @@ pub fn encrypt(
         }
     };
     context.console.print(&lines);
-    if encryption != Encryption::Established {
-        let reason = file.map_or(Reason::NoCertificateFile, |_| Reason::WrongCertificate);
-        context.console.report_clue(Clue::Underlying(reason));
-    }
 
     // Explain a bad file only once, even if several servers use it.
     let path = &server.owner_cert_path;
@@ -87,16 +83,17 @@ pub fn encrypt(
             .console
             .explain(file.and_then(|file| diagnosis::explain(path, file, Expected::Certificate)));
     }
-    Ok(encryption == Encryption::Established)
+    let reason = file.map_or(Reason::NoCertificateFile, |_| Reason::WrongCertificate);
+    Ok((encryption != Encryption::Established).then_some(Clue::Underlying(reason)))
 }
 
 /// Reports the overall result of `enable_e2e` once every server has been tried. `failed` means that
 /// a session is still unencrypted, in which case an error is printed too
 /// (`docs/reference/cmu.md` §3.4).
-pub fn report_outcome(request: &Request, failed: bool, context: &mut Context) {
+pub fn report_outcome(request: &Request, failed: bool, clue: Option<Clue>, context: &mut Context) {
     if failed {
         context.console.print_line(wording::ENABLING_FAILED);
-        report_rejected_request(request, Reason::Certificate, context);
+        report_rejected_request(request, Reason::Certificate, clue, context);
     } else {
         context.console.report(ToolEvent::E2eEnabled);
     }

@@ -17,7 +17,7 @@ pub(super) mod users;
 
 use dojo_base::{
     console::{Effect, output_with_secrets},
-    event::{Rejection, ToolEvent},
+    event::{Clue, Rejection, ToolEvent},
     reason::Reason,
     replay::Replay,
 };
@@ -85,11 +85,15 @@ pub(super) fn print_unknown(word: &str, context: &mut Context) {
         Some(name) => (name, Reason::WrongCapitals),
         None => ("", Reason::UnknownCommand),
     };
-    report_rejection(command, reason, None, context);
+    context
+        .console
+        .report(rejection(command, reason, None, context));
 }
 
-pub(super) fn report_startup_error(reason: Reason, context: &mut Context) {
-    report_rejection("", reason, None, context);
+pub(super) fn report_startup_error(reason: Reason, clue: Option<Clue>, context: &mut Context) {
+    context
+        .console
+        .report(rejection("", reason, None, context).with_clues(clue));
 }
 
 pub(super) fn print_ambiguous(word: &str, candidates: &[&str], context: &mut Context) {
@@ -99,26 +103,31 @@ pub(super) fn print_ambiguous(word: &str, candidates: &[&str], context: &mut Con
     for name in candidates {
         context.console.print_line(name);
     }
-    report_rejection("", Reason::AmbiguousCommand, None, context);
+    context
+        .console
+        .report(rejection("", Reason::AmbiguousCommand, None, context));
 }
 
 pub(super) fn print_usage(command: &CmuCommand, context: &mut Context) {
     context
         .console
         .print_line(&fill(inferred::USAGE, &[("syntax", &command.syntax())]));
-    report_rejection(command.name, Reason::Usage, None, context);
+    context
+        .console
+        .report(rejection(command.name, Reason::Usage, None, context));
 }
 
 /// Prints and reports an error that aborts the whole command, as opposed to a per-server failure.
 pub(super) fn reject(request: &Request, error: &CommandError, context: &mut Context) -> Next {
     context.console.print_line(&error.reason);
-    report_rejected_request(request, error.id, context);
+    report_rejected_request(request, error.id, error.clue.clone(), context);
     Next::Stop
 }
 
 /// Returns the error for a file that can't be opened. `id` is `file-read` or `file-write`.
 fn file_error(id: Reason, path: &str) -> CommandError {
     CommandError {
+        clue: None,
         id,
         reason: fill(inferred::FILE_NOT_OPENED, &[("path", path)]),
     }
@@ -139,30 +148,34 @@ fn write_file(replay: &mut Replay<TaskInput>, path: &str, bytes: Vec<u8>) -> Res
 }
 
 /// Reports an event for a rejected request, without printing anything.
-pub(super) fn report_rejected_request(request: &Request, reason: Reason, context: &mut Context) {
-    report_rejection(request.command.name, reason, Some(request), context);
+pub(super) fn report_rejected_request(
+    request: &Request,
+    reason: Reason,
+    clue: Option<Clue>,
+    context: &mut Context,
+) {
+    let event = rejection(request.command.name, reason, Some(request), context);
+    context.console.report(event.with_clues(clue));
 }
 
-fn report_rejection(
+fn rejection(
     command: &str,
     reason: Reason,
     request: Option<&Request>,
-    context: &mut Context,
-) {
-    context.network.report_injected_fault(context.console);
-    context
-        .console
-        .report(ToolEvent::CommandRejected(Rejection {
-            program: PROGRAM,
-            command: command.to_owned(),
-            reason: reason.id(),
-            user_type: request.and_then(|request| request.words.first().cloned()),
-            user: request.and_then(|request| request.words.get(1).cloned()),
-            placeholder: request
-                .and_then(|request| request.secret.as_ref())
-                .is_some_and(Secret::is_placeholder),
-            right_password: request.is_some_and(|request| has_correct_password(request, context)),
-        }));
+    context: &Context,
+) -> ToolEvent {
+    ToolEvent::CommandRejected(Rejection {
+        program: PROGRAM,
+        command: command.to_owned(),
+        reason,
+        clues: context.network.injected_fault().into_iter().collect(),
+        user_type: request.and_then(|request| request.words.first().cloned()),
+        user: request.and_then(|request| request.words.get(1).cloned()),
+        placeholder: request
+            .and_then(|request| request.secret.as_ref())
+            .is_some_and(Secret::is_placeholder),
+        right_password: request.is_some_and(|request| has_correct_password(request, context)),
+    })
 }
 
 /// Returns `true` if at least one HSM has the user named in `request` with a matching password.
@@ -234,6 +247,7 @@ mod tests {
 
     fn prepare(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
         task.replay().read("first")?.ok_or(CommandError {
+            clue: None,
             id: Reason::FileRead,
             reason: "no file".into(),
         })?;
@@ -273,6 +287,7 @@ mod tests {
             return Ok(reject(
                 &task.request,
                 &CommandError {
+                    clue: None,
                     id: Reason::Other,
                     reason: "stopped".into(),
                 },
@@ -559,7 +574,7 @@ mod tests {
         assert!(matches!(
             fixture.last_event(),
             ToolEvent::CommandRejected(Rejection {
-                reason: "other",
+                reason: Reason::Other,
                 ..
             })
         ));

@@ -160,6 +160,7 @@ fn read_registration(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Ne
     if token.len() > MAX_REGISTRATION_TOKEN_SIZE {
         let reason = inferred::REGISTRATION_TOKEN_TOO_LONG.to_owned();
         return Err(CommandError {
+            clue: None,
             id: Reason::TokenFileTooLong,
             reason,
         }
@@ -287,6 +288,7 @@ fn read_approvals(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result
             .console
             .explain(diagnosis::explain(path, bytes, Expected::Text));
         return Err(CommandError {
+            clue: None,
             id: Reason::ApprovalFile,
             reason: inferred::BAD_APPROVAL_FILE.to_owned(),
         }
@@ -354,19 +356,18 @@ fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Resul
             ));
         }
     }
-    if let Err(error) = response
-        && let Some(reason) = context
-            .network
-            .cluster()
-            .hsm_at(&target.server().hostname)
-            .and_then(|hsm| hsm.approver_problem(error, records, &approvals))
-    {
-        context.console.report_clue(Clue::Underlying(reason));
-    }
-    response.map_err(|error| match error {
-        HsmError::NoSuchUser => CommandError::from(error).with_id(Reason::ApproverUnknown),
-        HsmError::QuorumMissing => CommandError::from(error).with_id(Reason::ApprovalTooFew),
-        _ => error.into(),
+    response.map_err(|error| {
+        let hsm = context.network.cluster().hsm_at(&target.server().hostname);
+        let problem = hsm.and_then(|hsm| hsm.approver_problem(error, records, &approvals));
+        CommandError {
+            id: match error {
+                HsmError::NoSuchUser => Reason::ApproverUnknown,
+                HsmError::QuorumMissing => Reason::ApprovalTooFew,
+                _ => error.reason(),
+            },
+            clue: problem.map(Clue::Underlying),
+            ..error.into()
+        }
     })?;
 
     let origin = target.origin(context);

@@ -60,6 +60,7 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Ne
             context.console.print_line(wording::NOT_INSERTED);
             let reason = inferred::NOT_SYNCED.to_owned();
             Err(CommandError {
+                clue: None,
                 id: Reason::UserExistsOnDestination,
                 reason,
             }
@@ -82,6 +83,7 @@ pub(super) fn source_and_destination(
         Some((from, to)) if from == to => {
             let reason = fill(inferred::BAD_SERVER_NUMBER, &[("value", request.word(1))]);
             Err(CommandError {
+                clue: None,
                 id: Reason::BadServerNumber,
                 reason,
             })

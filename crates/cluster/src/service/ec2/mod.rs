@@ -31,7 +31,7 @@ fn error(code: &'static str, message: String) -> Stop {
     Stop::Ended(ApiError {
         code,
         message,
-        reason: Reason::Ec2.id(),
+        reason: Reason::Ec2,
         notice: None,
     })
 }
@@ -73,7 +73,7 @@ fn invalid_value_with_notice(message: String, cause: impl Into<String>) -> Stop 
     Stop::Ended(ApiError {
         code: "InvalidParameterValue",
         message,
-        reason: Reason::Ec2.id(),
+        reason: Reason::Ec2,
         notice: Some(cause.into()),
     })
 }

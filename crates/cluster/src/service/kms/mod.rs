@@ -168,7 +168,7 @@ fn error(code: &'static str, reason: Reason, text: &str, id: &str) -> Stop {
     Stop::Ended(ApiError {
         code,
         message: fill(text, &[("id", id)]),
-        reason: reason.id(),
+        reason,
         notice: None,
     })
 }

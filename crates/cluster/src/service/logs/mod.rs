@@ -29,7 +29,7 @@ fn invalid(message: impl Into<String>) -> Stop {
     Stop::Ended(ApiError {
         code: "InvalidParameterException",
         message: message.into(),
-        reason: Reason::Malformed.id(),
+        reason: Reason::Malformed,
         notice: None,
     })
 }
@@ -66,7 +66,7 @@ fn selected_streams(call: &Call, limit: usize) -> Result<Vec<Stream>, Stop> {
         return Err(Stop::Ended(ApiError {
             code: "ResourceNotFoundException",
             message: inferred::LOGS_NO_GROUP.to_owned(),
-            reason: Reason::NoLogGroup.id(),
+            reason: Reason::NoLogGroup,
             notice: None,
         }));
     }

@@ -570,7 +570,8 @@ fn event_matches_only_if_every_specified_field_does() {
         user: None,
         program: "cloudhsm_mgmt_util",
         command: "loginHSM".to_owned(),
-        reason: "user-missing",
+        reason: dojo_base::reason::Reason::UserMissing,
+        clues: Vec::new(),
         user_type: Some("CO".into()),
         placeholder: false,
         right_password: false,
@@ -595,8 +596,12 @@ fn event_matches_only_if_every_specified_field_does() {
 fn lesson_event_table_matches_the_events_that_programs_report() {
     let changes =
         HsmChange::iter().map(|change| ToolEvent::Changed(change, EventOrigin::default()));
-    let others = ToolEvent::iter()
-        .filter(|event| !matches!(event, ToolEvent::Changed(..) | ToolEvent::Clue(_)));
+    let others = ToolEvent::iter().filter(|event| {
+        !matches!(
+            event,
+            ToolEvent::Changed(..) | ToolEvent::FailedResource { .. }
+        )
+    });
     let field_names = |event: &ToolEvent| {
         event
             .fields()

@@ -170,7 +170,7 @@ impl<'a, 'w> Invocation<'a, 'w> {
         let stop = self.abort(&failure(function, error.code));
         let scheduled = lab_world(self.context.world).cluster.scheduled_failures();
         let console = &mut *self.context.console;
-        console.report_clue(if error.is_not_simulated {
+        let clue = if error.is_not_simulated {
             Clue::Underlying(Reason::NotSimulated)
         } else if self.library.0.clusters.scheduled_failures() < scheduled {
             Clue::InjectedFault
@@ -179,8 +179,8 @@ impl<'a, 'w> Invocation<'a, 'w> {
                 code: error.code.to_string(),
                 logged: error.explanation.clone(),
             }
-        });
-        console.report(ToolEvent::failed(PROGRAM, function, Reason::CallFailed));
+        };
+        console.report(ToolEvent::failed(PROGRAM, function, Reason::CallFailed).with_clues([clue]));
         if error.is_not_simulated {
             console.not_simulated(&error.explanation);
         }
