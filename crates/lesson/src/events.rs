@@ -38,9 +38,16 @@ pub struct EventKind {
     /// Whether the event describes a change to an HSM. Such events have additional origin fields,
     /// such as `by` and `address`, that identify who made the change and on which HSM.
     pub has_origin: bool,
+    /// Completes "You haven't ... yet." `{program}`, `{user}`, and `{by}` stand for those fields of
+    /// the pattern, and `{on}`, `{for}`, and `{to}` for its `address` after that preposition.
+    pub(crate) action: &'static str,
 }
 
 impl EventKind {
+    const fn missing(self, action: &'static str) -> Self {
+        Self { action, ..self }
+    }
+
     /// Returns every field that a pattern can match, with the origin fields last.
     pub fn all_fields(&self) -> impl Iterator<Item = &'static str> {
         let origin = if self.has_origin { ORIGIN_FIELDS } else { &[] };
@@ -51,6 +58,8 @@ impl EventKind {
 /// The extra fields on every event that changes an HSM. They say who made the change and where.
 pub(crate) const ORIGIN_FIELDS: &[&str] = &["program", "by", "address", "alone", "single"];
 
+pub(crate) const ANY_ACTION: &str = "performed the required action";
+
 const KEY_FIELDS: &[&str] = &["label", "class"];
 
 pub(crate) const AUDIT_FIELDS: &[&str] = &["response", "address", "user", "type"];
@@ -60,27 +69,29 @@ const fn event(name: &'static str, fields: &'static [&'static str]) -> EventKind
         name,
         fields,
         has_origin: false,
+        action: ANY_ACTION,
     }
 }
 
 const fn change(name: &'static str, fields: &'static [&'static str]) -> EventKind {
     EventKind {
-        name,
-        fields,
         has_origin: true,
+        ..event(name, fields)
     }
 }
 
 /// Every kind of event that a program can report. `dojo_base::event` documents each kind, and a
 /// test checks that this list matches that module.
 pub static EVENTS: &[EventKind] = &[
-    event("connected", &[]),
+    event("connected", &[]).missing("connected to the client instance"),
     event("disconnected", &[]),
-    event("program-started", &["program"]),
-    event("program-ended", &["program", "status"]),
-    event("script-ended", &["program"]),
-    event("printed", &["line", "lines", "result"]),
-    event("status-read", &["failed"]),
+    event("program-started", &["program"]).missing("started {program}"),
+    event("program-ended", &["program", "status"]).missing("exited {program} as instructed"),
+    event("script-ended", &["program"])
+        .missing("run {program} with input from a here-document, file, or pipe"),
+    event("printed", &["line", "lines", "result"])
+        .missing("run a command that prints the expected output"),
+    event("status-read", &["failed"]).missing("checked a command's exit status"),
     event("here-document", &[]),
     event("document-end-missed", &[]),
     event("key-written", &[]),
@@ -108,27 +119,29 @@ pub static EVENTS: &[EventKind] = &[
     event("locked-out", &["user-type", "user", "new"]),
     event("mode-entered", &["mode", "address"]),
     event("e2e-enabled", &[]),
-    event("users-listed", &["program", "address"]),
-    event("server-info-shown", &["address"]),
-    event("hsm-info-shown", &[]),
-    event("certificate-saved", &["kind"]),
-    event("m-value-shown", &["service", "address"]),
-    event("tokens-listed", &["program", "address"]),
+    event("users-listed", &["program", "address"]).missing("listed the users{on}"),
+    event("server-info-shown", &["address"]).missing("run `info`{for}"),
+    event("hsm-info-shown", &[]).missing("run `getHSMInfo`"),
+    event("certificate-saved", &["kind"]).missing("saved the required certificate"),
+    event("m-value-shown", &["service", "address"]).missing("checked the quorum minimum value{on}"),
+    event("tokens-listed", &["program", "address"]).missing("listed the quorum tokens{on}"),
     event("token-gone", &[]),
     event("review-finding", &["check"]),
     event("review-warning", &["check"]),
-    change("user-created", &["user-type", "user", "placeholder"]),
-    change("user-deleted", &["user-type", "user"]),
+    change("user-created", &["user-type", "user", "placeholder"]).missing("created {user}{on}{by}"),
+    change("user-deleted", &["user-type", "user"]).missing("deleted {user}{on}{by}"),
     change("user-restored", &["user"]),
-    change("user-synced", &["id", "user"]),
+    change("user-synced", &["id", "user"]).missing("synchronized {user}{to}"),
     change(
         "password-set",
         &["user-type", "user", "unchanged", "placeholder"],
-    ),
+    )
+    .missing("changed {user}'s password{on}{by}"),
     change("quorum-key-registered", &["user"]),
     change("m-value-set", &["service", "value"]),
-    change("token-issued", &["service"]),
-    change("token-approved", &["approvals"]),
+    change("token-issued", &["service"]).missing("requested a quorum token{on}{by}"),
+    change("token-approved", &["approvals"])
+        .missing("submitted an approval for a quorum token{on}"),
     change("token-deleted", &[]),
     event("keys-listed", &["program", "verbose"]),
     change("key-generated", KEY_FIELDS),
@@ -143,11 +156,12 @@ pub static EVENTS: &[EventKind] = &[
     change("key-verified", KEY_FIELDS),
     change("key-wrapped", KEY_FIELDS),
     change("key-saved", KEY_FIELDS),
-    event("signature-verified", &["program", "place", "key", "digest"]),
+    event("signature-verified", &["program", "place", "key", "digest"])
+        .missing("verified the signature"),
     event("signature-rejected", &["program"]),
     event("checksum-computed", &["digest"]),
-    event("checksum-matched", &["digest"]),
-    event("port-reached", &["address", "port"]),
+    event("checksum-matched", &["digest"]).missing("verified the checksum"),
+    event("port-reached", &["address", "port"]).missing("connected to the required port{on}"),
     event(
         "certificate-shown",
         &["of", "part", "common-name", "fingerprint"],

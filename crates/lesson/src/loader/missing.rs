@@ -6,6 +6,7 @@
 use crate::{
     AwsFact, CmuMode, Comparison, EventPattern, Fact, Goal, KeyPurpose, Place, PromptName,
     Quantifier, Stream,
+    events::{ANY_ACTION, EVENTS},
 };
 
 /// Returns the Markdown message for an unmet goal, or `None` if the author has to write one.
@@ -422,43 +423,29 @@ fn event_not_seen(pattern: &EventPattern) -> String {
     };
     let user = field("user").map_or("a user".to_owned(), |user| format!("`{user}`"));
     let by = field("by").map_or(String::new(), |by| format!(" while logged in as `{by}`"));
-    let hsm = |preposition| {
+    let hsm = |preposition: &str| {
         field("address").map_or(String::new(), |address| {
             format!(" {preposition} `{address}`")
         })
     };
-    let at = hsm("on");
     let program = field("program").map_or("the tool".to_owned(), display_name);
 
     let action = match (pattern.stream, pattern.name.as_str()) {
-        (Stream::Keyboard, "connected") => "connected to the client instance".to_owned(),
-        (Stream::Keyboard, "program-started") => format!("started {program}"),
-        (Stream::Keyboard, "program-ended") => format!("exited {program} as instructed"),
-        (Stream::Keyboard, "script-ended") => {
-            format!("run {program} with input from a here-document, file, or pipe")
+        (Stream::Keyboard, "status-read") if field("failed") == Some("true") => {
+            "checked the exit status of a failed command".to_owned()
         }
-        (Stream::Keyboard, "status-read") => match field("failed") {
-            Some("true") => "checked the exit status of a failed command".to_owned(),
-            _ => "checked a command's exit status".to_owned(),
-        },
-        (Stream::Keyboard, "users-listed") => format!("listed the users{at}"),
-        (Stream::Keyboard, "server-info-shown") => format!("run `info`{}", hsm("for")),
-        (Stream::Keyboard, "hsm-info-shown") => "run `getHSMInfo`".to_owned(),
-        (Stream::Keyboard, "m-value-shown") => format!("checked the quorum minimum value{at}"),
-        (Stream::Keyboard, "tokens-listed") => format!("listed the quorum tokens{at}"),
-        (Stream::Keyboard, "token-issued") => format!("requested a quorum token{at}{by}"),
-        (Stream::Keyboard, "token-approved") => {
-            format!("submitted an approval for a quorum token{at}")
+        (Stream::Keyboard, name) => {
+            let kind = EVENTS.iter().find(|kind| kind.name == name);
+            let action = kind.map_or(ANY_ACTION, |kind| kind.action);
+            let fill = |(index, part): (usize, &str)| match part {
+                _ if index.is_multiple_of(2) => part.to_owned(),
+                "program" => program.clone(),
+                "user" => user.clone(),
+                "by" => by.clone(),
+                preposition => hsm(preposition),
+            };
+            action.split(['{', '}']).enumerate().map(fill).collect()
         }
-        (Stream::Keyboard, "printed") => "run a command that prints the expected output".to_owned(),
-        (Stream::Keyboard, "signature-verified") => "verified the signature".to_owned(),
-        (Stream::Keyboard, "checksum-matched") => "verified the checksum".to_owned(),
-        (Stream::Keyboard, "port-reached") => format!("connected to the required port{at}"),
-        (Stream::Keyboard, "certificate-saved") => "saved the required certificate".to_owned(),
-        (Stream::Keyboard, "user-created") => format!("created {user}{at}{by}"),
-        (Stream::Keyboard, "user-deleted") => format!("deleted {user}{at}{by}"),
-        (Stream::Keyboard, "user-synced") => format!("synchronized {user}{}", hsm("to")),
-        (Stream::Keyboard, "password-set") => format!("changed {user}'s password{at}{by}"),
         (Stream::AuditLog, "CN_LOGIN") => {
             let user = field("user").map_or(String::new(), |user| format!(" as `{user}`"));
             let verb = if field("response") == Some("0") {
@@ -466,9 +453,9 @@ fn event_not_seen(pattern: &EventPattern) -> String {
             } else {
                 "made the required login attempt"
             };
-            format!("{verb}{user}{at}")
+            format!("{verb}{user}{}", hsm("on"))
         }
-        _ => "performed the required action".to_owned(),
+        _ => ANY_ACTION.to_owned(),
     };
 
     match &pattern.after {
