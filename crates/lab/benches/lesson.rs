@@ -1,5 +1,4 @@
 //! Measures the time per command in lessons, including the checks of their goals and for damage.
-//! It uses only released APIs, so the same file can measure an earlier release.
 
 #![allow(
     clippy::disallowed_macros,

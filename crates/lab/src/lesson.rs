@@ -434,7 +434,7 @@ impl Lab {
         if lesson.reads_output() {
             console.report_printed();
         }
-        let observation = progress.observe_judged(
+        let observation = progress.observe(
             lesson,
             &Scene::new(world, session),
             &console.take_events(),

@@ -478,17 +478,8 @@ impl Lab {
 
     /// Replays a recorded input once, regardless of its repeat count. For [`RecordedInput::Job`],
     /// run the [awaited job](Lab::awaited_job) first and pass both the job and its output in `job`.
+    /// Returns the effects, such as the output that the learner saw.
     pub fn replay(
-        &mut self,
-        recorded: &RecordingEntry,
-        job: Option<(Job, JobOutput)>,
-        certificates: &Rc<Certificates>,
-    ) {
-        self.replay_with_effects(recorded, job, certificates);
-    }
-
-    /// Like [`Lab::replay`], but also returns the effects, such as the output that the learner saw.
-    pub fn replay_with_effects(
         &mut self,
         recorded: &RecordingEntry,
         job: Option<(Job, JobOutput)>,

@@ -183,7 +183,10 @@ mod tests {
             for node in world.cluster.current().nodes() {
                 assert_eq!(node.hsm().users()[0].user_type(), officer, "{hosts:?}");
             }
-            assert!(world.is_cmu_configured(), "{hosts:?}");
+            assert!(
+                world.is_cmu_configured(world.cluster.current()),
+                "{hosts:?}"
+            );
         }
     }
 }

@@ -109,10 +109,10 @@ fn cluster_certificate(world: &World, cluster: &Cluster) -> TrustLink {
 fn trust_anchor(world: &World, cluster: &Cluster) -> TrustLink {
     let configuration = world.instance.cli_configuration();
     let is_configured =
-        configuration.is_some_and(|(_, path)| world.has_trust_anchor_for(cluster, &path));
+        configuration.is_some_and(|(_, path)| world.has_trust_anchor(cluster, &path));
     let (state, status) = if !cluster.state().is_claimed() {
         missing("Initialize the cluster, and then give the client your CA certificate.")
-    } else if world.has_correct_certificate_for(cluster) || is_configured {
+    } else if world.has_correct_certificate(cluster) || is_configured {
         ready("Installed on the client instance, and it matches the cluster.")
     } else {
         missing(

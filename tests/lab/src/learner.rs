@@ -190,5 +190,10 @@ impl Learner {
 
 /// Parses the text of a result file and verifies it by replay.
 pub fn verdict(text: &str) -> Verdict {
-    results::verify_blocking(&ResultFile::read(text).unwrap(), crate::run_job)
+    results::check_blocking(
+        String::new(),
+        ResultFile::read(text).unwrap(),
+        crate::run_job,
+    )
+    .verdict
 }

@@ -1,4 +1,4 @@
-//! Tests for the released API, random input, and the views that need fixtures from other suites.
+//! Tests for random input, and for the views that need fixtures from other suites.
 
 mod diagram;
 mod hsm_sharing;

@@ -179,7 +179,7 @@ fn faults_accumulate_until_healthy_clears_them() {
 fn changes_can_break_the_client_configuration_and_certificate() {
     let hosts = vec![FIRST.to_owned(), "10.0.9.9".to_owned()];
     let world = three_hsms_with(None, WorldChange::SetConfiguredHsms(hosts));
-    assert!(!world.is_cmu_configured());
+    assert!(!world.is_cmu_configured(world.cluster.current()));
     assert_eq!(world.instance.configured_hosts(), ["10.0.2.9", "10.0.9.9"]);
 
     for (problem, is_installed, home_copy) in [
@@ -191,14 +191,17 @@ fn changes_can_break_the_client_configuration_and_certificate() {
             None,
             WorldChange::BreakCertificate(problem.parse().unwrap()),
         );
-        assert!(!world.has_correct_certificate());
+        assert!(!world.has_correct_certificate(world.cluster.current()));
         assert_eq!(
             read_instance_file(&world, "/opt/cloudhsm/etc/customerCA.crt").is_ok(),
             is_installed,
             "{problem}"
         );
         assert!(
-            world.has_trust_anchor(&format!("/home/ec2-user/{home_copy}")),
+            world.has_trust_anchor(
+                world.cluster.current(),
+                &format!("/home/ec2-user/{home_copy}")
+            ),
             "{problem}"
         );
     }
@@ -338,8 +341,9 @@ fn change_applies_after_its_step_and_is_undone_with_it() {
     };
 
     let mut terminal = Terminal::lesson("several-hsms");
+    let world = terminal.lab.world();
     assert!(
-        !terminal.lab.world().is_cmu_configured(),
+        !world.is_cmu_configured(world.cluster.current()),
         "this change applies at the start"
     );
 

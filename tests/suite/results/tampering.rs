@@ -84,7 +84,8 @@ fn verification_locates_each_random_edit() {
             match ResultFile::read(&saved::write(&with_edit(&original, path))) {
                 Ok(parsed) => {
                     assert_eq!(
-                        results::verify_blocking(&parsed, support::run_job),
+                        results::check_blocking(String::new(), parsed.clone(), support::run_job)
+                            .verdict,
                         Verdict::Edited(location(path)),
                         "{path}"
                     );

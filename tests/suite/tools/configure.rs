@@ -25,7 +25,8 @@ fn option_a_writes_the_address_to_both_config_files() {
     );
     let client = output_of(&mut terminal, "cat /opt/cloudhsm/etc/cloudhsm_client.cfg");
     assert!(client.contains("\"hostname\": \"10.0.3.11\""), "{client}");
-    assert!(!terminal.lab.world().is_cmu_configured());
+    let world = terminal.lab.world();
+    assert!(!world.is_cmu_configured(world.cluster.current()));
 
     terminal.play(&[START]);
     assert!(
@@ -51,7 +52,8 @@ fn option_cmu_lists_every_hsm_with_the_given_one_first() {
         output_of(&mut terminal, &format!("sudo {CONFIGURE} --cmu 10.0.3.11")),
         expected
     );
-    assert!(terminal.lab.world().is_cmu_configured());
+    let world = terminal.lab.world();
+    assert!(world.is_cmu_configured(world.cluster.current()));
     assert_eq!(
         terminal.lab.world().instance.configured_hosts(),
         ["10.0.3.11", "10.0.1.12", "10.0.2.9"]
@@ -141,7 +143,8 @@ fn rejected_arguments_leave_the_config_unchanged() {
             output,
             "{line}"
         );
-        assert!(terminal.lab.world().is_cmu_configured(), "{line}");
+        let world = terminal.lab.world();
+        assert!(world.is_cmu_configured(world.cluster.current()), "{line}");
 
         // Reveal the exit status by running `./$?`. Bash's error includes the expanded path.
         let error = output_of(&mut terminal, "./$?");

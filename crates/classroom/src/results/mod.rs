@@ -42,7 +42,7 @@ pub use sample::sample_class;
 pub use spreadsheet::{csv, gradebook_csv};
 pub use summary::ExerciseSummary;
 pub use transcript::{TranscriptEntry, full_transcript, input_transcript};
-pub use verify::{VERIFICATION_DISCLAIMER, Verdict, check, verify};
 #[cfg(not(target_arch = "wasm32"))]
-pub use verify::{check_blocking, verify_blocking};
+pub use verify::check_blocking;
+pub use verify::{VERIFICATION_DISCLAIMER, Verdict, check, verify};
 pub use warning::{Warning, WarningKind};

@@ -424,7 +424,7 @@ pub(super) async fn replay_input(
         finished_job = Some((job, output));
     }
 
-    let effects = lab.replay_with_effects(recorded, finished_job, runner.certificates());
+    let effects = lab.replay(recorded, finished_job, runner.certificates());
     if runner.pause().await {
         Ok(effects)
     } else {
@@ -480,12 +480,6 @@ fn unmet_goals(lab: &Lab, claim: &Claim) -> Vec<String> {
         .iter()
         .map(|sentence| dojo_lesson::plain_sentence(sentence))
         .collect()
-}
-
-/// The blocking form of [`verify`]. `run` performs the cryptographic jobs.
-#[cfg(not(target_arch = "wasm32"))]
-pub fn verify_blocking(parsed: &ParsedResult, run: fn(&Job) -> JobOutput) -> Verdict {
-    check_blocking(String::new(), parsed.clone(), run).verdict
 }
 
 /// The blocking form of [`check`]. `run` performs the cryptographic jobs.

@@ -226,19 +226,10 @@ impl Progress {
     ///
     /// The current step is marked as attempted when a line entered during that step produces a tool
     /// or audit event. Events from a command that was entered during an earlier step don't count.
-    pub fn observe(
-        &mut self,
-        lesson: &Lesson,
-        scene: &Scene,
-        events: &[ToolEvent],
-        cause: InputSource,
-    ) -> Observation {
-        self.observe_judged(lesson, scene, events, cause, &mut || true)
-    }
-
-    /// Like [`Self::observe`], but the last required step stays open unless `accept` returns `true`.
+    ///
+    /// The last required step stays open unless `accept` returns `true`.
     /// It's called only when that step's goal is met.
-    pub(crate) fn observe_judged(
+    pub(crate) fn observe(
         &mut self,
         lesson: &Lesson,
         scene: &Scene,

@@ -69,7 +69,7 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
         }
         Milestone::EveryZone => has_hsm_in_every_zone(world, cluster),
         Milestone::AllConfigured => {
-            world.is_cli_configured_for(cluster) && cli(&|entry| entry.lists_every_hsm_of(cluster))
+            world.is_cli_configured(cluster) && cli(&|entry| entry.lists_every_hsm_of(cluster))
         }
         Milestone::CaCopied => is_ca_copied(world, cluster),
         Milestone::TestBackup => world.test_backups().next().is_some(),
@@ -143,7 +143,7 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
         Milestone::OnlyOwnGroup => world
             .account()
             .is_some_and(|account| account.instance_groups == [DEFAULT_GROUP]),
-        Milestone::Configured => world.is_cli_configured_for(cluster),
+        Milestone::Configured => world.is_cli_configured(cluster),
         Milestone::BackupReady => world.ready_backups().next().is_some(),
         Milestone::BackupKept => world
             .ready_backups()

@@ -140,7 +140,7 @@ pub(crate) fn connect(world: &World, id: MachineId) -> Result<&Cluster, ConnectE
         .with_hsm_at(host)
         .filter(|cluster| cluster.can_connect(host, SDK_PORT))
         .ok_or(ConnectError::Unreachable)?;
-    if world.has_correct_certificate_for(cluster) {
+    if world.has_correct_certificate(cluster) {
         Ok(cluster)
     } else {
         Err(ConnectError::WrongTrustAnchor)

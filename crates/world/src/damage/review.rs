@@ -41,9 +41,9 @@ fn is_only_activated(pair: &ClusterPair) -> bool {
     before.state() == ClusterState::Initialized
         && (new.services().iter()).all(|&service| new.m_value(service) == old.m_value(service))
         && world.account().is_none()
-        && world.has_correct_certificate_for(after)
-        && world.is_cmu_configured_for(after)
-        && !world.is_cli_configured_for(after)
+        && world.has_correct_certificate(after)
+        && world.is_cmu_configured(after)
+        && !world.is_cli_configured(after)
 }
 
 pub(crate) fn review_damage(pair: &ClusterPair, found: &[Damage]) -> Vec<Damage> {

@@ -113,8 +113,8 @@ fn configure_from_cluster(address: &str, context: &mut ProgramContext) -> Result
         .plus_micros(world.cluster.current().connect_delay(address, CMU_PORT));
 
     let nodes = world.cluster.current().nodes();
-    let can_connect =
-        world.cluster.current().can_connect(address, CMU_PORT) && world.has_correct_certificate();
+    let can_connect = world.cluster.current().can_connect(address, CMU_PORT)
+        && world.has_correct_certificate(world.cluster.current());
     let first = match nodes.iter().position(|node| node.eni_ip == address) {
         Some(index) if can_connect => index,
         _ => {

@@ -178,7 +178,7 @@ fn redact_passwords(tool: &dyn Interactive, line: &str, view: View) -> String {
 fn explain_trust_anchor(world: &World) -> Option<String> {
     let path = world.instance.flavour.customer_ca();
     let file = world.instance.read_file(path)?;
-    if world.has_correct_certificate() {
+    if world.has_correct_certificate(world.cluster.current()) {
         return None;
     }
     diagnosis::explain(path, file, Expected::Certificate)

@@ -345,8 +345,9 @@ fn close_remote_access(_: &World, world: &mut World) -> Option<Done> {
 fn delete_trust_anchor(start: &World, world: &mut World) -> Option<Done> {
     current(start).filter(|cluster| {
         cluster.state() == ClusterState::Active
-            && start.has_correct_certificate()
-            && (start.is_cli_configured() || start.is_cmu_configured())
+            && start.has_correct_certificate(start.cluster.current())
+            && (start.is_cli_configured(start.cluster.current())
+                || start.is_cmu_configured(start.cluster.current()))
     })?;
     let path = world.instance.flavour.customer_ca();
     world.put_file(MachineId::Instance, path, None).ok()?;

@@ -140,35 +140,6 @@ impl<'a> LessonTests<'a> {
         self.jobs.borrow().missing.is_some()
     }
 
-    /// Tests that every alternative solution completes its step.
-    pub fn run_alternatives(&mut self) {
-        self.run(&self.cases().step_scripts(true));
-    }
-
-    /// Tests that no step is completed by its near misses (the incorrect attempts listed in
-    /// `near_misses`).
-    pub fn run_near_misses(&mut self) {
-        self.run(&self.cases().step_scripts(false));
-    }
-
-    /// Tests that each coach note appears after its `example` script, but not after any of its
-    /// `never` scripts.
-    pub fn run_notes(&mut self) {
-        self.run(&self.cases().notes());
-    }
-
-    /// Tests each situation (a lab state that the learner needs help to recover from). Its
-    /// `example` script must trigger it, and its recovery script (the `way` field) must resolve it.
-    pub fn run_situations(&mut self) {
-        self.run(&self.cases().situations());
-    }
-
-    /// Tests that each route (a scripted path through the lesson) completes the expected steps and
-    /// triggers the expected coach notes.
-    pub fn run_routes(&mut self) {
-        self.run(&self.cases().routes());
-    }
-
     fn prepare(
         loaded: &'a LessonFile,
         certificates: Option<Rc<Certificates>>,

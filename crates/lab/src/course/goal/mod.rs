@@ -115,8 +115,8 @@ impl dojo_lesson::FactSource for Scene<'_> {
             // These two facts check every HSM, so without this guard they could be vacuously true
             // for an uninitialized cluster.
             Fact::Configured | Fact::AllHealthy if !cluster.state().is_claimed() => false,
-            Fact::Configured => world.is_cmu_configured_for(cluster),
-            Fact::CliConfigured => world.is_cli_configured_for(cluster),
+            Fact::Configured => world.is_cmu_configured(cluster),
+            Fact::CliConfigured => world.is_cli_configured(cluster),
             Fact::ClientWorks(client) => registry::probe(world, cluster)
                 .iter()
                 .any(|report| report.works() && *client == report.component().into()),
@@ -124,8 +124,8 @@ impl dojo_lesson::FactSource for Scene<'_> {
             Fact::Setting(client, setting) => account::is_set(world, *client, *setting),
             Fact::LocalFile(name) => account::has_local_file(world, name),
             Fact::TestBackups(count) => count.contains(world.test_backups().count()),
-            Fact::CertificateInstalled => world.has_correct_certificate_for(cluster),
-            Fact::TrustAnchor(path) => world.has_trust_anchor_for(cluster, path),
+            Fact::CertificateInstalled => world.has_correct_certificate(cluster),
+            Fact::TrustAnchor(path) => world.has_trust_anchor(cluster, path),
             Fact::Copied { path, directory } => files.has_copy(path, directory),
             Fact::LinesSaved(text) => files.has_lines_with(text),
             Fact::FileWith {

@@ -436,7 +436,7 @@ fn configuration_must_list_exactly_the_cluster_hsms() {
     let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
     let path = world.instance.cmu_config();
     let text = configuration(&world);
-    assert!(world.is_cmu_configured());
+    assert!(world.is_cmu_configured(world.cluster.current()));
 
     for (from, to) in [
         ("10.0.1.12", "10.0.1.13"),
@@ -449,12 +449,12 @@ fn configuration_must_list_exactly_the_cluster_hsms() {
             .put_file(MachineId::Instance, path, Some(text.replacen(from, to, 2)))
             .unwrap();
         assert_ne!(configuration(&world), text, "{from}");
-        assert!(!world.is_cmu_configured(), "{from}");
+        assert!(!world.is_cmu_configured(world.cluster.current()), "{from}");
     }
     world.put_file(MachineId::Instance, path, None).unwrap();
-    assert!(!world.is_cmu_configured());
+    assert!(!world.is_cmu_configured(world.cluster.current()));
 
-    assert!(world.has_correct_certificate());
+    assert!(world.has_correct_certificate(world.cluster.current()));
     world
         .put_file(
             MachineId::Instance,
@@ -462,7 +462,7 @@ fn configuration_must_list_exactly_the_cluster_hsms() {
             Some("other".into()),
         )
         .unwrap();
-    assert!(!world.has_correct_certificate());
+    assert!(!world.has_correct_certificate(world.cluster.current()));
 }
 
 #[test]
