@@ -8,9 +8,8 @@
 //! # When to change a format version
 //!
 //! A reader supports every format version up to its own and rejects newer ones, so saved work opens
-//! in every later release. **Increase a record's version only if an older release would misread the
-//! new form.** Adding a field with `#[serde(default)]` normally doesn't qualify, because an older
-//! release ignores the unknown field and drops it the next time it saves. If a record can be saved
+//! in every later release. **Increase a record's version if an older release would misread the new
+//! form, or would drop a new field the next time it saves.** If a record can be saved
 //! either as a single document or in chunks, use a single document whenever possible.
 //!
 //! `docs/saving.md` lists the current versions.
