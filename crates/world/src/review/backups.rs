@@ -4,9 +4,10 @@ use dojo_cluster::{
     cloud::{Cluster, ClusterState},
     service::{Account, Backup},
 };
+use dojo_lesson::ReviewStatus;
 
 use super::{
-    Finding,
+    Finding, Problem,
     network::{live_record, region_option},
 };
 
@@ -46,13 +47,6 @@ pub(super) fn exist(account: &Account, cluster: &Cluster) -> Finding {
     }
 }
 
-/// Returns how many days the retention period falls short by.
-pub(super) fn retention_shortfall(account: &Account, cluster: &Cluster) -> usize {
-    live_record(account, cluster).map_or(0, |record| {
-        usize::from(RETENTION_DAYS_MIN.saturating_sub(record.retention_days()))
-    })
-}
-
 pub(super) fn retention(account: &Account, cluster: &Cluster) -> Finding {
     let Some(record) = live_record(account, cluster) else {
         return Finding::not_applicable("There's no backup retention policy to check yet");
@@ -61,7 +55,12 @@ pub(super) fn retention(account: &Account, cluster: &Cluster) -> Finding {
     if days >= RETENTION_DAYS_MIN {
         return Finding::passed(format!("Backups are kept for {days} days"));
     }
-    Finding::warning(format!("Backups are kept for only {days} days"))
+    let title = format!("Backups are kept for only {days} days");
+    let problem = Problem {
+        severity: usize::from(RETENTION_DAYS_MIN - days),
+        ..Problem::new(ReviewStatus::Warning, "retention", title.clone())
+    };
+    Finding::of(vec![problem], title)
         .risk(
             "Restoring a backup is the only way to recover a deleted key or user. If no one \
              notices the mistake in time, the last good backup will be gone.",

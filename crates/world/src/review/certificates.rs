@@ -69,6 +69,16 @@ fn now(world: &World, cluster: &Cluster) -> LabTime {
     }
 }
 
+/// Identifies the problem with the certificate `name`, which stays the same until it expires.
+pub(super) fn expiration_kind(name: &str, days_left: u64) -> String {
+    let state = if days_left == 0 {
+        "expired"
+    } else {
+        "expiring"
+    };
+    format!("{name} {state}")
+}
+
 fn unreadable(name: &str) -> Finding {
     Finding::warning(format!("The review couldn't read the {name}"))
         .risk("The certificate might expire soon, and a cluster's certificates can't be renewed.")
@@ -83,19 +93,20 @@ fn lifetime(
     certificate: &CertificateInfo,
     early_fix: &str,
 ) -> Finding {
-    let days = certificate.days_left(now(world, cluster));
-    let expiration = certificate.expiration(now(world, cluster));
-    let title = match &certificate.path {
-        Some(path) => format!("The {name} in `{path}` {expiration}"),
-        None => format!("The {name} {expiration}"),
+    let now = now(world, cluster);
+    let days = certificate.days_left(now);
+    let name = match &certificate.path {
+        Some(path) => format!("The {name} in `{path}`"),
+        None => format!("The {name}"),
     };
+    let title = format!("{name} {}", certificate.expiration(now));
     let finding = match days {
         ..MUST_FIX_DAYS => Finding::must_fix(title),
         MUST_FIX_DAYS..WARNING_DAYS => Finding::warning(title),
         WARNING_DAYS.. => return Finding::passed(title),
     };
 
-    let finding = finding.risk(
+    let finding = finding.kind(&expiration_kind(&name, days)).risk(
         "A cluster keeps its certificates for life. No AWS CloudHSM operation renews them, and any \
          software that checks expiration dates will stop trusting the cluster.",
     );

@@ -3,7 +3,7 @@
 use dojo_base::clock::LabTime;
 use dojo_cluster::{client::mutual_tls_anchors, cloud::Cluster};
 
-use super::Finding;
+use super::{Finding, certificates::expiration_kind};
 use crate::{
     World,
     client::read_as,
@@ -36,6 +36,7 @@ pub(super) fn expiring(world: &World, cluster: &Cluster) -> Option<Finding> {
         ),
     };
     let finding = Finding::warning(format!("{name} {}", certificate.expiration(now)))
+        .kind(&expiration_kind(&name, certificate.days_left(now)))
         .risk(
             "A client can't connect once a certificate in its chain has expired. If that includes \
              CloudHSM CLI, an admin can't turn enforcement off without a new certificate.",

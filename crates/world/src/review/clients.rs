@@ -6,9 +6,10 @@ use dojo_cluster::{
     client::{CMU_PORT, ConnectError, SDK_PORT},
     cloud::Cluster,
 };
+use dojo_lesson::{ClientKind, ReviewStatus};
 use dojo_machine::Flavour;
 
-use super::{Finding, list_names, users::active_nodes};
+use super::{Finding, list_names, problems, users::active_nodes};
 use crate::{
     ClientConfig, ClientPaths, World,
     client::read_as,
@@ -21,34 +22,6 @@ pub(super) fn connect(world: &World, cluster: &Cluster) -> Finding {
         return finding;
     }
     failed_key_store(world, cluster).unwrap_or(finding)
-}
-
-/// Lists the components that are configured but can't start or can't connect.
-pub(super) fn failing(world: &World, cluster: &Cluster) -> Vec<Component> {
-    if active_nodes(cluster).is_empty() {
-        return Vec::new();
-    }
-    let clients = probe::clients(world, cluster, Component::ALL);
-    let failures = connection_failures(&clients);
-    let disconnected = failures.iter().map(|(client, _)| client.component);
-    unable_to_start(world).chain(disconnected).collect()
-}
-
-/// Iterates over the installed components whose configuration files are invalid.
-fn unable_to_start(world: &World) -> impl Iterator<Item = Component> {
-    Component::ALL.iter().copied().filter(|&component| {
-        component.is_installed(world)
-            && ClientConfig::read(&world.instance, component).is_malformed()
-    })
-}
-
-fn connection_failures<'a>(clients: &'a [Client<'a>]) -> Vec<(&'a Client<'a>, Problem)> {
-    clients
-        .iter()
-        .filter(|client| is_testable(client))
-        .filter_map(|client| Some((client, client.start(&[]).err()?)))
-        .filter(|(_, problem)| problem.prevents_connecting())
-        .collect()
 }
 
 fn failed_key_store(world: &World, cluster: &Cluster) -> Option<Finding> {
@@ -70,8 +43,24 @@ fn connect_from_instance(world: &World, cluster: &Cluster) -> Finding {
     if active_nodes(cluster).is_empty() {
         return Finding::not_applicable("There are no active HSMs to connect to");
     }
-    if let Some(component) = unable_to_start(world).next() {
-        return Finding::must_fix("A client can't start")
+    let mut unable_to_start = Component::ALL.to_vec();
+    unable_to_start.retain(|&component| {
+        component.is_installed(world)
+            && ClientConfig::read(&world.instance, component).is_malformed()
+    });
+    let clients = probe::clients(world, cluster, Component::ALL);
+    let failures: Vec<_> = clients
+        .iter()
+        .filter(|client| is_testable(client))
+        .filter_map(|client| Some((client, client.start(&[]).err()?)))
+        .filter(|(_, problem)| problem.prevents_connecting())
+        .collect();
+    let disconnected = failures.iter().map(|(client, _)| &client.component);
+    let failing = unable_to_start.iter().chain(disconnected);
+    let problems = failing.map(|&it| cannot_connect(it.into())).collect();
+
+    if let Some(component) = unable_to_start.first() {
+        return Finding::of(problems, "A client can't start")
             .risk(format!(
                 "`{}` isn't a valid configuration file, so {} fails before it connects.",
                 component.config_path(world.instance.flavour),
@@ -82,18 +71,12 @@ fn connect_from_instance(world: &World, cluster: &Cluster) -> Finding {
                  add back its other settings, such as the mutual TLS certificate and key.",
             );
     }
-    let clients = probe::clients(world, cluster, Component::ALL);
     if clients.is_empty() {
         return Finding::not_applicable("No client is configured for this cluster yet");
     }
 
-    let failures = connection_failures(&clients);
     let Some((client, problem)) = failures.first() else {
         return Finding::passed("Every configured client can connect");
-    };
-    let title = match failures.len() {
-        1 => "A client can't connect to the cluster".to_owned(),
-        count => format!("{count} clients can't connect to the cluster"),
     };
     let results: Vec<_> = failures
         .iter()
@@ -101,7 +84,12 @@ fn connect_from_instance(world: &World, cluster: &Cluster) -> Finding {
             format!("{} {}", component.name(), problem.describe(*component))
         })
         .collect();
-    let finding = Finding::must_fix(title).risk(format!(
+    let finding = Finding::counting(
+        problems,
+        "A client can't connect to the cluster",
+        "clients can't connect to the cluster",
+    )
+    .risk(format!(
         "In a test on a copy of the cluster, {}.",
         results.join("; ")
     ));
@@ -114,6 +102,11 @@ fn connect_from_instance(world: &World, cluster: &Cluster) -> Finding {
         (Problem::Connect(ConnectError::Unreachable), Some(fix)) => finding.fix(fix),
         _ => fix_client(finding, client, problem),
     }
+}
+
+fn cannot_connect(client: ClientKind) -> problems::Problem {
+    let title = format!("{} can't connect to the cluster", client.title());
+    problems::Problem::new(ReviewStatus::MustFix, &client.to_string(), title)
 }
 
 pub(super) fn private_keys(world: &World, cluster: &Cluster) -> Finding {

@@ -7,12 +7,15 @@ use dojo_cluster::{
     cloud::{Cluster, Node},
     hsm::Service,
 };
+use dojo_lesson::ReviewStatus;
 
-use super::{Finding, client_certificates, list_names, network::live_record, users::active_nodes};
+use super::{
+    Finding, Problem, client_certificates, list_names, network::live_record, users::active_nodes,
+};
 use crate::World;
 
 /// Groups the admins who have the same password.
-pub(super) fn admins_by_password(cluster: &Cluster) -> Vec<BTreeSet<&str>> {
+fn admins_by_password(cluster: &Cluster) -> Vec<BTreeSet<&str>> {
     let mut admins_by_password = BTreeMap::<_, BTreeSet<_>>::new();
     for user in active_nodes(cluster)
         .iter()
@@ -35,18 +38,18 @@ pub(super) fn distinct_passwords(cluster: &Cluster) -> Finding {
         return Finding::not_applicable("There's no second admin to compare passwords with");
     }
 
-    let sharing: BTreeSet<_> = admins_by_password
-        .iter()
-        .filter(|names| names.len() > 1)
-        .flatten()
-        .collect();
-    if sharing.is_empty() {
+    let groups = admins_by_password.iter().filter(|names| names.len() > 1);
+    let sharing = groups.flatten().copied();
+    let problems = Problem::each(ReviewStatus::Warning, sharing.clone(), |name| {
+        format!("`{name}` shares a password with another admin")
+    });
+    if problems.is_empty() {
         return Finding::passed("Each admin has a different password");
     }
-    Finding::warning("Admins share a password")
+    Finding::of(problems, "Admins share a password")
         .risk(format!(
             "If that password is lost or stolen, so is every account that uses it. This affects {}.",
-            list_names(sharing)
+            list_names(sharing.collect::<BTreeSet<_>>())
         ))
         .fix("Have each admin set a password that no one else knows.")
 }

@@ -6,8 +6,9 @@ use dojo_cluster::{
     cloud::{Cluster, group_by_handle},
     hsm::Key,
 };
+use dojo_lesson::ReviewStatus;
 
-use super::{Finding, clients::malformed_config, list_names};
+use super::{Finding, Problem, clients::malformed_config, list_names};
 use crate::{ClientConfig, World, probe::Component};
 
 pub(super) fn in_sync(cluster: &Cluster) -> Finding {
@@ -15,32 +16,31 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
         return Finding::not_applicable("There are no keys to compare between HSMs");
     }
 
-    let labels = missing_somewhere(cluster);
-    if labels.is_empty() {
-        return attributes_in_sync(cluster);
-    }
-    Finding::warning("Some keys aren't on every HSM")
-        .risk(format!(
-            "A key that's on only one HSM is lost if that HSM fails before the next backup. This \
-             affects {}.",
-            list_names(labels)
-        ))
-        .fix(
-            "AWS CloudHSM copies keys between HSMs in the background, so check again in a few \
-             minutes. If a key is still missing, make sure that its owner exists on every HSM.",
-        )
-}
-
-fn attributes_in_sync(cluster: &Cluster) -> Finding {
-    let labels = differing(cluster);
-    if labels.is_empty() {
+    let (missing, differing) = (missing_somewhere(cluster), differing(cluster));
+    let labels = missing.iter().chain(&differing).copied();
+    let problems = Problem::each(ReviewStatus::Warning, labels, |label| {
+        format!("The key `{label}` isn't the same on every HSM")
+    });
+    if problems.is_empty() {
         return Finding::passed("Every HSM has the same keys");
     }
-    Finding::warning("Some keys differ between HSMs")
+    if !missing.is_empty() {
+        return Finding::of(problems, "Some keys aren't on every HSM")
+            .risk(format!(
+                "A key that's on only one HSM is lost if that HSM fails before the next backup. \
+                 This affects {}.",
+                list_names(missing)
+            ))
+            .fix(
+                "AWS CloudHSM copies keys between HSMs in the background, so check again in a few \
+                 minutes. If a key is still missing, make sure that its owner exists on every HSM.",
+            );
+    }
+    Finding::of(problems, "Some keys differ between HSMs")
         .risk(format!(
             "If a key's attributes or users differ, an operation can succeed on one HSM and fail on \
              another. This affects {}.",
-            list_names(labels)
+            list_names(differing)
         ))
         .fix("Repeat the last change to each key while every HSM is reachable.")
 }
@@ -52,7 +52,7 @@ fn copies(cluster: &Cluster) -> Vec<Vec<&Rc<Key>>> {
 }
 
 /// Returns the labels of the keys that aren't on every HSM.
-pub(super) fn missing_somewhere(cluster: &Cluster) -> Vec<&str> {
+fn missing_somewhere(cluster: &Cluster) -> Vec<&str> {
     copies(cluster)
         .iter()
         .filter(|copies| copies.len() < cluster.nodes().len())
@@ -61,7 +61,7 @@ pub(super) fn missing_somewhere(cluster: &Cluster) -> Vec<&str> {
 }
 
 /// Returns the labels of the keys whose copies differ.
-pub(super) fn differing(cluster: &Cluster) -> Vec<&str> {
+fn differing(cluster: &Cluster) -> Vec<&str> {
     let is_same = |a: &Key, b: &Key| {
         a.label == b.label
             && a.id == b.id

@@ -23,6 +23,7 @@ pub use problems::new_findings;
 use strum::VariantArray;
 pub use users::KNOWN_PASSWORDS;
 
+use self::problems::Problem;
 use crate::World;
 
 /// How many names a finding lists before it only counts the rest.
@@ -43,34 +44,65 @@ pub struct Finding {
     pub command: Option<String>,
     /// Whether this cluster can't be fixed, so it has to be replaced.
     pub needs_new_cluster: bool,
+    /// Empty unless there's a problem.
+    problems: Vec<Problem>,
 }
 
 impl Finding {
-    fn new(status: ReviewStatus, title: impl Into<String>) -> Self {
+    /// Creates a finding that's as urgent as the worst of `problems`, and passes if there are none.
+    fn of(problems: Vec<Problem>, title: impl Into<String>) -> Self {
+        let worst = problems.iter().map(|problem| problem.status).min();
         Self {
-            status,
+            status: worst.unwrap_or(ReviewStatus::Passed),
             title: title.into(),
             risk: String::new(),
             fix: String::new(),
             command: None,
             needs_new_cluster: false,
+            problems,
         }
     }
 
+    /// Creates a finding whose title is either `one`, or the number of `problems` and then `many`.
+    fn counting(problems: Vec<Problem>, one: &str, many: &str) -> Self {
+        match problems.len() {
+            1 => Self::of(problems, one),
+            count => Self::of(problems, format!("{count} {many}")),
+        }
+    }
+
+    /// Creates a finding with one problem, which has no subject.
+    fn single(status: ReviewStatus, title: impl Into<String>) -> Self {
+        let title = title.into();
+        let problem = Problem::new(status, "", title.clone());
+        Self::of(vec![problem], &title).kind(&title)
+    }
+
     fn must_fix(title: impl Into<String>) -> Self {
-        Self::new(ReviewStatus::MustFix, title)
+        Self::single(ReviewStatus::MustFix, title)
     }
 
     fn warning(title: impl Into<String>) -> Self {
-        Self::new(ReviewStatus::Warning, title)
+        Self::single(ReviewStatus::Warning, title)
     }
 
     fn passed(title: impl Into<String>) -> Self {
-        Self::new(ReviewStatus::Passed, title)
+        Self::of(Vec::new(), title)
     }
 
     fn not_applicable(title: impl Into<String>) -> Self {
-        Self::new(ReviewStatus::NotApplicable, title)
+        Self {
+            status: ReviewStatus::NotApplicable,
+            ..Self::passed(title)
+        }
+    }
+
+    /// Identifies a problem whose title can change while the problem stays the same.
+    fn kind(mut self, kind: &str) -> Self {
+        for problem in &mut self.problems {
+            kind.clone_into(&mut problem.kind);
+        }
+        self
     }
 
     fn risk(mut self, risk: impl Into<String>) -> Self {
@@ -85,6 +117,9 @@ impl Finding {
 
     fn fix_with_new_cluster(mut self, fix: impl Into<String>) -> Self {
         self.needs_new_cluster = true;
+        for problem in &mut self.problems {
+            problem.needs_new_cluster = true;
+        }
         self.fix(fix)
     }
 

@@ -9,8 +9,9 @@ use dojo_cluster::{
     cloud::Cluster,
     secret::{Salt, Secret},
 };
+use dojo_lesson::ReviewStatus;
 
-use super::{Finding, list_names, users::active_nodes};
+use super::{Finding, Problem, list_names, users::active_nodes};
 
 const COMMON_WORDS: &str = "abc admin administrator amazon aws changeme cloudhsm crypto default \
     example hsm iloveyou letmein mypassword newpassword officer pass passwd password qwerty root \
@@ -40,7 +41,7 @@ const REPEATED_LENGTH_MAX: usize = 4;
 const LENGTH_MAX: usize = 32;
 
 /// Names the users whose passwords could be guessed. Returns `None` if there are none to try.
-pub(super) fn guessable<'a>(salt: &Salt, cluster: &'a Cluster) -> Option<BTreeSet<&'a str>> {
+fn guessable<'a>(salt: &Salt, cluster: &'a Cluster) -> Option<BTreeSet<&'a str>> {
     let passwords: BTreeSet<_> = active_nodes(cluster)
         .iter()
         .flat_map(|node| node.hsm().users())
@@ -78,18 +79,23 @@ pub(super) fn check(salt: &Salt, cluster: &Cluster) -> Finding {
     let Some(names) = guessable(salt, cluster) else {
         return Finding::not_applicable("There are no passwords to guess yet");
     };
-    let title = match names.len() {
-        0 => return Finding::passed("No password matches a common pattern"),
-        1 => "A password follows a predictable pattern".to_owned(),
-        count => format!("{count} passwords follow predictable patterns"),
-    };
-    Finding::warning(title)
-        .risk(format!(
-            "Attackers try repeated characters, keyboard sequences, and variations of usernames \
+    if names.is_empty() {
+        return Finding::passed("No password matches a common pattern");
+    }
+    let problems = Problem::each(ReviewStatus::Warning, names.iter().copied(), |name| {
+        format!("The password for `{name}` follows a predictable pattern")
+    });
+    Finding::counting(
+        problems,
+        "A password follows a predictable pattern",
+        "passwords follow predictable patterns",
+    )
+    .risk(format!(
+        "Attackers try repeated characters, keyboard sequences, and variations of usernames \
              and common words. This affects {}.",
-            list_names(names)
-        ))
-        .fix("Set a long, random password with `user change-password` (`changePswd` in CMU).")
+        list_names(names)
+    ))
+    .fix("Set a long, random password with `user change-password` (`changePswd` in CMU).")
 }
 
 /// Returns the guesses of `length` characters that apply to every user.

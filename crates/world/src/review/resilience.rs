@@ -23,6 +23,8 @@ use crate::{
 struct Outage<'a> {
     /// A clause such as "if the HSM at `10.0.1.12` fails".
     condition: String,
+    /// Tells outages apart. Losing one HSM is the same kind of outage as losing another.
+    kind: &'a str,
     addresses: Vec<&'a str>,
 }
 
@@ -94,6 +96,7 @@ pub(super) fn assumption(world: &World, cluster: &Cluster) -> Option<&'static st
 fn outages(cluster: &Cluster) -> Vec<Outage<'_>> {
     let mut outages = vec![Outage {
         condition: "right now".to_owned(),
+        kind: "none",
         addresses: Vec::new(),
     }];
     let mut zones = BTreeMap::<_, Vec<_>>::new();
@@ -105,6 +108,7 @@ fn outages(cluster: &Cluster) -> Vec<Outage<'_>> {
             .push(address);
         outages.push(Outage {
             condition: format!("if the HSM at `{address}` fails"),
+            kind: "hsm",
             addresses: vec![address],
         });
     }
@@ -112,6 +116,7 @@ fn outages(cluster: &Cluster) -> Vec<Outage<'_>> {
     zones.retain(|_, addresses| addresses.len() > 1);
     outages.extend(zones.into_iter().map(|(zone, addresses)| Outage {
         condition: format!("if `{zone}` fails"),
+        kind: zone,
         addresses,
     }));
     outages
@@ -134,7 +139,9 @@ fn describe(client: &str, outage: &Outage, problem: &Problem) -> Finding {
              restarts or looks them up again.",
         );
     }
-    Finding::warning(format!("A new client can't {action} {}", outage.condition)).risk(risk)
+    Finding::warning(format!("A new client can't {action} {}", outage.condition))
+        .kind(&format!("{action} {}", outage.kind))
+        .risk(risk)
 }
 
 fn fix_cluster(finding: Finding, world: &World, cluster: &Cluster) -> Finding {

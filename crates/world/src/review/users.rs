@@ -10,7 +10,7 @@ use dojo_cluster::{
 };
 use dojo_lesson::ReviewStatus;
 
-use super::{Finding, list_names};
+use super::{Finding, Problem, list_names};
 use crate::World;
 
 /// The HSM's default password, the examples in AWS's guide and HSM Dojo's lessons, and a few
@@ -71,21 +71,26 @@ pub(super) fn passwords(world: &World, cluster: &Cluster) -> Finding {
     }
 
     let names = with_known_passwords(&world.salt, nodes.iter().map(Node::hsm));
-    let title = match names.len() {
-        0 => return Finding::passed("No user has a default, placeholder, or well-known password"),
-        1 => "A user has a password that's easy to guess".to_owned(),
-        count => format!("{count} users have passwords that are easy to guess"),
-    };
-    Finding::must_fix(title)
-        .risk(format!(
-            "Default, placeholder, and example passwords are the first ones that an attacker \
+    if names.is_empty() {
+        return Finding::passed("No user has a default, placeholder, or well-known password");
+    }
+    let problems = Problem::each(ReviewStatus::MustFix, names.iter().copied(), |name| {
+        format!("`{name}` has a default, placeholder, or well-known password")
+    });
+    Finding::counting(
+        problems,
+        "A user has a password that's easy to guess",
+        "users have passwords that are easy to guess",
+    )
+    .risk(format!(
+        "Default, placeholder, and example passwords are the first ones that an attacker \
              tries. This affects {}.",
-            list_names(names)
-        ))
-        .fix(
-            "Set a long, random password with `user change-password` (`changePswd` in CMU). Record \
+        list_names(names)
+    ))
+    .fix(
+        "Set a long, random password with `user change-password` (`changePswd` in CMU). Record \
              it before you enter it.",
-        )
+    )
 }
 
 pub(super) fn second_admin(cluster: &Cluster) -> Finding {
@@ -117,7 +122,7 @@ pub(super) fn second_admin(cluster: &Cluster) -> Finding {
 }
 
 /// Names the users who are locked out on any HSM.
-pub(super) fn locked_out(cluster: &Cluster) -> BTreeSet<&str> {
+fn locked_out(cluster: &Cluster) -> BTreeSet<&str> {
     active_nodes(cluster)
         .iter()
         .map(Node::hsm)
@@ -131,12 +136,13 @@ pub(super) fn locked(cluster: &Cluster) -> Finding {
         return Finding::not_applicable("There are no users to check for lockouts yet");
     }
     let names = locked_out(cluster);
-    let title = match names.len() {
-        0 => return Finding::passed("No user is locked out"),
-        1 => "A user is locked out".to_owned(),
-        count => format!("{count} users are locked out"),
-    };
-    Finding::warning(title)
+    if names.is_empty() {
+        return Finding::passed("No user is locked out");
+    }
+    let problems = Problem::each(ReviewStatus::Warning, names.iter().copied(), |name| {
+        format!("The user `{name}` is locked out")
+    });
+    Finding::counting(problems, "A user is locked out", "users are locked out")
         .risk(format!(
             "A lockout on even one HSM can keep a person or an application from logging in. This \
              affects {}.",
@@ -159,14 +165,29 @@ fn usable_users(hsm: &Hsm) -> impl Iterator<Item = &User> {
 }
 
 /// Something that requires more than one approval.
-pub(super) struct Quorum {
+struct Quorum {
     /// What the quorum protects, written to follow "the quorum for".
-    pub subject: String,
-    pub required: usize,
+    subject: String,
+    required: usize,
     /// How many users who could approve have registered a key and aren't locked out.
-    pub approvers: usize,
+    approvers: usize,
     /// The status if there are exactly enough approvers.
     status_without_spare: ReviewStatus,
+}
+
+impl Quorum {
+    fn problem(&self) -> Option<Problem> {
+        let severity = self.required.checked_sub(self.approvers)?;
+        let (status, problem) = match severity {
+            0 => (self.status_without_spare, "has no spare approver"),
+            _ => (ReviewStatus::MustFix, "doesn't have enough approvers"),
+        };
+        let title = format!("The quorum for {} {problem}", self.subject);
+        Some(Problem {
+            severity,
+            ..Problem::new(status, &self.subject, title)
+        })
+    }
 }
 
 fn quorums(hsm: &Hsm) -> Vec<Quorum> {
@@ -204,30 +225,28 @@ fn quorums(hsm: &Hsm) -> Vec<Quorum> {
         .collect()
 }
 
-pub(super) fn each_quorum(cluster: &Cluster) -> impl Iterator<Item = Quorum> {
-    active_nodes(cluster)
-        .iter()
-        .flat_map(|node| quorums(node.hsm()))
-}
-
 pub(super) fn approvers(cluster: &Cluster) -> Finding {
-    each_quorum(cluster)
-        .map(|quorum| check_quorum(&quorum))
-        .min_by_key(|finding| finding.status)
-        .unwrap_or_else(|| Finding::not_applicable("No quorum is set up"))
-}
+    let nodes = active_nodes(cluster).iter();
+    let quorums: Vec<_> = nodes.flat_map(|node| quorums(node.hsm())).collect();
+    if quorums.is_empty() {
+        return Finding::not_applicable("No quorum is set up");
+    }
+    let failing = quorums.iter().filter_map(|it| Some((it, it.problem()?)));
+    let Some((worst, _)) = failing.clone().min_by_key(|(_, problem)| problem.status) else {
+        return Finding::passed("Every quorum has a spare approver");
+    };
+    let problems = failing.map(|(_, problem)| problem).collect();
 
-pub(super) fn check_quorum(quorum: &Quorum) -> Finding {
-    let approvers = match quorum.approvers {
+    let approvers = match worst.approvers {
         0 => "no one".to_owned(),
         count => format!("only {}", pluralize(count, "user")),
     };
     let counts = format!(
         "The quorum for {} requires {} approvals, and {approvers} can approve.",
-        quorum.subject, quorum.required
+        worst.subject, worst.required
     );
-    if quorum.approvers < quorum.required {
-        Finding::must_fix("A quorum doesn't have enough approvers")
+    if worst.approvers < worst.required {
+        Finding::of(problems, "A quorum doesn't have enough approvers")
             .risk(format!(
                 "{counts} Every operation that needs approval will fail."
             ))
@@ -235,17 +254,12 @@ pub(super) fn check_quorum(quorum: &Quorum) -> Finding {
                 "Have more of the eligible users register a signing key. If the quorum prevents \
                  that, create a new cluster from a backup that still had enough approvers.",
             )
-    } else if quorum.approvers == quorum.required {
-        Finding::new(
-            quorum.status_without_spare,
-            "A quorum has no spare approver",
-        )
-        .risk(format!(
-            "{counts} If one of them loses a signing key, the quorum can never be met again."
-        ))
-        .fix("Add at least one more approver, and have them register a signing key.")
     } else {
-        Finding::passed("Every quorum has a spare approver")
+        Finding::of(problems, "A quorum has no spare approver")
+            .risk(format!(
+                "{counts} If one of them loses a signing key, the quorum can never be met again."
+            ))
+            .fix("Add at least one more approver, and have them register a signing key.")
     }
 }
 
@@ -263,7 +277,10 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
 
     let names = out_of_sync(cluster);
     if !names.is_empty() {
-        return Finding::must_fix("Users differ between HSMs")
+        let problems = Problem::each(ReviewStatus::MustFix, names.iter().copied(), |name| {
+            format!("The user `{name}` differs between HSMs")
+        });
+        return Finding::of(problems, "Users differ between HSMs")
             .risk(format!("{RISK} This affects {}.", list_names(names)))
             .fix(
                 "Create each missing user again, and reset each password that differs. If a user's \
@@ -285,7 +302,7 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
 }
 
 /// Names the users who aren't the same on every HSM.
-pub(super) fn out_of_sync(cluster: &Cluster) -> BTreeSet<&str> {
+fn out_of_sync(cluster: &Cluster) -> BTreeSet<&str> {
     let mut names = BTreeSet::new();
     if let [first, others @ ..] = active_nodes(cluster) {
         for other in others.iter().map(Node::hsm) {
