@@ -4,17 +4,17 @@ use std::time::Duration;
 
 use der::{
     Any, DateTime, Decode, Encode, Sequence, Tag, Tagged,
-    asn1::{BitString, GeneralizedTime, Int, ObjectIdentifier, OctetString, UtcTime},
+    asn1::{BitString, GeneralizedTime, Ia5String, Int, ObjectIdentifier, OctetString, UtcTime},
     flagset::FlagSet,
     oid::AssociatedOid,
 };
 use dojo_base::{
-    bytes::{Bytes, from_hex},
+    bytes::Bytes,
     crypto::{
         KeyKind,
         x509::{
-            ATTRIBUTES, CERTIFICATES_MAX, Certificate, ENCODED_VALUE, Extension, Issuance, Kind,
-            Name, Template,
+            ATTRIBUTES, AltName, CERTIFICATES_MAX, Certificate, Extension, Issuance, Kind, Name,
+            Template,
         },
     },
 };
@@ -24,7 +24,10 @@ use x509_cert::{
     attr::{Attribute, AttributeTypeAndValue},
     ext::{
         self,
-        pkix::{AuthorityKeyIdentifier, BasicConstraints, KeyUsage, SubjectKeyIdentifier},
+        pkix::{
+            AuthorityKeyIdentifier, BasicConstraints, KeyUsage, SubjectAltName,
+            SubjectKeyIdentifier, name::GeneralName,
+        },
     },
     name::{RdnSequence, RelativeDistinguishedName},
     request::{CertReqInfo, ExtensionReq},
@@ -34,6 +37,7 @@ use x509_cert::{
 
 use crate::{
     keys::{PrivateKey, PublicKey},
+    migrate,
     signature_algorithm::{self, Scheme, SignatureAlgorithm},
 };
 
@@ -273,8 +277,26 @@ fn decode_extension(extension: &ext::Extension) -> Option<Extension> {
             }
         }
         KeyUsage::OID => Extension::KeyUsage(KeyUsage::from_der(der).ok()?.0.bits()),
+        SubjectAltName::OID if let Some(names) = decode_alt_names(der) => {
+            Extension::AltNames(names)
+        }
         other => Extension::Other(other.to_string()),
     })
+}
+
+/// Decodes each name separately, so that a malformed one doesn't hide the others.
+fn decode_alt_names(der: &[u8]) -> Option<Vec<AltName>> {
+    let decode = |name: &Any| {
+        let der = name.to_der().ok()?;
+        Some(match GeneralName::from_der(&der) {
+            Ok(GeneralName::DnsName(name)) => AltName::Dns(name.to_string()),
+            Ok(GeneralName::Rfc822Name(address)) => AltName::Email(address.to_string()),
+            Ok(GeneralName::UniformResourceIdentifier(uri)) => AltName::Uri(uri.to_string()),
+            Ok(GeneralName::IpAddress(address)) => AltName::Ip(Bytes(address.as_bytes().to_vec())),
+            _ => AltName::Other(Bytes(der)),
+        })
+    };
+    Vec::<Any>::from_der(der).ok()?.iter().map(decode).collect()
 }
 
 /// Creates and signs a certificate or CSR. Returns `None` if the key is invalid or a field can't be
@@ -419,16 +441,29 @@ fn encode_extension(
             path_len_constraint: *path_length,
         }),
         Extension::KeyUsage(bits) => oid_and_der(&KeyUsage(FlagSet::new_truncated(*bits))),
-        Extension::Other(text) => {
-            let (oid, hex) = text.split_once(ENCODED_VALUE)?;
-            Some((oid.parse().ok()?, from_hex(hex)?))
+        Extension::AltNames(names) => {
+            let names = names.iter().map(encode_alt_name);
+            let names = names.collect::<der::Result<Vec<_>>>().ok()?;
+            Some((SubjectAltName::OID, names.to_der().ok()?))
         }
+        Extension::Other(text) => migrate::encoded_extension(text),
     }?;
     Some(ext::Extension {
         extn_id,
         critical: *critical,
         extn_value: OctetString::new(der).ok()?,
     })
+}
+
+fn encode_alt_name(name: &AltName) -> der::Result<Any> {
+    let name = match name {
+        AltName::Dns(name) => GeneralName::DnsName(Ia5String::new(name)?),
+        AltName::Email(address) => GeneralName::Rfc822Name(Ia5String::new(address)?),
+        AltName::Uri(uri) => GeneralName::UniformResourceIdentifier(Ia5String::new(uri)?),
+        AltName::Ip(address) => GeneralName::IpAddress(OctetString::new(address.0.clone())?),
+        AltName::Other(der) => return Any::from_der(&der.0),
+    };
+    Any::from_der(&name.to_der()?)
 }
 
 /// Returns `id` as a key identifier, or the SHA-1 hash of `key` if `id` is empty.

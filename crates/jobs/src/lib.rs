@@ -12,6 +12,7 @@ mod certificates;
 mod chain;
 mod hsm;
 mod keys;
+mod migrate;
 mod search;
 mod signature_algorithm;
 #[cfg(target_arch = "wasm32")]

@@ -36,6 +36,7 @@
 pub mod files;
 mod kernel;
 pub mod key_module;
+mod migrate;
 mod programs;
 mod shell;
 mod support;

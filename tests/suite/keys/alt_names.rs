@@ -3,6 +3,7 @@
 use crate::support::{
     Terminal, assert_contains, assert_not_contains,
     aws_shell::{Shell, both_eras},
+    load_lab,
 };
 
 const REQUEST: &str = "openssl req -provider cloudhsm -sha256 -new -key web.key -subj /CN=x";
@@ -119,4 +120,29 @@ fn mistakes_get_an_error_and_other_names_get_a_notice() {
         assert_eq!(shell.run_with_status(&line).1, 127, "{line}");
         assert_contains(&shell.0.notices.concat(), "doesn't simulate");
     }
+}
+
+#[test]
+fn command_that_an_earlier_release_paused_still_copies_the_names() {
+    let mut shell = shell();
+    shell.ok(&format!(
+        "{REQUEST} -addext subjectAltName=DNS:b.example -out web.csr"
+    ));
+    shell.ok("openssl pkey -in ca.key -aes256 -passout pass:phrase -out locked.key");
+    let mut terminal = shell.0;
+    terminal.play(&[
+        "openssl x509 -req -in web.csr -CA ca.crt -CAkey locked.key \
+         -copy_extensions copy -noout -ext subjectAltName",
+    ]);
+
+    let saved = terminal.lab.save();
+    let names = r#"{\"alt-names\":[{\"dns\":\"b.example\"}]}"#;
+    assert_contains(&saved, names);
+    terminal.lab = load_lab(&saved.replace(names, r#"{\"other\":\"2.5.29.17\"}"#)).unwrap();
+    terminal.screen.clear();
+    terminal.play(&["phrase"]);
+    assert_eq!(
+        terminal.screen.trim_start(),
+        format!("{TITLE}\n    DNS:b.example\n{}", terminal.prompt())
+    );
 }

@@ -159,9 +159,6 @@ pub const KEY_USAGES: [(&str, &str); 9] = [
 /// The `keyCertSign` bit of [`Extension::KeyUsage`].
 pub const KEY_CERT_SIGN: u16 = 1 << 5;
 
-/// Separates the OID from the value in a template's [`Extension::Other`].
-pub const ENCODED_VALUE: &str = "=DER:";
-
 /// An X.509 v3 certificate extension.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -179,9 +176,26 @@ pub enum Extension {
     },
     /// The key usage extension. Holds a bit mask in which bit `n` is entry `n` of [`KEY_USAGES`].
     KeyUsage(u16),
-    /// Any other extension. Holds its OID. In a [`Template`], follow the OID with `=DER:` and the
-    /// extension's value in hex.
+    /// The subject alternative names, which the certificate is valid for.
+    AltNames(Vec<AltName>),
+    /// Any other extension. Holds its OID.
     Other(String),
+}
+
+/// One of a certificate's subject alternative names.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum AltName {
+    /// A host name, in ASCII. It can start with a wildcard.
+    Dns(String),
+    /// An email address, in ASCII.
+    Email(String),
+    /// A URI, in ASCII.
+    Uri(String),
+    /// The 4 or 16 bytes of an IP address, in network order.
+    Ip(Bytes),
+    /// Any other name, or a malformed one. Holds its DER encoding, so that it can be copied.
+    Other(Bytes),
 }
 
 /// A certificate's issuer, serial number, and validity period. A CSR has none of these.

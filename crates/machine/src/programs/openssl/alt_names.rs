@@ -1,36 +1,20 @@
 //! The subject alternative name extension, which lists the names that a certificate is valid for
 //! (`docs/reference/cluster-setup.md` §7.6).
-//!
-//! [`Extension`] has no variant for it, so this module handles its DER encoding.
 
 use std::net::{IpAddr, Ipv4Addr};
 
 use dojo_base::{
-    bytes::to_hex,
-    crypto::{
-        der_elements,
-        x509::{Certificate, ENCODED_VALUE, Extension},
-    },
+    bytes::Bytes,
+    crypto::x509::{AltName, Extension},
 };
 
 use super::config::Config;
 
 /// The extension's name in options and configuration files.
 pub(super) const NAME: &str = "subjectAltName";
-pub(super) const OID: &str = "2.5.29.17";
-const ENCODED_OID: &[u8] = &[0x55, 0x1d, 0x11];
 
-const OBJECT_IDENTIFIER: u8 = 0x06;
-const OCTET_STRING: u8 = 0x04;
-const SEQUENCE: u8 = 0x30;
-/// The bit that's set in the tag of an element that contains other elements.
-const CONSTRUCTED: u8 = 0x20;
-/// How deeply a CSR nests an extension. A certificate's extensions are closer to the top.
-const DEPTH_MAX: u8 = 7;
-
-const IP_ADDRESS: u8 = 0x87;
-/// The label and DER tag of each kind of name that's stored as text.
-const TEXT_KINDS: [(&str, u8); 3] = [("email", 0x81), ("DNS", 0x82), ("URI", 0x86)];
+/// Keeps a whole certificate below 64 KB, which is the most that a goal can recognize.
+const ENCODED_BYTES_MAX: usize = 0x7fff;
 
 pub(super) enum NameError {
     /// OpenSSL rejects the name. Holds its library error.
@@ -46,7 +30,7 @@ pub(super) fn parse(items: &[&str], config: Option<&Config>) -> Result<Extension
     {
         let settings = config.and_then(|config| config.section(section));
         for (kind, value) in settings.ok_or(NameError::Unsupported)? {
-            names.extend(encode_name(kind, value)?);
+            names.push(parse_name(kind, value)?);
         }
     } else {
         for item in items {
@@ -57,90 +41,64 @@ pub(super) fn parse(items: &[&str], config: Option<&Config>) -> Result<Extension
                         .to_owned(),
                 )
             })?;
-            names.extend(encode_name(kind.trim(), value.trim())?);
+            names.push(parse_name(kind.trim(), value.trim())?);
         }
     }
-    Ok(writable(&encode(SEQUENCE, &names)?))
+    if !(1..=ENCODED_BYTES_MAX).contains(&names.iter().map(encoded_size).sum()) {
+        return Err(NameError::Unsupported);
+    }
+    Ok(Extension::AltNames(names))
 }
 
-/// Encodes one name. `kind` can have a suffix, as in `DNS.1`, so that a section can repeat it.
-fn encode_name(kind: &str, value: &str) -> Result<Vec<u8>, NameError> {
-    let label = kind.split('.').next().unwrap_or_default();
-    if label == "IP" {
-        return match value.parse() {
-            Ok(IpAddr::V4(address)) => encode(IP_ADDRESS, &address.octets()),
-            Ok(IpAddr::V6(address)) => encode(IP_ADDRESS, &address.octets()),
+/// Parses one name. `kind` can have a suffix, as in `DNS.1`, so that a section can repeat it.
+fn parse_name(kind: &str, value: &str) -> Result<AltName, NameError> {
+    let is_literal = !value.is_empty() && value.bytes().all(|byte| byte.is_ascii_graphic());
+    match kind.split('.').next().unwrap_or_default() {
+        "IP" => match value.parse() {
+            Ok(IpAddr::V4(address)) => Ok(AltName::Ip(Bytes(address.octets().into()))),
+            Ok(IpAddr::V6(address)) => Ok(AltName::Ip(Bytes(address.octets().into()))),
             Err(_) => Err(NameError::Invalid(format!(
                 "11000076:X509 V3 routines:a2i_GENERAL_NAME:bad ip address:\
                  ../crypto/x509/v3_san.c:552:value={value}"
             ))),
-        };
-    }
-    let uses_subject = label == "email" && matches!(value, "copy" | "move");
-    let is_literal = !uses_subject && value.bytes().all(|byte| byte.is_ascii_graphic());
-    match TEXT_KINDS.iter().find(|(name, _)| *name == label) {
-        Some((_, tag)) if is_literal => encode(*tag, value.as_bytes()),
+        },
+        "DNS" if is_literal => Ok(AltName::Dns(value.to_owned())),
+        "URI" if is_literal => Ok(AltName::Uri(value.to_owned())),
+        // These two words take the address from the subject.
+        "email" if is_literal && !matches!(value, "copy" | "move") => {
+            Ok(AltName::Email(value.to_owned()))
+        }
         _ => Err(NameError::Unsupported),
     }
 }
 
-/// Encodes an element that isn't empty. The limit keeps a whole certificate below 64 KB, which is
-/// the most that [`der_elements`] reads.
-fn encode(tag: u8, contents: &[u8]) -> Result<Vec<u8>, NameError> {
-    let header = match contents.len().to_be_bytes() {
-        _ if !(1..0x8000).contains(&contents.len()) => return Err(NameError::Unsupported),
-        [.., 0, length @ ..0x80] => vec![tag, length],
-        [.., 0, length] => vec![tag, 0x81, length],
-        [.., high, low] => vec![tag, 0x82, high, low],
-    };
-    Ok([&header, contents].concat())
-}
-
-fn writable(der: &[u8]) -> Extension {
-    Extension::Other(format!("{OID}{ENCODED_VALUE}{}", to_hex(der)))
-}
-
-/// Returns `request`'s extension in the form that a new certificate takes.
-pub(super) fn copy(request: &Certificate) -> Option<Extension> {
-    find(&request.der.0, DEPTH_MAX).map(writable)
+/// Estimates a name's size in a certificate, including its tag and length.
+fn encoded_size(name: &AltName) -> usize {
+    2 + match name {
+        AltName::Dns(text) | AltName::Email(text) | AltName::Uri(text) => text.len(),
+        AltName::Ip(bytes) | AltName::Other(bytes) => bytes.0.len(),
+    }
 }
 
 /// Formats the names as OpenSSL displays them, such as `DNS:example.com, IP Address:10.0.0.1`.
-pub(super) fn format(certificate: &Certificate) -> String {
-    let der = find(&certificate.der.0, DEPTH_MAX).unwrap_or_default();
-    let names: Vec<String> = der_elements(der)
-        .into_iter()
-        .flat_map(|(_, names)| der_elements(names))
-        .map(|(tag, value)| format_name(tag, value))
-        .collect();
-    names.join(", ")
+pub(super) fn format(names: &[AltName]) -> String {
+    let format_name = |name: &AltName| match name {
+        AltName::Dns(name) => format!("DNS:{name}"),
+        AltName::Email(address) => format!("email:{address}"),
+        AltName::Uri(uri) => format!("URI:{uri}"),
+        AltName::Ip(address) => format!("IP Address:{}", format_address(&address.0)),
+        AltName::Other(_) => "<unsupported>".to_owned(),
+    };
+    let names: Vec<_> = names.iter().map(format_name).collect();
+    names.join(", ").replace(char::is_control, ".")
 }
 
-fn format_name(tag: u8, value: &[u8]) -> String {
-    if let Some((label, _)) = TEXT_KINDS.iter().find(|(_, other)| *other == tag) {
-        let text = String::from_utf8_lossy(value).replace(char::is_control, ".");
-        return format!("{label}:{text}");
+fn format_address(address: &[u8]) -> String {
+    if let Ok(octets) = <[u8; 4]>::try_from(address) {
+        return Ipv4Addr::from(octets).to_string();
     }
-    if tag != IP_ADDRESS {
-        return "<unsupported>".to_owned();
-    }
-    if let Ok(octets) = <[u8; 4]>::try_from(value) {
-        return format!("IP Address:{}", Ipv4Addr::from(octets));
-    }
-    let groups: Vec<String> = (value.as_chunks().0.iter())
+    let groups: Vec<String> = (address.as_chunks().0.iter())
         .map(|group| format!("{:X}", u16::from_be_bytes(*group)))
         .collect();
-    format!("IP Address:{}", groups.join(":"))
-}
-
-/// Returns the extension's value from anywhere in the first `depth` levels of `der`.
-fn find(der: &[u8], depth: u8) -> Option<&[u8]> {
-    let depth = depth.checked_sub(1)?;
-    let elements = der_elements(der).into_iter();
-    elements
-        .filter(|(tag, _)| tag & CONSTRUCTED != 0)
-        .find_map(|(_, contents)| match der_elements(contents)[..] {
-            [(OBJECT_IDENTIFIER, ENCODED_OID), .., (OCTET_STRING, value)] => Some(value),
-            _ => find(contents, depth),
-        })
+    groups.join(":")
 }

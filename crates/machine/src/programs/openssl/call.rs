@@ -25,6 +25,7 @@ use super::{
 use crate::{
     files::FileError,
     kernel::{context::ProgramContext, streams::Sink},
+    migrate,
     support::filter::BufferedInput,
 };
 
@@ -94,7 +95,11 @@ pub(super) struct Progress {
     pub replies: Vec<Response>,
     /// The cryptographic jobs that have finished, as `(job, output)` pairs. Jobs are deterministic,
     /// so these outputs can be reused when the command is rerun.
-    #[serde(default, rename = "answers")]
+    #[serde(
+        default,
+        rename = "answers",
+        deserialize_with = "migrate::finished_jobs"
+    )]
     pub finished_jobs: Vec<(Job, JobOutput)>,
     /// The `-out` file or standard output, once [`Call::open_output`] has opened it.
     output: Option<Sink>,

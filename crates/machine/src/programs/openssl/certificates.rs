@@ -322,8 +322,7 @@ pub(super) fn digest_bits(options: &Options) -> u16 {
         .unwrap_or(256)
 }
 
-/// Appends `new`, and removes any extension of the same type. The only [`Extension::Other`] that a
-/// command can add is the subject alternative name.
+/// Appends `new`, and removes any extension of the same type.
 pub(super) fn set_extension(extensions: &mut Vec<(bool, Extension)>, new: (bool, Extension)) {
     extensions.retain(|(_, old)| discriminant(old) != discriminant(&new.1));
     extensions.push(new);

@@ -154,7 +154,7 @@ pub(super) fn text(certificate: &Certificate, is_v3: bool) -> String {
     };
     let mut extensions = title.to_owned();
     for extension in &certificate.extensions {
-        extensions += &format_extension(certificate, extension, indent, is_v3);
+        extensions += &format_extension(extension, indent, is_v3);
     }
 
     let (signature_title, signature_indent) = if is_v3 {
@@ -239,13 +239,12 @@ fn public_key(certificate: &Certificate, is_v3: bool) -> String {
 
 /// Returns the output of `x509 -ext subjectAltName`, or `None` if there's no such extension.
 pub(super) fn alt_names_extension(certificate: &Certificate) -> Option<String> {
-    let extension = (certificate.extensions.iter())
-        .find(|(_, it)| matches!(it, Extension::Other(oid) if oid == alt_names::OID))?;
-    Some(format_extension(certificate, extension, 0, true))
+    let extension =
+        (certificate.extensions.iter()).find(|(_, it)| matches!(it, Extension::AltNames(_)))?;
+    Some(format_extension(extension, 0, true))
 }
 
 fn format_extension(
-    certificate: &Certificate,
     (is_critical, extension): &(bool, Extension),
     indent: usize,
     is_v3: bool,
@@ -276,10 +275,7 @@ fn format_extension(
                 .collect();
             ("X509v3 Key Usage", usages.join(", "))
         }
-        Extension::Other(oid) if oid == alt_names::OID => (
-            "X509v3 Subject Alternative Name",
-            alt_names::format(certificate),
-        ),
+        Extension::AltNames(names) => ("X509v3 Subject Alternative Name", alt_names::format(names)),
         Extension::Other(oid) => (oid.as_str(), String::new()),
     };
     let critical = if *is_critical { "critical" } else { "" };

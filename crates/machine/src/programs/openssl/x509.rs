@@ -274,14 +274,13 @@ fn with_requested_extensions(
 ) -> Result<Vec<(bool, Extension)>, Stop> {
     let mut extensions = Vec::new();
     for (is_critical, extension) in &request.extensions {
-        let copy = match extension {
-            Extension::SubjectKey(_) | Extension::AuthorityKey(_) => continue,
-            Extension::Other(oid) => alt_names::copy(request)
-                .filter(|_| oid == alt_names::OID)
-                .ok_or_else(|| call.report_unsupported(&format!("with the extension {oid}")))?,
-            _ => extension.clone(),
-        };
-        set_extension(&mut extensions, (*is_critical, copy));
+        match extension {
+            Extension::SubjectKey(_) | Extension::AuthorityKey(_) => {}
+            Extension::Other(oid) => {
+                return Err(call.report_unsupported(&format!("with the extension {oid}")));
+            }
+            _ => set_extension(&mut extensions, (*is_critical, extension.clone())),
+        }
     }
     for extension in configured {
         set_extension(&mut extensions, extension);
