@@ -6,7 +6,7 @@
 
 use std::fmt;
 
-use crate::saved;
+use crate::{crypto::der, saved};
 
 const UTF_8_BOM: &[u8] = b"\xef\xbb\xbf";
 
@@ -117,22 +117,8 @@ fn is_unmarked_utf_16(bytes: &[u8]) -> bool {
     )
 }
 
-/// Returns `true` if `bytes` is exactly one DER `SEQUENCE`, the outer structure of every key and
-/// certificate.
-fn is_der(bytes: &[u8]) -> bool {
-    match bytes {
-        [0x30, 0x82, high, low, content @ ..] => {
-            content.len() == usize::from(u16::from_be_bytes([*high, *low]))
-        }
-        [0x30, 0x81, length, content @ ..] | [0x30, length @ ..=0x7f, content @ ..] => {
-            content.len() == usize::from(*length)
-        }
-        _ => false,
-    }
-}
-
 fn pem_cause(bytes: &[u8], expected: Expected) -> Option<Cause> {
-    if is_der(bytes) {
+    if der::is_sequence(bytes) {
         return Some(Cause::Der);
     }
 
@@ -156,7 +142,7 @@ fn pem_cause(bytes: &[u8], expected: Expected) -> Option<Cause> {
         Some(_) if expected == Expected::PrivateKey && crate::crypto::is_protected(bytes) => {
             Some(Cause::Encrypted)
         }
-        Some(block) if is_der(block.contents()) => None,
+        Some(block) if der::is_sequence(block.contents()) => None,
         None if first.tag().len() <= LABEL_MAX => Some(Cause::PemType(first.tag().to_owned())),
         _ => Some(Cause::DamagedPem),
     }

@@ -3,17 +3,12 @@
 //! Goals use this after every command, so it only walks the DER structure. It doesn't validate
 //! anything or run a [`Job`](super::Job).
 
-use std::iter;
-
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
+use super::der::{BIT_STRING, Element, INTEGER, OCTET_STRING, SEQUENCE, elements, sequence};
 use crate::bytes::to_hex;
 
-pub(super) const INTEGER: u8 = 0x02;
-const BIT_STRING: u8 = 0x03;
-pub(super) const OCTET_STRING: u8 = 0x04;
-const SEQUENCE: u8 = 0x30;
 /// The tag of the `publicKey` field in a SEC 1 private key.
 const EC_PUBLIC_KEY: u8 = 0xa1;
 
@@ -87,34 +82,4 @@ impl Fingerprint {
     fn of_number(integer: &[u8]) -> Self {
         Self::of(integer.strip_prefix(&[0]).unwrap_or(integer))
     }
-}
-
-/// A DER element's tag and contents.
-pub(super) type Element<'a> = (u8, &'a [u8]);
-
-/// Returns the elements of the sequence that `der` starts with, or none if there's no sequence.
-pub(super) fn sequence(der: &[u8]) -> Vec<Element<'_>> {
-    match split_element(der) {
-        Some(((SEQUENCE, contents), _)) => elements(contents),
-        _ => Vec::new(),
-    }
-}
-
-/// Returns consecutive elements, up to the first malformed one, as `(tag, contents)` pairs.
-pub fn elements(der: &[u8]) -> Vec<(u8, &[u8])> {
-    iter::successors(split_element(der), |(_, rest)| split_element(rest))
-        .map(|(element, _)| element)
-        .collect()
-}
-
-pub(super) fn split_element(der: &[u8]) -> Option<(Element<'_>, &[u8])> {
-    let (tag, length, rest) = match der {
-        [tag, 0x82, high, low, rest @ ..] => (*tag, u16::from_be_bytes([*high, *low]), rest),
-        [tag, 0x81, length, rest @ ..] | [tag, length @ ..=0x7f, rest @ ..] => {
-            (*tag, u16::from(*length), rest)
-        }
-        _ => return None,
-    };
-    let (contents, rest) = rest.split_at_checked(length.into())?;
-    Some(((tag, contents), rest))
 }

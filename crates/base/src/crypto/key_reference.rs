@@ -3,7 +3,7 @@
 
 use super::{
     Fingerprint,
-    fingerprint::{INTEGER, OCTET_STRING, sequence, split_element},
+    der::{INTEGER, OCTET_STRING, sequence, split_element},
 };
 
 /// The DER encoding of the `rsaEncryption` object identifier.

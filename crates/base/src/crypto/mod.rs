@@ -7,6 +7,7 @@
 //!
 //! See [`x509`] for certificate operations and [`keys`] for HSM key operations.
 
+pub mod der;
 mod digest;
 mod fingerprint;
 mod job;
@@ -17,7 +18,6 @@ pub mod x509;
 
 pub use digest::Hasher;
 pub use fingerprint::Fingerprint;
-pub use fingerprint::elements as der_elements;
 pub use job::{Encryption, Job, JobError, JobOutput, KeyFormat, KeyKind};
 pub use key_reference::KeyReference;
 pub use search::RsaKeySearch;

@@ -9,7 +9,7 @@ use base64::{
     Engine, alphabet,
     engine::{GeneralPurpose, general_purpose::NO_PAD},
 };
-use dojo_base::bytes::Bytes;
+use dojo_base::{bytes::Bytes, crypto::der};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -213,7 +213,7 @@ pub fn first_certificate(text: &str) -> Option<Vec<u8>> {
     let mut lines = text.lines().map(str::trim_end);
     lines.find(|line| *line == PEM_BEGIN)?;
     // The end marker isn't required, because the DER length check catches a truncated certificate.
-    decode_base64(lines.take_while(|line| *line != PEM_END)).filter(|der| is_der_sequence(der))
+    decode_base64(lines.take_while(|line| *line != PEM_END)).filter(|it| der::is_sequence(it))
 }
 
 /// Extracts the certificates from PEM text exactly as written, dropping everything else, such as
@@ -248,21 +248,6 @@ fn decode_base64<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Vec<u8>> {
         .filter(|byte| *byte != b' ')
         .take_while(|byte| *byte != b'=');
     LENIENT.decode(digits.collect::<Vec<_>>()).ok()
-}
-
-/// Returns `true` if `der` is exactly one DER `SEQUENCE`, the outer structure of a certificate.
-fn is_der_sequence(der: &[u8]) -> bool {
-    // 0x30 is the `SEQUENCE` tag. A length of 0x81 or 0x82 means that the real length follows in
-    // one or two bytes.
-    let (length, content) = match der {
-        [0x30, 0x82, high, low, content @ ..] => {
-            (usize::from(u16::from_be_bytes([*high, *low])), content)
-        }
-        [0x30, 0x81, length, content @ ..] => (usize::from(*length), content),
-        [0x30, length @ ..=0x7f, content @ ..] => (usize::from(*length), content),
-        _ => return false,
-    };
-    length == content.len()
 }
 
 #[cfg(test)]

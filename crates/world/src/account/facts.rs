@@ -1,5 +1,6 @@
 //! Checks which setup [`Milestone`]s the cluster has reached.
 
+use dojo_base::crypto::{Fingerprint, der::has_ca_constraint};
 use dojo_cluster::{
     client::SDK_PORT,
     cloud::{Cluster, ClusterState},
@@ -279,37 +280,20 @@ fn certificate_der(file: &Entry) -> Option<Vec<u8>> {
     first_certificate(&String::from_utf8_lossy(file.contents.bytes()))
 }
 
-fn contains_bytes(haystack: &[u8], needle: &[u8]) -> bool {
-    haystack
-        .windows(needle.len())
-        .any(|window| window == needle)
-}
-
 /// Returns `true` for a CA certificate that isn't one of the simulated AWS or manufacturer CAs.
 ///
-/// Milestones are evaluated after every input, so this function only searches for byte patterns.
-/// Parsing and signature checks are left to `initialize-cluster`.
+/// Milestones are evaluated after every input, so signature checks are left to
+/// `initialize-cluster`.
 pub fn is_customer_ca(der: &[u8]) -> bool {
-    // A DER-encoded basic constraints value with `CA:TRUE` starts with one of these sequences.
-    const CA: [u8; 5] = [0x30, 0x03, 0x01, 0x01, 0xff];
-    const CA_WITH_PATH_LENGTH: [u8; 5] = [0x30, 0x06, 0x01, 0x01, 0xff];
-
-    let is_ca = contains_bytes(der, &CA) || contains_bytes(der, &CA_WITH_PATH_LENGTH);
-    is_ca && !contains_bytes(der, b"(SIMULATED)")
+    has_ca_constraint(der) && !String::from_utf8_lossy(der).contains("(SIMULATED)")
 }
 
 /// Returns `true` if `file` is a certificate for the HSM's public key, as produced by signing the
 /// cluster's CSR. The AWS-provided HSM certificate doesn't count, even though it has the same key.
 pub fn certifies_hsm_key(file: &Entry, identity: Identity) -> bool {
-    // The DER header and leading zero byte that precede a 2,048-bit RSA modulus.
-    const MODULUS_PREFIX: [u8; 5] = [0x02, 0x82, 0x01, 0x01, 0x00];
-    const MODULUS_BYTES: usize = 256;
-
     let Some((der, hsm_der)) = certificate_der(file).zip(first_certificate(identity.hsm)) else {
         return false;
     };
-    let modulus = hsm_der
-        .windows(MODULUS_PREFIX.len() + MODULUS_BYTES)
-        .find(|window| window.starts_with(&MODULUS_PREFIX));
-    der != hsm_der && modulus.is_some_and(|modulus| contains_bytes(&der, modulus))
+    let key = Fingerprint::of_certified_key(&der);
+    der != hsm_der && key.is_some() && key == Fingerprint::of_certified_key(&hsm_der)
 }
