@@ -1,11 +1,20 @@
 //! Decodes the text files that users supply.
 
+use std::borrow::Cow;
+
+use encoding_rs::UTF_8;
+
 /// The size limit for a result, task, lesson, or runbook file, in bytes.
 pub const BYTES_MAX: usize = 12_000_000;
 
-/// Decodes a text file and converts Windows line endings to `\n`. Editors and shells save files in
-/// different encodings, so this accepts UTF-8 (with or without a byte order mark) and UTF-16 (with
-/// a byte order mark).
+/// Decodes UTF-8, with or without a byte order mark, or UTF-16 with one. Returns the text, in which
+/// invalid bytes become U+FFFD, and whether there were any.
+pub fn decode_lossy(bytes: &[u8]) -> (Cow<'_, str>, bool) {
+    let (text, _, has_invalid_bytes) = UTF_8.decode(bytes);
+    (text, has_invalid_bytes)
+}
+
+/// Decodes a text file like [`decode_lossy`], and converts Windows line endings to `\n`.
 ///
 /// # Errors
 /// Returns a message for the user if the file is too large, empty, or not valid text.
@@ -17,33 +26,22 @@ pub fn decode_text(bytes: &[u8]) -> Result<String, String> {
         ));
     }
 
-    let text = match bytes {
-        [0xff, 0xfe, rest @ ..] => decode_utf16(rest, u16::from_le_bytes)?,
-        [0xfe, 0xff, rest @ ..] => decode_utf16(rest, u16::from_be_bytes)?,
-        [0xef, 0xbb, 0xbf, rest @ ..] | rest => decode_utf8(rest)?,
-    };
+    let (text, has_invalid_bytes) = decode_lossy(bytes);
+    if has_invalid_bytes {
+        let valid = text
+            .chars()
+            .take_while(|&c| c != char::REPLACEMENT_CHARACTER);
+        let line = valid.filter(|&c| c == '\n').count() + 1;
+        return Err(format!(
+            "line {line} isn't valid UTF-8 or UTF-16 text. The file may be truncated, or in an \
+             encoding such as Windows-1252. Save it as UTF-8, or convert it with \
+             `iconv -f WINDOWS-1252 -t UTF-8 FILE`"
+        ));
+    }
     if text.trim().is_empty() {
         return Err("the file is empty".to_owned());
     }
     Ok(text.replace("\r\n", "\n"))
-}
-
-fn decode_utf16(bytes: &[u8], to_code_unit: fn([u8; 2]) -> u16) -> Result<String, String> {
-    let (pairs, remainder) = bytes.as_chunks();
-    let code_units = pairs.iter().copied().map(to_code_unit);
-    match char::decode_utf16(code_units).collect::<Result<String, _>>() {
-        Ok(text) if remainder.is_empty() => Ok(text),
-        _ => Err("the file is truncated or corrupted (invalid UTF-16)".to_owned()),
-    }
-}
-
-fn decode_utf8(bytes: &[u8]) -> Result<String, String> {
-    str::from_utf8(bytes).map(str::to_owned).map_err(|error| {
-        let line = bytes[..error.valid_up_to()]
-            .split(|byte| *byte == b'\n')
-            .count();
-        format!("line {line} isn't valid UTF-8 text")
-    })
 }
 
 #[cfg(test)]
@@ -69,7 +67,9 @@ mod tests {
 
         assert_eq!(
             decode_text(b"a\n\xe4").unwrap_err(),
-            "line 2 isn't valid UTF-8 text"
+            "line 2 isn't valid UTF-8 or UTF-16 text. The file may be truncated, or in an encoding \
+             such as Windows-1252. Save it as UTF-8, or convert it with \
+             `iconv -f WINDOWS-1252 -t UTF-8 FILE`"
         );
         assert!(decode_text(b"\xff\xfea").unwrap_err().contains("truncated"));
         assert_eq!(decode_text(b" \n").unwrap_err(), "the file is empty");

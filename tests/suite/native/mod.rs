@@ -14,6 +14,7 @@ mod command_line;
 mod daemon;
 mod determinism;
 mod differences;
+mod encodings;
 mod explain;
 mod faults_and_users;
 mod helpers;

@@ -5,6 +5,7 @@ use std::{
     io::{self, IsTerminal, Read},
 };
 
+use dojo_base::text_file;
 use dojo_reference::{
     Answer, Article, Body, Command, ErrorEntry, QUERY_BYTES_MAX, UNTESTED_ADVICE,
     guides::GuideSection,
@@ -68,17 +69,16 @@ fn read_query(operands: &[OsString]) -> Result<String, Failure> {
             .read_to_end(&mut bytes)
             .map_err(|error| Failure::Input(format!("can't read standard input: {error}.")))?;
     }
-    if bytes.len() > QUERY_BYTES_MAX {
+    // Every message in the catalog is ASCII, so a log in another encoding is still worth searching.
+    // Replacement characters are longer than the bytes they replace, and could exceed the limit.
+    let (text, _) = text_file::decode_lossy(&bytes);
+    let text = text.replace(char::REPLACEMENT_CHARACTER, " ");
+    if bytes.len().max(text.len()) > QUERY_BYTES_MAX {
         return Err(Failure::Input(
             "The text is larger than 1 MB. Pass only the lines around the error.".to_owned(),
         ));
     }
-    // Windows writes logs in UTF-16. Every message in the catalog is ASCII.
-    if matches!(bytes[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
-        bytes.retain(|byte| *byte != 0);
-    }
-    // Replacement characters are longer than the bytes they replace, and could exceed the limit.
-    Ok(String::from_utf8_lossy(&bytes).replace(char::REPLACEMENT_CHARACTER, " "))
+    Ok(text)
 }
 
 /// Lines of output. Prose is wrapped, but commands and URLs aren't, so that they can be copied.

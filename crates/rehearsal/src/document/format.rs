@@ -30,19 +30,7 @@ pub fn decode(bytes: &[u8]) -> Result<String, String> {
 }
 
 fn decode_text(bytes: &[u8]) -> Result<String, String> {
-    let text = text_file::decode_text(bytes).map_err(|error| {
-        let is_legacy_text = bytes.len() <= text_file::BYTES_MAX
-            && !bytes.contains(&0)
-            && str::from_utf8(bytes).is_err();
-        if is_legacy_text {
-            format!(
-                "{error}. It may be Windows-1252, so save the file as UTF-8, or convert it with \
-                 `iconv -f WINDOWS-1252 -t UTF-8 FILE`"
-            )
-        } else {
-            error
-        }
-    })?;
+    let text = text_file::decode_text(bytes)?;
     check_markup(&text)?;
     match other_language(&text) {
         Some(language) => Err(format!(
