@@ -1,6 +1,9 @@
 //! Formats lesson text for a terminal. Prose is word-wrapped, and code blocks are left as is.
 
+use std::iter;
+
 use dojo_lesson::{Block, Document, Inline};
+use textwrap::{Options, WordSplitter};
 
 use super::screen::CODE_INDENT;
 
@@ -53,29 +56,14 @@ pub(crate) fn plain(inlines: &[Inline]) -> String {
 /// Word-wraps text with a hanging indent. The first line starts with `bullet`, and the others are
 /// indented to match. Always returns at least one line.
 pub(crate) fn wrap(text: &str, bullet: &str, width: usize) -> Vec<String> {
-    let indent = bullet.len();
-    let mut lines = Vec::new();
-    let mut line = bullet.to_owned();
-    let mut line_width = indent;
-
-    for word in text.split_whitespace() {
-        let word_width = word.chars().count();
-        if line_width > indent {
-            if line_width + 1 + word_width > width {
-                lines.push(line);
-                line = " ".repeat(indent);
-                line_width = indent;
-            } else {
-                line.push(' ');
-                line_width += 1;
-            }
-        }
-        line.push_str(word);
-        line_width += word_width;
-    }
-
-    lines.push(line);
-    lines
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let options = Options::new(width.saturating_sub(bullet.len()))
+        .break_words(false)
+        .word_splitter(WordSplitter::NoHyphenation);
+    let indent = " ".repeat(bullet.len());
+    let prefixes = iter::once(bullet).chain(iter::repeat(&*indent));
+    let rows = prefixes.zip(textwrap::wrap(&text, options));
+    rows.map(|(prefix, row)| format!("{prefix}{row}")).collect()
 }
 
 #[cfg(test)]

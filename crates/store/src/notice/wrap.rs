@@ -1,5 +1,7 @@
 //! Wraps preformatted lines to fit the terminal, breaking between words or after a `/` in a path.
 
+use textwrap::{Options, WordSeparator, WordSplitter, core::Word};
+
 /// The minimum wrap width, in columns. On a narrower terminal, rows overflow onto the next line.
 const MIN_WIDTH: usize = 20;
 
@@ -8,33 +10,37 @@ const MIN_WIDTH: usize = 20;
 pub fn rows(line: &str, width: usize) -> Vec<String> {
     let width = width.max(MIN_WIDTH);
     // Limit indentation so that there's always room for text.
-    let max_indent = width / 2;
-    let continuation = " ".repeat(hanging_indent(line).min(max_indent));
+    let indent = |columns: usize| " ".repeat(columns.min(width / 2));
+    let (first, continuation) = (indent(leading_spaces(line)), indent(hanging_indent(line)));
 
-    let mut rows = Vec::new();
-    let mut rest = " ".repeat(leading_spaces(line).min(max_indent)) + line.trim_start_matches(' ');
-    while let Some((limit, _)) = rest.char_indices().nth(width) {
-        let offset = break_offset(&rest, leading_spaces(&rest), limit);
-        let next = rest.split_off(offset);
-        rows.push(rest.trim_end_matches(' ').to_owned());
-        rest = format!("{continuation}{}", next.trim_start_matches(' '));
+    // A word that's too long for any row starts a new one.
+    let mut text = String::new();
+    for word in line.trim_start_matches(' ').split_inclusive(' ') {
+        if !text.is_empty() && Word::from(word).width > width - continuation.len() {
+            text.push('\n');
+        }
+        text += word;
     }
-    rows.push(rest);
-    rows
+    let options = Options::new(width)
+        .initial_indent(&first)
+        .subsequent_indent(&continuation)
+        .word_separator(WordSeparator::Custom(words))
+        .word_splitter(WordSplitter::NoHyphenation);
+    let rows = textwrap::wrap(&text, options);
+    rows.into_iter().map(String::from).collect()
 }
 
-/// Returns the byte offset at which to break `row`, between `indent` and `limit`. Prefers the last
-/// space, then the position after the last slash, and falls back to `limit` itself.
-fn break_offset(row: &str, indent: usize, limit: usize) -> usize {
-    let space = row.as_bytes()[indent..=limit]
-        .iter()
-        .rposition(|byte| *byte == b' ')
-        .map(|offset| indent + offset);
-    let after_slash = row[indent..limit]
-        .rfind('/')
-        .filter(|offset| *offset > 0)
-        .map(|offset| indent + offset + 1);
-    space.or(after_slash).unwrap_or(limit)
+/// Splits `line` at its spaces, and after the slashes in its first word, which may not fit a row.
+fn words(line: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
+    let first_word = line.split(' ').next().unwrap_or_default();
+    let (directories, rest) = line.split_at(
+        first_word
+            .rfind('/')
+            .filter(|&it| it > 0)
+            .map_or(0, |it| it + 1),
+    );
+    let directories = directories.split_inclusive('/').map(Word::from);
+    Box::new(directories.chain(WordSeparator::AsciiSpace.find_words(rest)))
 }
 
 /// Returns the indent for a line's continuation rows. A gap of two or more spaces marks the start
