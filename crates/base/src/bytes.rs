@@ -1,6 +1,6 @@
 //! Serializable byte strings and hex encoding.
 
-use std::{borrow::Cow, fmt::Write};
+use std::borrow::Cow;
 
 use serde::{Deserialize, Serialize, Serializer};
 
@@ -48,27 +48,13 @@ impl TryFrom<SavedBytes<'_>> for Bytes {
 
 /// Encodes `bytes` as lowercase hex, with no separators.
 pub fn to_hex(bytes: &[u8]) -> String {
-    let mut digits = String::with_capacity(bytes.len() * 2);
-    for byte in bytes {
-        // Writing to a `String` can't fail.
-        let _ = write!(digits, "{byte:02x}");
-    }
-    digits
+    base16ct::lower::encode_string(bytes)
 }
 
 /// Decodes uppercase or lowercase hex. Returns `None` if `digits` has an odd length or contains
 /// anything but hex digits.
 pub fn from_hex(digits: &str) -> Option<Vec<u8>> {
-    digits.as_bytes().chunks(2).map(decode_hex_pair).collect()
-}
-
-fn decode_hex_pair(pair: &[u8]) -> Option<u8> {
-    let &[high, low] = pair else {
-        return None;
-    };
-    let high = char::from(high).to_digit(16)?;
-    let low = char::from(low).to_digit(16)?;
-    u8::try_from((high << 4) | low).ok()
+    base16ct::mixed::decode_vec(digits).ok()
 }
 
 #[cfg(test)]

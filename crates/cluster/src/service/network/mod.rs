@@ -6,6 +6,7 @@ mod vpcs;
 
 use std::net::Ipv4Addr;
 
+use ipnet::Ipv4Net;
 use serde::{Deserialize, Serialize};
 
 pub(super) use self::vpcs::{PREFIX_LENGTHS, SUBNETS_MAX};
@@ -165,26 +166,20 @@ impl Rule {
 /// Returns whether a CIDR block such as `10.0.0.0/16` contains an IP address, or `None` if either
 /// is malformed.
 pub fn cidr_contains(cidr: &str, address: &str) -> Option<bool> {
-    let (network, prefix_length) = cidr.split_once('/')?;
-    let host_bits = Ipv4Addr::BITS.checked_sub(prefix_length.parse().ok()?)?;
-    // Widening to 64 bits keeps the shift from overflowing for `/0`.
-    let prefix =
-        |address: &str| Some(u64::from(address.parse::<Ipv4Addr>().ok()?.to_bits()) >> host_bits);
-    Some(prefix(network)? == prefix(address)?)
+    Some(parse_cidr(cidr)?.contains(&address.parse::<Ipv4Addr>().ok()?))
 }
 
 /// Clears the host bits of `cidr`, as EC2 does when it stores a CIDR block. Returns `None` if
 /// `cidr` is malformed.
 pub(super) fn canonical_cidr(cidr: &str) -> Option<String> {
-    let (address, prefix) = cidr.split_once('/')?;
-    if prefix.starts_with('+') {
-        return None;
-    }
-    let prefix_length: u32 = prefix.parse().ok()?;
-    let host_bits = Ipv4Addr::BITS.checked_sub(prefix_length)?;
-    let mask = u32::MAX.checked_shl(host_bits).unwrap_or(0);
-    let network = Ipv4Addr::from_bits(address.parse::<Ipv4Addr>().ok()?.to_bits() & mask);
-    Some(format!("{network}/{prefix_length}"))
+    let block = parse_cidr(cidr).filter(|_| !cidr.contains('+'))?;
+    Some(block.trunc().to_string())
+}
+
+/// Unlike `Ipv4Net`'s own parser, this rejects an address with leading zeros.
+fn parse_cidr(cidr: &str) -> Option<Ipv4Net> {
+    let (address, prefix_length) = cidr.split_once('/')?;
+    Ipv4Net::new(address.parse().ok()?, prefix_length.parse().ok()?).ok()
 }
 
 /// Returns `true` if `name` is a public AWS Region, such as `us-east-1`.
@@ -228,6 +223,20 @@ mod tests {
             ("sg-1a7d3e58", None),
         ] {
             assert_eq!(cidr_contains(cidr, "10.0.0.10"), expected, "{cidr}");
+        }
+    }
+
+    #[test]
+    fn canonical_cidr_block_has_no_host_bits() {
+        for (cidr, expected) in [
+            ("10.1.2.3/0", Some("0.0.0.0/0")),
+            ("10.1.255.3/20", Some("10.1.240.0/20")),
+            ("10.1.2.3/32", Some("10.1.2.3/32")),
+            ("10.1.2.3/33", None),
+            ("10.1.2.3/+8", None),
+            ("010.1.2.3/8", None),
+        ] {
+            assert_eq!(canonical_cidr(cidr).as_deref(), expected, "{cidr}");
         }
     }
 }

@@ -16,20 +16,17 @@ use dojo_base::{
     event::ToolEvent,
     reason::Reason,
 };
+use pem::{EncodeConfig, LineEnding, Pem};
 
 use super::{
     alt_names::{self, NameError},
-    base64::LINE_WIDTH,
     call::{Call, Stop},
     config::Config,
     messages::{self, error_lines},
     options::{Options, is_pem},
     version_3,
 };
-use crate::{
-    files::FileError,
-    support::{base64::encode, wording},
-};
+use crate::{files::FileError, support::wording};
 
 /// A certificate's validity period if `-days` isn't given.
 const DEFAULT_DAYS: i64 = 30;
@@ -38,10 +35,8 @@ const SECONDS_PER_DAY: i64 = 86_400;
 
 /// Encodes DER data as a PEM block with a label such as `CERTIFICATE`.
 pub(super) fn pem(label: &str, der: &[u8]) -> String {
-    format!(
-        "-----BEGIN {label}-----\n{}-----END {label}-----\n",
-        String::from_utf8_lossy(&encode(der, LINE_WIDTH))
-    )
+    let config = EncodeConfig::new().set_line_ending(LineEnding::LF);
+    pem::encode_config(&Pem::new(label, der), config)
 }
 
 impl Call<'_, '_> {
