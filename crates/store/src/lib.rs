@@ -34,6 +34,7 @@ mod journal;
 pub mod lab_clock;
 pub mod local_file;
 mod lock_file;
+mod migrate;
 pub mod notice;
 mod origin;
 pub mod paths;

@@ -43,8 +43,9 @@ use rustix::{
 
 use crate::{
     FileError, StateError,
-    journal::{self, CorruptionFlag, Journal, Save, Scope, format_2, format_3},
+    journal::{self, CorruptionFlag, Journal, Save, Scope},
     lock_file::{self, LockFile},
+    migrate::{format_2, format_3},
     paths::{copy_ownership, directory_of},
     state::{Kind, SharedWorld, State, detect_kind, parse},
 };

@@ -16,9 +16,9 @@ use crate::state_file::BYTES_MAX;
 const TAIL_BYTES: u64 = 1 << 15;
 
 /// A line's file offset and length in bytes. The length includes the line break.
-pub(super) type Span = (u64, u64);
+pub(crate) type Span = (u64, u64);
 
-pub(super) struct ChunkLine<'a> {
+pub(crate) struct ChunkLine<'a> {
     pub key: ChunkKey,
     pub text: &'a str,
     pub span: Span,
@@ -30,7 +30,7 @@ pub(super) fn format_chunk_line(key: &ChunkKey, text: &str) -> String {
 
 /// Finds the chunks in `bytes`, which were read from the file at `offset`. The chunks aren't
 /// parsed, because there may be thousands.
-pub(super) fn chunk_lines(bytes: &[u8], offset: u64) -> impl Iterator<Item = ChunkLine<'_>> {
+pub(crate) fn chunk_lines(bytes: &[u8], offset: u64) -> impl Iterator<Item = ChunkLine<'_>> {
     let mut next = offset;
     // Split the valid UTF-8 parts as `str`, which is much faster than splitting bytes. A journal
     // line that contains invalid UTF-8 is skipped, so its chunk is treated as missing.
@@ -57,11 +57,11 @@ pub(super) fn split_chunk_line(line: &str) -> Option<(&str, &str)> {
         .split_once("\",\"chunk\":")
 }
 
-pub(super) fn parse_line<T: DeserializeOwned>(line: &[u8]) -> Result<T, Error> {
+pub(crate) fn parse_line<T: DeserializeOwned>(line: &[u8]) -> Result<T, Error> {
     serde_json::from_slice(line).map_err(|_| Error::Corrupted)
 }
 
-pub(super) fn read_span(file: &File, (offset, length): Span) -> Result<Vec<u8>, Error> {
+pub(crate) fn read_span(file: &File, (offset, length): Span) -> Result<Vec<u8>, Error> {
     if offset.saturating_add(length) > BYTES_MAX {
         return Err(Error::Corrupted);
     }
@@ -80,7 +80,7 @@ pub(super) fn read_rest(mut file: &File, offset: u64) -> io::Result<Vec<u8>> {
 
 /// Checks that the combined length of `spans` is at most `end`. Without this check, a small file
 /// could exhaust memory by listing many overlapping spans.
-pub(super) fn check_spans(spans: &[Span], end: u64) -> Result<(), Error> {
+pub(crate) fn check_spans(spans: &[Span], end: u64) -> Result<(), Error> {
     let total = spans
         .iter()
         .fold(0, |sum: u64, (_, length)| sum.saturating_add(*length));
@@ -96,7 +96,7 @@ pub(super) fn check_spans(spans: &[Span], end: u64) -> Result<(), Error> {
 /// A line without a line break is left over from an interrupted save, so it's skipped. A complete
 /// line that doesn't parse is an error, because falling back to an earlier line would silently undo
 /// a change.
-pub(super) fn last_line<T: DeserializeOwned>(
+pub(crate) fn last_line<T: DeserializeOwned>(
     file: &File,
     prefix: &[u8],
 ) -> Result<(T, Span), Error> {

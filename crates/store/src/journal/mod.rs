@@ -42,9 +42,7 @@
 
 mod amendment;
 mod cache;
-pub(super) mod format_2;
-pub(super) mod format_3;
-mod lines;
+pub(super) mod lines;
 #[cfg(test)]
 mod tests;
 
@@ -84,7 +82,7 @@ pub(super) const FORMAT: u32 = 5;
 /// How many of each audit log's newest chunks are kept during compaction (32,768 records).
 const LOG_CHUNKS_KEPT: usize = 512;
 /// A sanity limit on an audit log's chunk count. A footer that exceeds it is treated as corrupted.
-const LOG_CHUNKS_MAX: usize = 1 << 20;
+pub(super) const LOG_CHUNKS_MAX: usize = 1 << 20;
 /// The minimum growth before a file is compacted, so that small files aren't rewritten constantly.
 const GROWTH_BYTES_MIN: u64 = 1 << 20;
 const FOOTER_START: &[u8] = b"{\"devices\":";

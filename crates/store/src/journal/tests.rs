@@ -11,7 +11,11 @@ use dojo_world::Preset;
 use tempfile::TempDir;
 
 use super::*;
-use crate::{FileError, SharedWorld, State, StateError, state_file::StateFile};
+use crate::{
+    FileError, SharedWorld, State, StateError,
+    migrate::{format_2, format_3},
+    state_file::StateFile,
+};
 
 const IPS: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
 

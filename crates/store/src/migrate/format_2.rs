@@ -1,5 +1,4 @@
-//! Reads format 2 journals, which identify audit logs by number instead of by chunk key. The next
-//! save converts the file to the current format.
+//! Reads format 2 journals, which identify audit logs by number instead of by chunk key.
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":2}
@@ -15,7 +14,8 @@ use dojo_cluster::hsm::{AuditChunk, AuditEvent};
 use dojo_world::World;
 use serde::Deserialize;
 
-use super::{Error, LOG_CHUNKS_MAX, format_3::FOOTER_START, lines::parse_line};
+use super::format_3::FOOTER_START;
+use crate::journal::{Error, LOG_CHUNKS_MAX, lines::parse_line};
 
 /// The first line of a format 2 journal.
 pub const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":2}\n";

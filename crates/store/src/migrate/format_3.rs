@@ -1,6 +1,5 @@
 //! Reads format 3 journals. This format stores backups inline with the world, and it locates pages
-//! (batches of users or keys) by file offset. The next save converts the file to the current
-//! format.
+//! (batches of users or keys) by file offset.
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":3}
@@ -17,7 +16,7 @@ use dojo_lab::save::chunks::{ChunkKey, ChunkWriter};
 use dojo_world::World;
 use serde::{Deserialize, de::DeserializeOwned};
 
-use super::{
+use crate::journal::{
     Error, LOG_CHUNKS_MAX,
     lines::{Span, check_spans, chunk_lines, last_line, parse_line, read_span},
 };
