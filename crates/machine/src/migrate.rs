@@ -1,4 +1,8 @@
 //! Repairs the sessions that earlier releases saved.
+//!
+//! A running script is saved as compiled steps, without its source, so it can't be compiled again.
+//! The interpreter therefore still accepts older steps in `finish_test`, `is_in_condition`, and
+//! `report_syntax_error`.
 
 use dojo_base::crypto::{
     Job, JobOutput,
@@ -6,7 +10,53 @@ use dojo_base::crypto::{
 };
 use serde::{Deserialize, Deserializer};
 
+use crate::{
+    kernel::{process::Process, program::Program},
+    shell::quoting::ends_with_escape,
+};
+
 const ALT_NAMES_OID: &str = "2.5.29.17";
+
+/// Gives each process in a simple stack the user that was saved with the shell before it.
+pub(crate) fn move_users_to_children(stack: &mut [Process]) {
+    let mut user = None;
+    for process in stack {
+        process.is_isolated = user.is_some();
+        process.user = user;
+        user = match &mut process.program {
+            Program::Shell(shell) => shell.take_program_user(),
+            Program::Other(..) => None,
+        };
+    }
+}
+
+/// Converts a variable with an empty name, which marked a cleared environment, and an interrupt that
+/// was saved with the shell.
+pub(crate) fn process(process: &mut Process) {
+    if let Program::Shell(shell) = &mut process.program {
+        process.clear_env |= shell.remove_variable("");
+        process.was_interrupted |= shell.take_saved_interrupt();
+    } else {
+        process.clear_env |= process.variables.iter().any(|(name, _)| name.is_empty());
+        process.variables.retain(|(name, _)| !name.is_empty());
+    }
+}
+
+/// Joins the continued lines in a here-document, which the parser now does. This runs on expansion,
+/// because a body can be anywhere in a saved script or function.
+pub(crate) fn here_document(text: &str) -> String {
+    let mut joined = String::with_capacity(text.len());
+    for line in text.split_inclusive('\n') {
+        if let Some(content) = line.strip_suffix('\n')
+            && ends_with_escape(content.as_bytes())
+        {
+            joined += &content[..content.len() - 1];
+        } else {
+            joined += line;
+        }
+    }
+    joined
+}
 
 /// Loads a paused `openssl` command's finished jobs. If a certificate among them has only the OID
 /// of its alternative names, they're all dropped, and the command runs them again when it resumes.

@@ -7,7 +7,7 @@ use super::{
     program::Program,
     streams::{PipeId, Sink, Source, Streams},
 };
-use crate::{shell::Shell, system::flavour::Flavour};
+use crate::{migrate, shell::Shell, system::flavour::Flavour};
 
 /// Identifies a process within a session. A new process gets a higher ID than any running one.
 pub type ProcessId = u32;
@@ -327,21 +327,7 @@ impl SavedProcess {
         }
     }
 
-    fn into_process(mut self, mut program: Program) -> Process {
-        // Older saves have no `clear_env` field. They mark a cleared environment with a variable
-        // whose name is empty.
-        let has_nameless_variable = match &mut program {
-            Program::Shell(shell) => shell.remove_variable(""),
-            Program::Other(..) => {
-                let old_len = self.variables.len();
-                self.variables.retain(|(name, _)| !name.is_empty());
-                self.variables.len() < old_len
-            }
-        };
-        if let Program::Shell(shell) = &mut program {
-            self.was_interrupted |= shell.take_saved_interrupt();
-        }
-
+    fn into_process(self, program: Program) -> Process {
         Process {
             id: self.id,
             parent: self.parent,
@@ -351,7 +337,7 @@ impl SavedProcess {
             output: self.output,
             variables: self.variables,
             is_isolated: self.is_isolated,
-            clear_env: self.clear_env || has_nameless_variable,
+            clear_env: self.clear_env,
             pending_event: self.pending_event,
             is_last_stage: self.is_last_stage,
             background_pipe: self.background_pipe,
@@ -378,17 +364,12 @@ impl Processes {
     /// Fails if there isn't one record per program, if an ID is implausibly large, or if the
     /// records don't form a tree that's sorted by ID.
     pub fn from_saved(
-        mut programs: Vec<Program>,
+        programs: Vec<Program>,
         mut records: Vec<SavedProcess>,
     ) -> Result<Self, &'static str> {
-        if records.is_empty() {
+        let is_simple = records.is_empty();
+        if is_simple {
             records = (0..programs.len()).map(SavedProcess::simple).collect();
-            for index in 1..programs.len() {
-                if let Program::Shell(shell) = &mut programs[index - 1] {
-                    records[index].user = shell.take_program_user();
-                    records[index].is_isolated = records[index].user.is_some();
-                }
-            }
         }
 
         let has_valid_parent = |index: usize| match records[index].parent {
@@ -403,11 +384,15 @@ impl Processes {
             return Err("a terminal's saved processes are inconsistent");
         }
 
-        let processes = records
+        let mut processes: Vec<_> = records
             .into_iter()
             .zip(programs)
             .map(|(record, program)| record.into_process(program))
             .collect();
+        if is_simple {
+            migrate::move_users_to_children(&mut processes);
+        }
+        processes.iter_mut().for_each(migrate::process);
         Ok(Self(processes))
     }
 }

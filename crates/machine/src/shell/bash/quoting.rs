@@ -110,6 +110,6 @@ fn ansi_c(text: &str, version: Version) -> String {
 }
 
 /// Returns `true` if `text` ends with a backslash that escapes whatever comes next.
-pub(super) fn ends_with_escape(text: &[u8]) -> bool {
+pub(crate) fn ends_with_escape(text: &[u8]) -> bool {
     text.iter().rev().take_while(|byte| **byte == b'\\').count() % 2 == 1
 }

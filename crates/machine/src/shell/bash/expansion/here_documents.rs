@@ -1,22 +1,23 @@
 //! Expands the body of a here-document.
 
 use super::{Expander, Halt, Position, join};
-use crate::shell::bash::{
-    Version,
-    parser::{
-        document_warning,
-        parameters::Expression,
-        scanner::units,
-        words::{Context, Piece},
+use crate::{
+    migrate,
+    shell::bash::{
+        Version,
+        parser::{
+            document_warning,
+            parameters::Expression,
+            scanner::units,
+            words::{Context, Piece},
+        },
     },
-    quoting::ends_with_escape,
 };
 
 impl Expander<'_, '_> {
     /// Expands the body of a here-document whose delimiter wasn't quoted.
     pub fn expand_here_document(&mut self, body: &str) -> Result<String, Halt> {
-        // Only a lab saved by an older release can still have continuations here.
-        let body = remove_line_continuations(body);
+        let body = migrate::here_document(body);
         if let Some(warning) = document_warning(&body, self.version()) {
             self.context.console.notice_once(warning);
         }
@@ -67,19 +68,4 @@ fn check_operands(expression: &Expression, version: Version) -> Result<(), Halt>
         }
     }
     Ok(())
-}
-
-/// Removes each unescaped backslash at the end of a line, joining that line to the next.
-fn remove_line_continuations(text: &str) -> String {
-    let mut joined = String::with_capacity(text.len());
-    for line in text.split_inclusive('\n') {
-        if let Some(content) = line.strip_suffix('\n')
-            && ends_with_escape(content.as_bytes())
-        {
-            joined += &content[..content.len() - 1];
-        } else {
-            joined += line;
-        }
-    }
-    joined
 }
