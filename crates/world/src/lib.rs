@@ -15,6 +15,7 @@ mod client;
 pub mod damage;
 pub mod extension;
 pub mod keys;
+mod migrate;
 mod preset;
 pub mod probe;
 pub mod registry;

@@ -7,7 +7,7 @@
 use dojo_cluster::aws_cli::NetworkChange;
 use serde::{Deserialize, Serialize};
 
-use super::World;
+use crate::{World, migrate};
 
 /// The maximum number of distinct summaries to keep. Further calls are counted but not listed.
 const SUMMARIES_MAX: usize = 20;
@@ -95,29 +95,7 @@ impl UnsupportedCalls {
     fn changes(&self) -> Vec<NetworkChange> {
         self.changes
             .clone()
-            .unwrap_or_else(|| self.changes_in_old_log())
-    }
-
-    /// Classifies an earlier release's log by its summaries, whose wording can no longer change.
-    fn changes_in_old_log(&self) -> Vec<NetworkChange> {
-        let is_mentioned = |word: &&str| {
-            let mut summaries = self.listed.iter().map(|call| &call.summary);
-            summaries.any(|summary| summary.contains(word) && !summary.contains("describe-"))
-        };
-        [
-            (
-                NetworkChange::Routing,
-                ["route", "internet-gateway", "subnet"],
-            ),
-            (
-                NetworkChange::Firewall,
-                ["--ip-permissions", "security-group", "network-interface"],
-            ),
-        ]
-        .into_iter()
-        .filter(|(_, words)| self.unlisted > 0 || words.iter().any(is_mentioned))
-        .map(|(change, _)| change)
-        .collect()
+            .unwrap_or_else(|| migrate::network_changes(&self.listed, self.unlisted))
     }
 
     fn add(&mut self, summary: String) {
