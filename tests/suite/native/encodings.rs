@@ -39,7 +39,7 @@ fn files_are_read_as_unicode_and_others_get_advice() {
         (&["rehearse", "file"][..], "```\ncat café\n```\n", "café"),
         (
             &["lesson", "check", "file"],
-            "format = 2\n\"café\" = 1\n",
+            "host = \"linux\"\n\"café\" = 1\nformat = 2\n",
             "café",
         ),
         (
