@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use dojo_base::clock::Era;
 use dojo_cluster::{
-    cloudhsm_cli::{self, role_name},
+    cloudhsm_cli::{self, CliCommand, role_name},
     cmu,
     hsm::{AuditChunk, AuditLog, Hsm, UserType},
     hsm_text::user_type_name,
@@ -407,16 +407,13 @@ fn cloudhsm_cli_commands_are_listed_with_supported_options() {
             .map(|row| row.name)
             .collect::<Vec<_>>()
     };
-    let users = [
-        "user list",
-        "user create",
-        "user change-password",
-        "user delete",
-        "user change-mfa token-sign",
-        "user change-quorum token-sign register",
-        "user replicate",
-    ];
-    assert_eq!(names(" USER ")[..8], [&["login"], &users[..]].concat());
+    let users = CliCommand::all()
+        .iter()
+        .filter(|(name, command)| name.starts_with("user ") && command.is_simulated())
+        .map(|(name, _)| name.as_str());
+    let expected: Vec<_> = ["login"].into_iter().chain(users).collect();
+    assert!(expected.contains(&"user change-quorum token-sign register"));
+    assert_eq!(names(" USER ")[..expected.len()], expected);
     assert_eq!(
         names("key wrap rsa"),
         ["key wrap rsa-aes", "key wrap rsa-oaep", "key wrap rsa-pkcs"]

@@ -1,4 +1,4 @@
-//! Command dispatch, along with the commands for activation, login, and user management.
+//! Runs a command's handler, and has the handlers for activation, login, and user management.
 //!
 //! A command goes to all connected HSMs at once, without a transaction. If it succeeds on only some
 //! of them, the user is left inconsistent across the cluster, and running the same command again
@@ -13,9 +13,10 @@ use dojo_base::{
 use super::{
     CloudhsmCli, Context,
     environment::Credentials,
+    record::Run,
     replay::{Replay, Stop},
     reply::{CommandError, HsmRow, Hsms, NamedUser, role_name, success},
-    request::{Action, PASSWORD_LENGTH, Request, Role},
+    request::{PASSWORD_LENGTH, Request, Role},
 };
 use crate::{
     client::{
@@ -42,102 +43,100 @@ impl CloudhsmCli {
     ) -> Result<String, Stop> {
         // Single command mode logs in automatically. The command reruns from the start each time it
         // receives input, so log in only on the first run, when there's nothing to replay.
-        if self.single_command && request.action.needs_login() && replay.is_caught_up() {
+        if self.single_command && request.command.needs_login && replay.is_caught_up() {
             let environment = context.environment;
             if let Some(credentials) = environment.credentials()? {
                 self.log_in_with(&credentials, context)?;
             }
         }
 
-        let role = request.role.unwrap_or(Role::Admin);
-        let user_type = role.user_type();
-        let name = request.username.as_str();
-        let password = || request.password.as_ref().ok_or(HsmError::InvalidInput);
-        match request.action {
-            Action::Activate => return Ok(self.activate(password()?, context)?),
-            Action::HsmInfo => return Ok(self.hsm_info(context)?),
-            Action::ListUsers => return Ok(self.list_users(context)?),
-            Action::ReplicateUser => return Ok(self.replicate_user(request, user_type, context)?),
-            Action::ListKeys => return self.list_keys(request, context),
-            Action::GenerateSecret | Action::GeneratePair => {
-                return self.generate(request, replay, context);
-            }
-            Action::ImportKey => return self.import(request, replay, context),
-            Action::DeleteKey => return self.delete_key(request, replay, context),
-            Action::ShareKey | Action::UnshareKey => {
-                return self.share_key(request, replay, context);
-            }
-            Action::SetAttribute => return self.set_attribute(request, replay, context),
-            Action::GenerateFile => return self.generate_file(request, replay, context),
-            Action::Wrap => return self.wrap(request, replay, context),
-            Action::Unwrap => return self.unwrap(request, replay, context),
-            Action::ReplicateKey => return self.replicate_key(request, replay, context),
-            Action::Sign => return self.sign(request, replay, context),
-            Action::Verify => return self.verify(request, replay, context),
-            Action::RegisterAnchor
-            | Action::DeregisterAnchor
-            | Action::ListAnchors
-            | Action::GetEnforcement
-            | Action::SetEnforcement => return self.mtls(request, replay, context),
-            Action::GenerateToken => return self.generate_token(request, replay, context),
-            Action::ListTokens => return self.list_tokens(context),
-            Action::ListQuorumValues => return self.list_quorum_values(context),
-            Action::ListTimeouts => return self.list_timeouts(context),
-            Action::DeleteTokens => return self.delete_tokens(request, context),
-            Action::SetQuorumValue => {
-                self.approve(request, replay, context)?;
-                return self.set_quorum_value(request, context);
-            }
-            Action::RegisterKey => {
-                let (username, user_type) = self.register_quorum_key(request, replay, context)?;
-                return Ok(success(&NamedUser {
-                    username,
-                    role: role_name(user_type),
-                }));
-            }
-            Action::Logout => {
-                self.client(context).log_out()?;
-                return Ok(success("Logout successful"));
-            }
-            Action::Login | Action::LoginWithMfa => {
-                let factors = self.run_mfa_exchange(request, false, replay, context)?;
-                self.log_in(role, name, password()?, &factors, context)?;
-            }
-            Action::CreateUser => {
-                let password = check_new_password(password()?, context)?;
-                self.approve(request, replay, context)?;
-                let operation = Operation::CreateUser {
-                    user_type,
-                    name,
-                    password,
-                    second_factor: None,
-                };
-                let results = self.perform(&operation, context);
-                succeeded_or_already_applied(&results, HsmError::UserExists)?;
-                self.warn_of_shared_name(name, context);
-            }
-            Action::ChangePassword | Action::ChangeMfa => {
-                // Changing MFA repeats the current password, which may predate the rules.
-                let password = match request.action {
-                    Action::ChangeMfa => check_length(password()?)?,
-                    _ => check_new_password(password()?, context)?,
-                };
-                let factors = self.run_mfa_exchange(request, true, replay, context)?;
-                self.approve(request, replay, context)?;
-                self.change_password(request, password, &factors, context)?;
-            }
-            Action::DeleteUser => {
-                self.approve(request, replay, context)?;
-                let results = self.perform(&Operation::DeleteUser { user_type, name }, context);
-                succeeded_or_already_applied(&results, HsmError::NoSuchUser)?;
-            }
-            Action::Quit => {}
+        match request.command.run {
+            Run::Handler(handler) => handler(self, request, replay, context),
+            Run::Nothing | Run::Quit => Err(HsmError::InvalidInput.into()),
         }
+    }
 
-        Ok(success(&NamedUser {
-            username: name.to_ascii_lowercase(),
-            role: role.name(),
-        }))
+    pub(super) fn login(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        let factors = self.run_mfa_exchange(request, false, replay, context)?;
+        let password = request.password()?;
+        self.log_in(
+            request.role(),
+            &request.username,
+            password,
+            &factors,
+            context,
+        )?;
+        Ok(named_user(request))
+    }
+
+    pub(super) fn logout(
+        &mut self,
+        _: &Request,
+        _: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        self.client(context).log_out()?;
+        Ok(success("Logout successful"))
+    }
+
+    pub(super) fn create_user(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        let password = check_new_password(request.password()?, context)?;
+        self.approve(request, replay, context)?;
+        let operation = Operation::CreateUser {
+            user_type: request.role().user_type(),
+            name: &request.username,
+            password,
+            second_factor: None,
+        };
+        succeeded_or_already_applied(&self.perform(&operation, context), HsmError::UserExists)?;
+        self.warn_of_shared_name(&request.username, context);
+        Ok(named_user(request))
+    }
+
+    pub(super) fn change_password(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        let password = check_new_password(request.password()?, context)?;
+        self.set_credentials(request, password, replay, context)
+    }
+
+    pub(super) fn change_mfa(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        // This repeats the current password, which may predate the rules for a new one.
+        let password = check_length(request.password()?)?;
+        self.set_credentials(request, password, replay, context)
+    }
+
+    pub(super) fn delete_user(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        self.approve(request, replay, context)?;
+        let operation = Operation::DeleteUser {
+            user_type: request.role().user_type(),
+            name: &request.username,
+        };
+        succeeded_or_already_applied(&self.perform(&operation, context), HsmError::NoSuchUser)?;
+        Ok(named_user(request))
     }
 
     /// Performs an operation on every connected HSM and reports an event for each success.
@@ -228,11 +227,13 @@ impl CloudhsmCli {
 
     /// Runs `cluster activate`, which creates the first admin by changing the PRECO's password
     /// (`docs/reference/cloudhsm-cli.md` §5).
-    fn activate(
+    pub(super) fn activate(
         &mut self,
-        password: &Secret,
+        request: &Request,
+        _: &mut Replay,
         context: &mut Context,
-    ) -> Result<String, CommandError> {
+    ) -> Result<String, Stop> {
+        let password = request.password()?;
         let user_type = UserType::Preco;
         let servers = self.client(context).read("")?;
         let has_preco = |hsm: &Hsm| hsm.users().iter().any(|user| user.user_type() == user_type);
@@ -244,7 +245,8 @@ impl CloudhsmCli {
             return Err(CommandError::new(
                 Reason::AlreadyActivated,
                 "Cluster has already been activated",
-            ));
+            )
+            .into());
         }
         let password = check_length(password)?;
 
@@ -335,14 +337,16 @@ impl CloudhsmCli {
 
     /// Sets a user's password. Depending on the options, also registers or removes the user's MFA
     /// and quorum keys.
-    fn change_password(
+    fn set_credentials(
         &mut self,
         request: &Request,
         password: &Secret,
-        factors: &SecondFactors,
+        replay: &mut Replay,
         context: &mut Context,
-    ) -> Result<(), CommandError> {
-        let user_type = request.role.unwrap_or(Role::Admin).user_type();
+    ) -> Result<String, Stop> {
+        let factors = self.run_mfa_exchange(request, true, replay, context)?;
+        self.approve(request, replay, context)?;
+        let user_type = request.role().user_type();
         let name = request.username.as_str();
         self.check_coverage(user_type, name, context)?;
 
@@ -366,13 +370,14 @@ impl CloudhsmCli {
         };
 
         if factors.is_empty() {
-            return Ok(all_succeeded(&self.perform(&operation(0), context))?);
+            all_succeeded(&self.perform(&operation(0), context))?;
+        } else {
+            // Each HSM issued its own challenge, so each one gets a different proof.
+            for index in self.connections.connected() {
+                all_succeeded(&self.perform_on(&[index], &operation(index), context))?;
+            }
         }
-        // Each HSM issued its own challenge, so each one gets a different proof.
-        for index in self.connections.connected() {
-            all_succeeded(&self.perform_on(&[index], &operation(index), context))?;
-        }
-        Ok(())
+        Ok(named_user(request))
     }
 
     fn warn_of_shared_name(&self, name: &str, context: &mut Context) {
@@ -409,7 +414,12 @@ impl CloudhsmCli {
         }
     }
 
-    fn hsm_info(&mut self, context: &mut Context) -> Result<String, CommandError> {
+    pub(super) fn hsm_info(
+        &mut self,
+        _: &Request,
+        _: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
         let servers = self.client(context).read("getHSMInfo")?;
         let hsms = servers
             .iter()
@@ -423,6 +433,13 @@ impl CloudhsmCli {
     pub(super) fn hsm<'c>(&self, index: usize, context: &'c Context) -> Option<&'c Hsm> {
         self.connections.hsm(index, context.network.cluster())
     }
+}
+
+fn named_user(request: &Request) -> String {
+    success(&NamedUser {
+        username: request.username.to_ascii_lowercase(),
+        role: request.role().name(),
+    })
 }
 
 pub(super) fn inconsistent_user() -> CommandError {

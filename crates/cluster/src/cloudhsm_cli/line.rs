@@ -9,14 +9,12 @@ use dojo_base::{
 
 use super::{
     global_options::GLOBAL,
-    table::{self, ROOT},
+    table::{self, PASSWORD_OPTIONS, ROOT},
 };
 use crate::{
     inferred,
     secret::{self, Salt},
 };
-
-const PASSWORD_OPTIONS: [&str; 2] = ["password", "change-password"];
 
 /// The size limit, in bytes, for a command that spans multiple lines.
 const MAX_CONTINUED_BYTES: usize = 1 << 16;
@@ -321,7 +319,8 @@ fn password_words(line: &str) -> Vec<Word> {
 
         let suffix = PASSWORD_OPTIONS
             .iter()
-            .find_map(|name| option.strip_prefix(name));
+            .filter_map(|name| option.strip_prefix(name))
+            .min_by_key(|suffix| suffix.len());
         match (suffix, option.split_once('=')) {
             (Some(""), _) => next_is_password = true,
             // The password is joined to the option name, as in `--passwordhunter2`.

@@ -7,8 +7,8 @@
 //!
 //! At startup, the tool reads its [`Config`] and connects to every HSM. It then runs the command in
 //! its arguments (single command mode) or shows a prompt (interactive mode). Each command is parsed
-//! according to the definitions in [`table`], identified as an [`Action`], and sent to all
-//! connected HSMs at once. The result is printed as JSON.
+//! according to its [`CliCommand`] record in [`table`], whose handler sends it to all connected
+//! HSMs at once. The result is printed as JSON.
 //!
 //! The real tool is described in `docs/reference/cloudhsm-cli.md`. For keys, mutual TLS, and
 //! multiple clusters, see `docs/reference/cloudhsm-cli-keys.md`.
@@ -26,6 +26,7 @@ mod log;
 mod mtls;
 mod openssl_module;
 mod parser;
+mod record;
 mod replay;
 mod reply;
 mod request;
@@ -54,11 +55,13 @@ use dojo_base::{
 pub use environment::{Environment, PIN, ROLE};
 pub use global_options::{config_path_argument, unknown_cluster_notice};
 pub use keys::attributes;
+use record::Run;
+pub use record::{Affects, CliCommand};
 use replay::{Recorded, Replay, Stop};
 use reply::CommandError;
 pub use reply::role_name;
 use request::Request;
-pub use request::{Action, Role, STARTUP_ONLY_OPTIONS};
+pub use request::{Role, STARTUP_ONLY_OPTIONS};
 use serde::{Deserialize, Serialize};
 use table::ROOT;
 
@@ -303,7 +306,7 @@ impl CloudhsmCli {
 
         let passwords = line::password_texts(line);
         match parser::parse(&ROOT, &words, BinName::Hidden, &passwords, context) {
-            Ok(Some(request)) if request.action == Action::Quit => self.quit(0, context),
+            Ok(Some(request)) if matches!(request.command.run, Run::Quit) => self.quit(0, context),
             Ok(Some(request)) => self.begin(request, context),
             Ok(None) | Err(_) => Outcome::Running,
         }
@@ -324,7 +327,8 @@ impl CloudhsmCli {
         entries: Vec<Secret>,
         context: &mut Context,
     ) -> Outcome {
-        if request.password.is_none() && entries.len() < request.action.password_prompts() {
+        let prompts = request.command.password.map_or(0, |it| it.prompts);
+        if request.password.is_none() && entries.len() < prompts {
             return self.wait_in(State::ReadingPassword { request, entries });
         }
         if entries.windows(2).any(|pair| pair[0] != pair[1]) {

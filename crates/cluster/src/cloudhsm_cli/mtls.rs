@@ -12,7 +12,7 @@ use dojo_base::{
 use serde_json::json;
 
 use super::{
-    Action, CloudhsmCli, Context,
+    CloudhsmCli, Context,
     keys::attributes::parse_reference,
     replay::{self, Replay, Stop},
     reply::{CommandError, INCONSISTENT, coverage, message, success},
@@ -33,12 +33,8 @@ const MAX_ANCHOR_BYTES: usize = 6_980;
 const PEM_LINE_BYTES: usize = 48;
 
 impl CloudhsmCli {
-    pub(super) fn mtls(
-        &mut self,
-        request: &Request,
-        replay: &mut Replay,
-        context: &mut Context,
-    ) -> Result<String, Stop> {
+    /// Fails unless the cluster is reachable and its HSM type has mutual TLS.
+    fn require_mtls(&mut self, replay: &mut Replay, context: &mut Context) -> Result<(), Stop> {
         replay::once(replay, || {
             self.client(context).read("")?;
             Ok(String::new())
@@ -48,22 +44,16 @@ impl CloudhsmCli {
                 CommandError::new(Reason::OlderHsm, inferred::CLI_UNSUPPORTED_ON_HSM1).into(),
             );
         }
-
-        match request.action {
-            Action::RegisterAnchor => self.register_anchor(request, replay, context),
-            Action::DeregisterAnchor => self.deregister_anchor(request, replay, context),
-            Action::SetEnforcement => self.set_enforcement(request, replay, context),
-            Action::GetEnforcement => self.get_enforcement(context),
-            _ => Ok(self.list_anchors(context)),
-        }
+        Ok(())
     }
 
-    fn register_anchor(
+    pub(super) fn register_anchor(
         &mut self,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
+        self.require_mtls(replay, context)?;
         self.require_admin(context)?;
         let path = request.option("path").unwrap_or_default();
         let chain = read_anchor_file(path, replay, context)?;
@@ -109,12 +99,13 @@ impl CloudhsmCli {
         Ok(success(&json!({ "trust_anchor": anchor })))
     }
 
-    fn deregister_anchor(
+    pub(super) fn deregister_anchor(
         &mut self,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
+        self.require_mtls(replay, context)?;
         let reference = request
             .option("certificate-reference")
             .and_then(|text| parse_reference(text).ok())
@@ -134,7 +125,13 @@ impl CloudhsmCli {
         )))
     }
 
-    fn get_enforcement(&self, context: &Context) -> Result<String, Stop> {
+    pub(super) fn get_enforcement(
+        &mut self,
+        _: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        self.require_mtls(replay, context)?;
         self.connections
             .require_user(true, context.network.cluster())?;
         let states = self.mtls_states(context);
@@ -146,12 +143,13 @@ impl CloudhsmCli {
         Ok(success(&json!({ "mtls-enforcement-level": level })))
     }
 
-    fn set_enforcement(
+    pub(super) fn set_enforcement(
         &mut self,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
+        self.require_mtls(replay, context)?;
         self.approve(request, replay, context)?;
 
         let enforce = request.option("level") == Some("cluster");
@@ -176,7 +174,13 @@ impl CloudhsmCli {
     }
 
     /// Lists every trust anchor that's on at least one connected HSM.
-    fn list_anchors(&self, context: &Context) -> String {
+    pub(super) fn list_anchors(
+        &mut self,
+        _: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        self.require_mtls(replay, context)?;
         let mut anchors: Vec<_> = self
             .mtls_states(context)
             .into_iter()
@@ -189,7 +193,7 @@ impl CloudhsmCli {
             .into_iter()
             .map(|anchor| self.anchor_json(anchor, context))
             .collect();
-        success(&json!({ "trust_anchors": rows }))
+        Ok(success(&json!({ "trust_anchors": rows })))
     }
 
     fn mtls_states<'c>(&self, context: &'c Context) -> Vec<&'c MutualTls> {

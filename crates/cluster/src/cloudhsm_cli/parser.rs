@@ -8,7 +8,7 @@ use dojo_base::{
     versions::ClientSdk,
 };
 
-use super::{Context, PROGRAM, global_options, help, request::Request};
+use super::{Context, PROGRAM, global_options, help, record::CliCommand, request::Request};
 
 /// Parses a command. Returns `None` for `interactive`, which only starts the prompt.
 ///
@@ -53,7 +53,7 @@ pub(super) fn parse(
     }
 
     if context.version == ClientSdk::V5_15
-        && let Some(feature) = added_after_5_15(&matches)
+        && let Some(feature) = missing_from_5_15(&matches)
     {
         return Err(report_not_simulated(
             &format!("{feature} with version 5.15.0"),
@@ -73,17 +73,20 @@ pub(super) fn parse(
 
 /// Names what a command uses from a later release (`docs/reference/cloudhsm-cli-keys.md`). No
 /// public source shows how the older release rejects it.
-fn added_after_5_15(matches: &arguments::Matches) -> Option<&'static str> {
-    let mentions = |word: &&str| {
-        matches.command().contains(word)
-            || ["curve", "encoding"]
-                .iter()
-                .any(|option| matches.get(option) == Some(word))
+fn missing_from_5_15(matches: &arguments::Matches) -> Option<&'static str> {
+    let name = matches.command();
+    let (command, _) = CliCommand::find(&name)?;
+    let options = matches.path.last()?.options;
+    let is_used = |word: &&str| match word.strip_prefix("--") {
+        Some(option) => matches.has(option),
+        None => {
+            name.contains(word)
+                || options.iter().any(|option| {
+                    option.possible_values.contains(word) && matches.get(option.name) == Some(word)
+                })
+        }
     };
-    ["ed25519", "ml-dsa", "cloudhsm-reference-pem"]
-        .into_iter()
-        .find(mentions)
-        .or(matches.has("data-type").then_some("--data-type"))
+    command.newer_than_5_15.iter().copied().find(is_used)
 }
 
 /// Prints the parser's help text, version, or usage error and returns the exit status.

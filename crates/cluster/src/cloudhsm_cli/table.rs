@@ -1,27 +1,31 @@
-//! The definitions of CloudHSM CLI's commands and options, which drive parsing, help, and
-//! completion (`docs/reference/cloudhsm-cli.md` §6).
+//! The record of each CloudHSM CLI command (`docs/reference/cloudhsm-cli.md` §6), which drives
+//! parsing, help, completion, masking, and rehearsal.
 
 use dojo_base::arguments::{CommandSpec, HelpLayout, Opt, Value};
 
+pub use super::keys::table::{DELETE_KEY, VERIFY};
 use super::{
-    help,
+    CloudhsmCli, help,
     keys::{
         attributes,
         table::{CRYPTO, KEY, TOKEN_FILTER},
     },
-    request::Action,
+    record::{Affects, CliCommand, Password, Run, command, spec_only, with_subcommands},
 };
 use crate::inferred;
 
-/// The commands available at the interactive prompt.
-pub static ROOT: CommandSpec = CommandSpec {
-    subcommands: &[CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, CRYPTO, QUIT],
-    ..TOOL
-};
+pub(super) const COMMANDS: CliCommand = with_subcommands!(
+    TOOL,
+    [CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, CRYPTO, QUIT]
+);
+
+/// The commands available at the interactive prompt, without their handlers.
+pub static ROOT: CommandSpec = COMMANDS.spec;
 
 /// The commands available as arguments to `cloudhsm-cli` in a shell.
-pub static PROGRAM: CommandSpec = CommandSpec {
-    subcommands: &[
+pub static PROGRAM: CommandSpec = with_subcommands!(
+    TOOL,
+    [
         INTERACTIVE,
         CLUSTER,
         LOGIN,
@@ -29,9 +33,17 @@ pub static PROGRAM: CommandSpec = CommandSpec {
         QUORUM,
         USER,
         KEY,
-        CRYPTO,
-    ],
-    ..TOOL
+        CRYPTO
+    ]
+)
+.spec;
+
+/// Each command's password option. They're gathered at compile time because masking loads before
+/// the handlers do.
+pub(super) static PASSWORD_OPTIONS: &[&str] = &{
+    let mut options = [""; COMMANDS.password_options(&mut [], 0)];
+    COMMANDS.password_options(&mut options, 0);
+    options
 };
 
 /// Returns `true` if `path` is a complete command that HSM Dojo simulates. `path` has one element
@@ -44,7 +56,7 @@ pub fn is_simulated(path: &[&CommandSpec]) -> bool {
     if ["help", "interactive"].contains(&name.as_str()) {
         return true;
     }
-    !last.is_help() && Action::find(&name).is_some()
+    !last.is_help() && CliCommand::find(&name).is_some()
 }
 
 /// Returns `true` if the command at `path`, or any command nested under it, is simulated.
@@ -60,137 +72,221 @@ fn full_name(path: &[&CommandSpec]) -> String {
         .join(" ")
 }
 
-const TOOL: CommandSpec = CommandSpec {
+const TOOL: CliCommand = spec_only(CommandSpec {
     name: "cloudhsm-cli",
     version: "5.8.0",
     ..CommandSpec::PLAIN
+});
+
+const INTERACTIVE: CliCommand = spec_only(plain("interactive", inferred::ABOUT_INTERACTIVE));
+
+const CLUSTER: CliCommand = with_subcommands!(
+    spec_only(plain("cluster", inferred::ABOUT_CLUSTER)),
+    [ACTIVATE, HSM_INFO, MTLS]
+);
+
+/// The `cluster activate` command.
+pub const ACTIVATE: CliCommand = CliCommand {
+    spec: CommandSpec {
+        options: &[PASSWORD],
+        ..published("activate", help::CLUSTER_ACTIVATE)
+    },
+    needs_login: false,
+    password: Some(NEW_PASSWORD),
+    irreversible: Some("Activation happens once, and AWS can't recover the password."),
+    affects: Some(Affects::Activation),
+    ..command("activate", CloudhsmCli::activate)
 };
 
-const INTERACTIVE: CommandSpec = plain("interactive", inferred::ABOUT_INTERACTIVE);
-
-const CLUSTER: CommandSpec = CommandSpec {
-    subcommands: &[
-        CommandSpec {
-            options: &[PASSWORD],
-            ..published("activate", help::CLUSTER_ACTIVATE)
-        },
-        plain("hsm-info", "List info about each HSM in the cluster"),
-        MTLS,
-    ],
-    ..plain("cluster", inferred::ABOUT_CLUSTER)
+const HSM_INFO: CliCommand = CliCommand {
+    spec: plain("hsm-info", "List info about each HSM in the cluster"),
+    needs_login: false,
+    ..command("hsm-info", CloudhsmCli::hsm_info)
 };
 
 /// The `cluster mtls` commands (`docs/reference/cloudhsm-cli-keys.md` §6).
-const MTLS: CommandSpec = CommandSpec {
-    subcommands: &[
-        with_usage(
-            "cluster mtls register-trust-anchor [OPTIONS] --path [<PATH>...]",
-            subcommand(
-                "register-trust-anchor",
-                "Register a trust anchor for mtls",
-                &[
-                    CLUSTER_ID,
-                    with_help(
-                        required("path", "PATH"),
-                        "Filepath of the trust anchor to register",
-                    ),
-                    APPROVAL,
-                ],
-            ),
-        ),
-        CommandSpec {
-            options: &[
-                Opt {
-                    validator: Some(|text| attributes::parse_reference(text).map(drop)),
-                    ..required("certificate-reference", "CERTIFICATE_REFERENCE")
-                },
+const MTLS: CliCommand = with_subcommands!(
+    CliCommand {
+        affects: Some(Affects::Clients),
+        ..spec_only(plain("mtls", inferred::ABOUT_MTLS))
+    },
+    [
+        REGISTER_ANCHOR,
+        DEREGISTER_ANCHOR,
+        LIST_ANCHORS,
+        GET_ENFORCEMENT,
+        SET_ENFORCEMENT
+    ]
+);
+
+const REGISTER_ANCHOR: CliCommand = CliCommand {
+    spec: with_usage(
+        "cluster mtls register-trust-anchor [OPTIONS] --path [<PATH>...]",
+        subcommand(
+            "register-trust-anchor",
+            "Register a trust anchor for mtls",
+            &[
                 CLUSTER_ID,
+                with_help(
+                    required("path", "PATH"),
+                    "Filepath of the trust anchor to register",
+                ),
                 APPROVAL,
             ],
-            ..published("deregister-trust-anchor", help::MTLS_DEREGISTER)
-        },
-        subcommand(
-            "list-trust-anchors",
-            "List all trust anchors for mtls",
-            &[CLUSTER_ID],
         ),
-        subcommand(
-            "get-enforcement",
-            "Get the status of mtls enforcement in the cluster",
-            &[CLUSTER_ID],
-        ),
-        with_usage(
-            "cluster mtls set-enforcement [OPTIONS] --level [<LEVEL>...]",
-            subcommand(
-                "set-enforcement",
-                "Set mtls enforcement policy in the cluster",
-                &[
-                    CLUSTER_ID,
-                    Opt {
-                        possible_values: &["none", "cluster"],
-                        ..with_help(
-                            required("level", "LEVEL"),
-                            "Level to be set for mtls in the cluster",
-                        )
-                    },
-                    APPROVAL,
-                ],
-            ),
-        ),
-    ],
-    ..plain("mtls", inferred::ABOUT_MTLS)
+    ),
+    ..command("register-anchor", CloudhsmCli::register_anchor)
 };
 
-const LOGIN: CommandSpec = CommandSpec {
-    options: &[USERNAME, ROLE, PASSWORD, option("config", "CONFIG")],
-    subcommands: &[CommandSpec {
+const DEREGISTER_ANCHOR: CliCommand = CliCommand {
+    spec: CommandSpec {
+        options: &[
+            Opt {
+                validator: Some(|text| attributes::parse_reference(text).map(drop)),
+                ..required("certificate-reference", "CERTIFICATE_REFERENCE")
+            },
+            CLUSTER_ID,
+            APPROVAL,
+        ],
+        ..published("deregister-trust-anchor", help::MTLS_DEREGISTER)
+    },
+    ..command("deregister-anchor", CloudhsmCli::deregister_anchor)
+};
+
+const LIST_ANCHORS: CliCommand = CliCommand {
+    spec: subcommand(
+        "list-trust-anchors",
+        "List all trust anchors for mtls",
+        &[CLUSTER_ID],
+    ),
+    needs_login: false,
+    ..command("list-anchors", CloudhsmCli::list_anchors)
+};
+
+const GET_ENFORCEMENT: CliCommand = CliCommand {
+    spec: subcommand(
+        "get-enforcement",
+        "Get the status of mtls enforcement in the cluster",
+        &[CLUSTER_ID],
+    ),
+    ..command("get-enforcement", CloudhsmCli::get_enforcement)
+};
+
+const SET_ENFORCEMENT: CliCommand = CliCommand {
+    spec: with_usage(
+        "cluster mtls set-enforcement [OPTIONS] --level [<LEVEL>...]",
+        subcommand(
+            "set-enforcement",
+            "Set mtls enforcement policy in the cluster",
+            &[
+                CLUSTER_ID,
+                Opt {
+                    possible_values: &["none", "cluster"],
+                    ..with_help(
+                        required("level", "LEVEL"),
+                        "Level to be set for mtls in the cluster",
+                    )
+                },
+                APPROVAL,
+            ],
+        ),
+    ),
+    ..command("set-enforcement", CloudhsmCli::set_enforcement)
+};
+
+const LOGIN: CliCommand = with_subcommands!(
+    CliCommand {
+        spec: CommandSpec {
+            options: &[USERNAME, ROLE, PASSWORD, option("config", "CONFIG")],
+            ..published("login", help::LOGIN)
+        },
+        needs_login: false,
+        password: Some(CURRENT_PASSWORD),
+        ..command("login", CloudhsmCli::login)
+    },
+    [LOGIN_WITH_MFA]
+);
+
+const LOGIN_WITH_MFA: CliCommand = CliCommand {
+    spec: CommandSpec {
         options: &[required("token", "TOKEN")],
         ..published("mfa-token-sign", help::LOGIN_MFA_TOKEN_SIGN)
-    }],
-    ..published("login", help::LOGIN)
+    },
+    needs_login: false,
+    password: Some(CURRENT_PASSWORD),
+    ..command("login-with-factor", CloudhsmCli::login)
 };
 
-const LOGOUT: CommandSpec = published("logout", help::LOGOUT);
+const LOGOUT: CliCommand = CliCommand {
+    spec: published("logout", help::LOGOUT),
+    needs_login: false,
+    ..command("logout", CloudhsmCli::logout)
+};
 
-const USER: CommandSpec = CommandSpec {
-    subcommands: &[
-        published("list", help::USER_LIST),
-        CommandSpec {
-            options: &[USERNAME, ROLE, PASSWORD, APPROVAL],
-            ..published("create", help::USER_CREATE)
-        },
-        CommandSpec {
-            options: &[
-                USERNAME,
-                ROLE,
-                PASSWORD,
-                APPROVAL,
-                option("deregister-mfa", "DEREGISTER-MFA"),
-                option("deregister-quorum", "DEREGISTER-QUORUM"),
-            ],
-            ..published("change-password", help::USER_CHANGE_PASSWORD)
-        },
-        CommandSpec {
-            options: &[USERNAME, ROLE, APPROVAL],
-            ..published("delete", help::USER_DELETE)
-        },
+const USER: CliCommand = with_subcommands!(
+    spec_only(plain("user", inferred::ABOUT_USER)),
+    [
+        LIST_USERS,
+        CREATE_USER,
+        CHANGE_PASSWORD,
+        DELETE_USER,
         CHANGE_MFA,
         CHANGE_QUORUM,
-        CommandSpec {
-            options: &[
-                USERNAME,
-                ROLE,
-                required(SOURCE_CLUSTER_ID, "SOURCE_CLUSTER_ID"),
-                required(DESTINATION_CLUSTER_ID, "DESTINATION_CLUSTER_ID"),
-            ],
-            ..published("replicate", help::USER_REPLICATE)
-        },
-    ],
-    ..plain("user", inferred::ABOUT_USER)
+        REPLICATE_USER
+    ]
+);
+
+const LIST_USERS: CliCommand = CliCommand {
+    spec: published("list", help::USER_LIST),
+    needs_login: false,
+    ..command("list-users", CloudhsmCli::list_users)
 };
 
-const CHANGE_MFA: CommandSpec = CommandSpec {
-    subcommands: &[CommandSpec {
+const CREATE_USER: CliCommand = CliCommand {
+    spec: CommandSpec {
+        options: &[USERNAME, ROLE, PASSWORD, APPROVAL],
+        ..published("create", help::USER_CREATE)
+    },
+    password: Some(NEW_PASSWORD),
+    affects: Some(Affects::Password),
+    ..command("create-user", CloudhsmCli::create_user)
+};
+
+const CHANGE_PASSWORD: CliCommand = CliCommand {
+    spec: CommandSpec {
+        options: &[
+            USERNAME,
+            ROLE,
+            PASSWORD,
+            APPROVAL,
+            option("deregister-mfa", "DEREGISTER-MFA"),
+            option("deregister-quorum", "DEREGISTER-QUORUM"),
+        ],
+        ..published("change-password", help::USER_CHANGE_PASSWORD)
+    },
+    password: Some(NEW_PASSWORD),
+    affects: Some(Affects::Password),
+    ..command("change-password", CloudhsmCli::change_password)
+};
+
+/// The `user delete` command.
+pub const DELETE_USER: CliCommand = CliCommand {
+    spec: CommandSpec {
+        options: &[USERNAME, ROLE, APPROVAL],
+        ..published("delete", help::USER_DELETE)
+    },
+    irreversible: Some("You can recover a deleted user only from a backup."),
+    affects: Some(Affects::User),
+    ..command("delete-user", CloudhsmCli::delete_user)
+};
+
+const CHANGE_MFA: CliCommand = with_subcommands!(
+    spec_only(published("change-mfa", help::USER_CHANGE_MFA)),
+    [CHANGE_MFA_KEY]
+);
+
+const CHANGE_MFA_KEY: CliCommand = CliCommand {
+    spec: CommandSpec {
         options: &[
             USERNAME,
             ROLE,
@@ -207,86 +303,171 @@ const CHANGE_MFA: CommandSpec = CommandSpec {
             flag("change-quorum"),
         ],
         ..published("token-sign", help::USER_CHANGE_MFA_TOKEN_SIGN)
-    }],
-    ..published("change-mfa", help::USER_CHANGE_MFA)
+    },
+    password: Some(Password {
+        option: "change-password",
+        ..NEW_PASSWORD
+    }),
+    ..command("change-factor", CloudhsmCli::change_mfa)
 };
 
-const CHANGE_QUORUM: CommandSpec = CommandSpec {
-    subcommands: &[CommandSpec {
-        subcommands: &[CommandSpec {
-            options: &[
-                required("public-key", "PUBLIC_KEY"),
-                required("signed-token", "SIGNED_TOKEN"),
-            ],
-            ..published("register", help::USER_CHANGE_QUORUM_REGISTER)
-        }],
-        ..plain("token-sign", inferred::ABOUT_CHANGE_QUORUM_TOKEN_SIGN)
-    }],
-    ..plain("change-quorum", inferred::ABOUT_CHANGE_QUORUM)
-};
+const CHANGE_QUORUM: CliCommand = with_subcommands!(
+    CliCommand {
+        affects: Some(Affects::Quorum),
+        ..spec_only(plain("change-quorum", inferred::ABOUT_CHANGE_QUORUM))
+    },
+    [CHANGE_QUORUM_TOKEN_SIGN]
+);
 
-const QUORUM: CommandSpec = CommandSpec {
-    subcommands: &[CommandSpec {
-        subcommands: &[
-            CommandSpec {
-                options: &[
-                    Opt {
-                        possible_values: &[
-                            "user",
-                            "quorum",
-                            "cluster",
-                            "registration",
-                            "key-usage",
-                            "key-management",
-                        ],
-                        ..required("service", "SERVICE")
-                    },
-                    required("token", "TOKEN"),
-                    TOKEN_FILTER,
-                ],
-                ..published("generate", help::QUORUM_GENERATE)
-            },
-            published("list", help::QUORUM_LIST),
-            published("list-quorum-values", help::QUORUM_LIST_VALUES),
-            CommandSpec {
-                options: &[
-                    Opt {
-                        possible_values: &["user", "quorum", "cluster"],
-                        ..required("service", "SERVICE")
-                    },
-                    required("value", "VALUE"),
-                    APPROVAL,
-                ],
-                ..published("set-quorum-value", help::QUORUM_SET_VALUE)
-            },
-            published("list-timeouts", help::QUORUM_LIST_TIMEOUTS),
-            CommandSpec {
-                options: &[
-                    Opt {
-                        exclusive_group: Some("one"),
-                        ..option("generated", "GENERATED")
-                    },
-                    Opt {
-                        exclusive_group: Some("one"),
-                        ..option("approved", "APPROVED")
-                    },
-                ],
-                ..published("set-timeout", help::QUORUM_SET_TIMEOUT)
-            },
-            CommandSpec {
-                options: &[Opt {
-                    possible_values: &["user", "all"],
-                    ..required("scope", "SCOPE")
-                }],
-                ..published("delete", help::QUORUM_DELETE)
-            },
+const CHANGE_QUORUM_TOKEN_SIGN: CliCommand = with_subcommands!(
+    spec_only(plain(
+        "token-sign",
+        inferred::ABOUT_CHANGE_QUORUM_TOKEN_SIGN
+    )),
+    [REGISTER_KEY]
+);
+
+const REGISTER_KEY: CliCommand = CliCommand {
+    spec: CommandSpec {
+        options: &[
+            required("public-key", "PUBLIC_KEY"),
+            required("signed-token", "SIGNED_TOKEN"),
         ],
-        ..plain("token-sign", inferred::ABOUT_QUORUM_TOKEN_SIGN)
-    }],
-    ..plain("quorum", inferred::ABOUT_QUORUM)
+        ..published("register", help::USER_CHANGE_QUORUM_REGISTER)
+    },
+    ..command("register-key", CloudhsmCli::register_quorum_key)
 };
 
-const QUIT: CommandSpec = plain("quit", inferred::ABOUT_QUIT);
+const REPLICATE_USER: CliCommand = CliCommand {
+    spec: CommandSpec {
+        options: &[
+            USERNAME,
+            ROLE,
+            required(SOURCE_CLUSTER_ID, "SOURCE_CLUSTER_ID"),
+            required(DESTINATION_CLUSTER_ID, "DESTINATION_CLUSTER_ID"),
+        ],
+        ..published("replicate", help::USER_REPLICATE)
+    },
+    ..command("replicate-user", CloudhsmCli::replicate_user)
+};
+
+const QUORUM: CliCommand = with_subcommands!(
+    CliCommand {
+        affects: Some(Affects::Quorum),
+        ..spec_only(plain("quorum", inferred::ABOUT_QUORUM))
+    },
+    [TOKEN_SIGN]
+);
+
+const TOKEN_SIGN: CliCommand = with_subcommands!(
+    spec_only(plain("token-sign", inferred::ABOUT_QUORUM_TOKEN_SIGN)),
+    [
+        GENERATE_TOKEN,
+        LIST_TOKENS,
+        LIST_QUORUM_VALUES,
+        SET_QUORUM_VALUE,
+        LIST_TIMEOUTS,
+        SET_TIMEOUT,
+        DELETE_TOKENS
+    ]
+);
+
+/// The `quorum token-sign generate` command.
+pub const GENERATE_TOKEN: CliCommand = CliCommand {
+    spec: CommandSpec {
+        options: &[
+            Opt {
+                possible_values: &[
+                    "user",
+                    "quorum",
+                    "cluster",
+                    "registration",
+                    "key-usage",
+                    "key-management",
+                ],
+                ..required("service", "SERVICE")
+            },
+            required("token", "TOKEN"),
+            TOKEN_FILTER,
+        ],
+        ..published("generate", help::QUORUM_GENERATE)
+    },
+    ..command("generate-token", CloudhsmCli::generate_token)
+};
+
+const LIST_TOKENS: CliCommand = CliCommand {
+    spec: published("list", help::QUORUM_LIST),
+    ..command("list-tokens", CloudhsmCli::list_tokens)
+};
+
+const LIST_QUORUM_VALUES: CliCommand = CliCommand {
+    spec: published("list-quorum-values", help::QUORUM_LIST_VALUES),
+    needs_login: false,
+    ..command("list-quorum-values", CloudhsmCli::list_quorum_values)
+};
+
+/// The `quorum token-sign set-quorum-value` command.
+pub const SET_QUORUM_VALUE: CliCommand = CliCommand {
+    spec: CommandSpec {
+        options: &[
+            Opt {
+                possible_values: &["user", "quorum", "cluster"],
+                ..required("service", "SERVICE")
+            },
+            required("value", "VALUE"),
+            APPROVAL,
+        ],
+        ..published("set-quorum-value", help::QUORUM_SET_VALUE)
+    },
+    irreversible: Some("Changing the quorum again requires that many approvals."),
+    ..command("set-quorum-value", CloudhsmCli::set_quorum_value)
+};
+
+const LIST_TIMEOUTS: CliCommand = CliCommand {
+    spec: published("list-timeouts", help::QUORUM_LIST_TIMEOUTS),
+    needs_login: false,
+    ..command("list-timeouts", CloudhsmCli::list_timeouts)
+};
+
+const SET_TIMEOUT: CliCommand = spec_only(CommandSpec {
+    options: &[
+        Opt {
+            exclusive_group: Some("one"),
+            ..option("generated", "GENERATED")
+        },
+        Opt {
+            exclusive_group: Some("one"),
+            ..option("approved", "APPROVED")
+        },
+    ],
+    ..published("set-timeout", help::QUORUM_SET_TIMEOUT)
+});
+
+const DELETE_TOKENS: CliCommand = CliCommand {
+    spec: CommandSpec {
+        options: &[Opt {
+            possible_values: &["user", "all"],
+            ..required("scope", "SCOPE")
+        }],
+        ..published("delete", help::QUORUM_DELETE)
+    },
+    ..command("delete-tokens", CloudhsmCli::delete_tokens)
+};
+
+const QUIT: CliCommand = CliCommand {
+    id: "quit",
+    run: Run::Quit,
+    ..spec_only(plain("quit", inferred::ABOUT_QUIT))
+};
+
+const CURRENT_PASSWORD: Password = Password {
+    option: PASSWORD.name,
+    prompts: 1,
+};
+const NEW_PASSWORD: Password = Password {
+    option: PASSWORD.name,
+    prompts: 2,
+};
 
 // The options that select the source and destination for `user replicate` and `key replicate`.
 pub(super) const SOURCE_CLUSTER_ID: &str = "source-cluster-id";
@@ -447,10 +628,17 @@ mod tests {
 
     #[test]
     fn tables_define_every_simulated_command() {
-        // Seven actions, such as `key wrap`, expand to 34 subcommands, one per algorithm or
-        // mechanism. Both tables have the same total because `PROGRAM` replaces `quit` with
-        // `interactive`.
-        let expected = Action::ALL.len() - 7 + 34;
+        // A command such as `key wrap` counts once for each algorithm or mechanism. Both tables have
+        // the same total because `PROGRAM` replaces `quit` with `interactive`.
+        let expected: usize = CliCommand::all()
+            .iter()
+            .filter(|(_, command)| command.is_simulated())
+            .map(|(_, command)| match &command.spec {
+                spec if spec.is_group() => spec.subcommands.len(),
+                _ => 1,
+            })
+            .sum();
+        assert!(expected >= 65, "a released command is missing");
         assert_eq!(check_and_count(&[&ROOT], &[]), expected);
         assert_eq!(check_and_count(&[&PROGRAM], &[]), expected);
     }

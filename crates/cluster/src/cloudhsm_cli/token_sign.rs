@@ -19,7 +19,9 @@ use super::{
     CloudhsmCli, Context, PROGRAM,
     keys::attributes::format_key_reference,
     replay::{self, Replay, ServerRecords, Stop},
-    reply::{CommandError, INCONSISTENT, Timeouts, TokenRow, TokenRows, success},
+    reply::{
+        CommandError, INCONSISTENT, NamedUser, Timeouts, TokenRow, TokenRows, role_name, success,
+    },
     request::Request,
 };
 use crate::{
@@ -385,14 +387,13 @@ impl CloudhsmCli {
                 .any(|server| has_active_token(server) == Some(true))
     }
 
-    /// Runs `user change-quorum token-sign register` for the logged-in user. Returns that user's
-    /// name and type.
+    /// Runs `user change-quorum token-sign register` for the logged-in user.
     pub(super) fn register_quorum_key(
         &mut self,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
-    ) -> Result<(String, UserType), Stop> {
+    ) -> Result<String, Stop> {
         let key_path = request.option("public-key").unwrap_or_default();
         let token_path = request.option("signed-token").unwrap_or_default();
         let key_file = replay::read_file(replay, key_path)?;
@@ -423,7 +424,10 @@ impl CloudhsmCli {
         all_succeeded(&self.perform(&operation, context)).map_err(|error| {
             CommandError::from(error).with_notice(Proof::explain_key(key_path, key_file, output))
         })?;
-        Ok((name, user_type))
+        Ok(success(&NamedUser {
+            username: name,
+            role: role_name(user_type),
+        }))
     }
 
     /// Checks, without contacting an HSM, that an admin is logged in.
@@ -435,12 +439,13 @@ impl CloudhsmCli {
         }
     }
 
-    /// Runs `quorum token-sign set-quorum-value`. The caller must submit any approvals first.
     pub(super) fn set_quorum_value(
         &mut self,
         request: &Request,
+        replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
+        self.approve(request, replay, context)?;
         let value = request
             .option("value")
             .and_then(|value| value.parse().ok())
@@ -456,6 +461,7 @@ impl CloudhsmCli {
     pub(super) fn delete_tokens(
         &mut self,
         request: &Request,
+        _: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
         let scope = if request.option("scope") == Some("all") {
@@ -467,8 +473,12 @@ impl CloudhsmCli {
         Ok(success("Deletion of quorum token(s) successful"))
     }
 
-    /// Runs `quorum token-sign list-quorum-values`, which doesn't require a login.
-    pub(super) fn list_quorum_values(&mut self, context: &mut Context) -> Result<String, Stop> {
+    pub(super) fn list_quorum_values(
+        &mut self,
+        _: &Request,
+        _: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
         let servers = self.client(context).read("getMValue")?;
         let services = servers
             .first()
@@ -501,13 +511,22 @@ impl CloudhsmCli {
         Ok(success(&saved::Value::Object(values.into_iter().collect())))
     }
 
-    /// Runs `quorum token-sign list-timeouts`, which doesn't require a login.
-    pub(super) fn list_timeouts(&mut self, context: &mut Context) -> Result<String, Stop> {
+    pub(super) fn list_timeouts(
+        &mut self,
+        _: &Request,
+        _: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
         self.client(context).read("")?;
         Ok(success(&Timeouts::default()))
     }
 
-    pub(super) fn list_tokens(&mut self, context: &mut Context) -> Result<String, Stop> {
+    pub(super) fn list_tokens(
+        &mut self,
+        _: &Request,
+        _: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
         self.connections
             .user(context.network.cluster())
             .ok_or(HsmError::NotLoggedIn)?;

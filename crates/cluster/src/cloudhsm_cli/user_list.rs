@@ -4,12 +4,19 @@ use dojo_base::{event::ToolEvent, versions::ClientSdk};
 
 use super::{
     CloudhsmCli, Context, PROGRAM,
-    reply::{CommandError, INCONSISTENT, Strategy, UserRow, Users, coverage, role_name, success},
+    replay::{Replay, Stop},
+    reply::{INCONSISTENT, Strategy, UserRow, Users, coverage, role_name, success},
+    request::Request,
 };
 use crate::hsm::{Hsm, User, UserType};
 
 impl CloudhsmCli {
-    pub(super) fn list_users(&mut self, context: &mut Context) -> Result<String, CommandError> {
+    pub(super) fn list_users(
+        &mut self,
+        _: &Request,
+        _: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
         let servers = self.client(context).read("listUsers")?;
         let users = self.user_rows(&servers, context);
         for index in servers {

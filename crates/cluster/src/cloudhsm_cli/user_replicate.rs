@@ -5,11 +5,12 @@ use dojo_base::reason::Reason;
 use super::{
     CloudhsmCli, Context,
     commands::inconsistent_user,
+    replay::{Replay, Stop},
     reply::{CommandError, Replicated, role_name, success},
     request::Request,
     table::{DESTINATION_CLUSTER_ID, SOURCE_CLUSTER_ID},
 };
-use crate::hsm::{Hsm, HsmError, Operation, Reply, User, UserType};
+use crate::hsm::{Hsm, HsmError, Operation, Reply, User};
 
 const CONFLICT: &str = "The destination already has this user with a different role, lock status, \
     MFA status, or quorum status, and replication doesn't update a user. Delete the unwanted user and \
@@ -59,9 +60,10 @@ impl CloudhsmCli {
     pub(super) fn replicate_user(
         &mut self,
         request: &Request,
-        user_type: UserType,
+        _: &mut Replay,
         context: &mut Context,
-    ) -> Result<String, CommandError> {
+    ) -> Result<String, Stop> {
+        let user_type = request.role().user_type();
         let name = request.username.as_str();
         for index in self.connections.connected() {
             self.connections
@@ -81,7 +83,7 @@ impl CloudhsmCli {
                 .iter()
                 .any(|(_, hsm)| Status::on(hsm, &user) != status)
         {
-            return Err(inconsistent_user());
+            return Err(inconsistent_user().into());
         }
 
         let extract = Operation::ExtractUser { id: user.id() };
@@ -99,7 +101,7 @@ impl CloudhsmCli {
             CommandError::new(Reason::NotReplicated, message)
         };
         if !is_clone {
-            return Err(failure(servers.len()));
+            return Err(failure(servers.len()).into());
         }
 
         let mut targets = Vec::new();
@@ -119,7 +121,8 @@ impl CloudhsmCli {
         let results = self.perform_on(&targets, &Operation::InsertUser(&masked), context);
         let failed = conflicts + results.iter().filter(|result| result.is_err()).count();
         if failed > 0 {
-            return Err(failure(failed).with_notice((conflicts > 0).then(|| CONFLICT.to_owned())));
+            let notice = (conflicts > 0).then(|| CONFLICT.to_owned());
+            return Err(failure(failed).with_notice(notice).into());
         }
         if is_stale {
             context.console.notice(OTHER_CREDENTIALS);

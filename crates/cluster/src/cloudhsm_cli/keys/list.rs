@@ -9,7 +9,7 @@ use crate::{
     client::FoundKey,
     cloudhsm_cli::{
         CloudhsmCli, Context, PROGRAM,
-        replay::Stop,
+        replay::{Replay, Stop},
         reply::{INCONSISTENT, coverage, success},
         request::Request,
     },
@@ -23,6 +23,7 @@ impl CloudhsmCli {
     pub(in crate::cloudhsm_cli) fn list_keys(
         &mut self,
         request: &Request,
+        _: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
         let keys = self.find_keys(request.list("filter"), true, context)?;

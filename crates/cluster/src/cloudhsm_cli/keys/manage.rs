@@ -11,7 +11,7 @@ use super::{attributes::Setting, run_task};
 use crate::{
     client::{ClientError, key_change_event},
     cloudhsm_cli::{
-        Action, CloudhsmCli, Context, Role,
+        CloudhsmCli, Context, Role,
         replay::{self, Replay, Stop},
         reply::{CommandError, message},
         request::Request,
@@ -32,10 +32,29 @@ impl CloudhsmCli {
         Ok(message("Key deleted successfully"))
     }
 
-    /// Runs `key share` or `key unshare`. If an earlier attempt reached only some HSMs, rerunning
-    /// the command updates the rest.
     pub(in crate::cloudhsm_cli) fn share_key(
         &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        self.set_shared(true, request, replay, context)
+    }
+
+    pub(in crate::cloudhsm_cli) fn unshare_key(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        self.set_shared(false, request, replay, context)
+    }
+
+    /// Runs `key share` or `key unshare`. If an earlier attempt reached only some HSMs, rerunning
+    /// the command updates the rest.
+    fn set_shared(
+        &mut self,
+        share: bool,
         request: &Request,
         replay: &mut Replay,
         context: &mut Context,
@@ -48,7 +67,6 @@ impl CloudhsmCli {
         }
 
         let approvals = self.key_approvals(request, "approval", replay, context)?;
-        let share = request.action == Action::ShareKey;
         self.client(context)
             .set_shared(&found, &request.username, share, approvals.as_ref())?;
         Ok(message(if share {

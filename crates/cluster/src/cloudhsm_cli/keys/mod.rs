@@ -90,11 +90,8 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<FoundKey, Stop> {
         let handle = replay::once(replay, || {
-            let keys = self.find_keys(
-                request.list(option),
-                request.action.allows_admins(),
-                context,
-            )?;
+            let keys =
+                self.find_keys(request.list(option), request.command.allows_admins, context)?;
             if let [found] = keys.as_slice() {
                 return Ok(found.key().handle.to_string());
             }

@@ -1,4 +1,4 @@
-//! The definitions of the `key` and `crypto` commands, with descriptions copied from their
+//! The records of the `key` and `crypto` commands, with descriptions copied from their
 //! published help (`docs/reference/cloudhsm-cli-keys.md` §4 and 5).
 
 use dojo_base::arguments::{CommandSpec, HelpLayout, Opt, Value};
@@ -6,7 +6,8 @@ use dojo_base::arguments::{CommandSpec, HelpLayout, Opt, Value};
 use super::attributes::{Criterion, Setting, TEMPLATES, parse_attribute, parse_hex};
 use crate::{
     cloudhsm_cli::{
-        help,
+        CloudhsmCli, help,
+        record::{Affects, CliCommand, command, spec_only, with_subcommands},
         table::{
             APPROVAL, CLUSTER_ID, DESTINATION_CLUSTER_ID, HELP_PAGE, ROLE, SOURCE_CLUSTER_ID, flag,
             number, option, plain, published, required, subcommand, with_help, with_usage,
@@ -179,89 +180,87 @@ macro_rules! unwrap {
     };
 }
 
-pub const KEY: CommandSpec = CommandSpec {
-    subcommands: &[
+pub const KEY: CliCommand = with_subcommands!(
+    spec_only(plain("key", inferred::ABOUT_KEY)),
+    [
         LIST,
-        CommandSpec {
-            subcommands: &[
-                generate_symmetric!("aes", "Generate an AES key", "AES"),
-                generate_symmetric!(
-                    "generic-secret",
-                    "Generate a generic secret key",
-                    "generic secret"
-                ),
-            ],
-            ..plain("generate-symmetric", inferred::ABOUT_GENERATE_SYMMETRIC)
-        },
-        CommandSpec {
-            subcommands: &GENERATE_PAIR,
-            ..plain("generate-asymmetric-pair", inferred::ABOUT_GENERATE_PAIR)
-        },
-        subcommand(
-            "delete",
-            "Delete a key in the HSM cluster",
-            const {
-                &[
-                    CLUSTER_ID,
-                    filter!("filter", "FILTER", "a matching key for deletion"),
-                ]
-            },
-        ),
+        GENERATE_SECRET,
+        GENERATE_PAIR,
+        DELETE_KEY,
         SHARE,
         UNSHARE,
         SET_ATTRIBUTE,
         GENERATE_FILE,
-        CommandSpec {
-            subcommands: &[IMPORT_PEM],
-            ..plain("import", inferred::ABOUT_IMPORT)
-        },
-        CommandSpec {
-            subcommands: &WRAP,
-            ..plain("wrap", inferred::ABOUT_WRAP)
-        },
-        CommandSpec {
-            subcommands: &UNWRAP,
-            ..plain("unwrap", inferred::ABOUT_UNWRAP)
-        },
-        REPLICATE,
-    ],
-    ..plain("key", inferred::ABOUT_KEY)
-};
+        IMPORT,
+        WRAP,
+        UNWRAP,
+        REPLICATE
+    ]
+);
 
-const LIST: CommandSpec = subcommand(
-    "list",
-    "List the keys the current user owns, shares, and all public keys in the HSM cluster",
-    &[
-        CLUSTER_ID,
-        Opt {
-            required: false,
-            ..filter!("filter", "FILTER", "matching key(s) to list")
-        },
-        number(with_help(
-            option("max-items", "MAX_ITEMS"),
-            "The total number of items to return in the command's output. If the total number of \
+const LIST: CliCommand = CliCommand {
+    spec: subcommand(
+        "list",
+        "List the keys the current user owns, shares, and all public keys in the HSM cluster",
+        &[
+            CLUSTER_ID,
+            Opt {
+                required: false,
+                ..filter!("filter", "FILTER", "matching key(s) to list")
+            },
+            number(with_help(
+                option("max-items", "MAX_ITEMS"),
+                "The total number of items to return in the command's output. If the total number of \
              items available is more than the value specified, a next-token is provided in the \
              command's output. To resume pagination, provide the next-token value in the \
              starting-token argument of a subsequent command [default: 10]",
-        )),
-        number(with_help(
-            option("starting-token", "STARTING_TOKEN"),
-            "A token to specify where to start paginating. This is the next-token from a \
+            )),
+            number(with_help(
+                option("starting-token", "STARTING_TOKEN"),
+                "A token to specify where to start paginating. This is the next-token from a \
              previously truncated response",
-        )),
-        Opt {
-            short: Some('v'),
-            ..with_help(
-                flag("verbose"),
-                "If included, prints all attributes and key information for each matched key. By \
+            )),
+            Opt {
+                short: Some('v'),
+                ..with_help(
+                    flag("verbose"),
+                    "If included, prints all attributes and key information for each matched key. By \
                  default each matched key only displays its key-reference and label attribute. \
                  This flag when used by Admins has no effect",
-            )
-        },
-    ],
-);
+                )
+            },
+        ],
+    ),
+    ..command("list-keys", CloudhsmCli::list_keys)
+};
 
-const GENERATE_PAIR: [CommandSpec; 3] = [
+const GENERATE_SECRET: CliCommand = CliCommand {
+    spec: CommandSpec {
+        subcommands: &[
+            generate_symmetric!("aes", "Generate an AES key", "AES"),
+            generate_symmetric!(
+                "generic-secret",
+                "Generate a generic secret key",
+                "generic secret"
+            ),
+        ],
+        ..plain("generate-symmetric", inferred::ABOUT_GENERATE_SYMMETRIC)
+    },
+    affects: Some(Affects::NewKey),
+    ..command("generate-secret", CloudhsmCli::generate)
+};
+
+const GENERATE_PAIR: CliCommand = CliCommand {
+    spec: CommandSpec {
+        subcommands: PAIR_ALGORITHMS,
+        ..plain("generate-asymmetric-pair", inferred::ABOUT_GENERATE_PAIR)
+    },
+    newer_than_5_15: &["ed25519", "ml-dsa"],
+    affects: Some(Affects::NewKey),
+    ..command("generate-pair", CloudhsmCli::generate)
+};
+
+const PAIR_ALGORITHMS: &[CommandSpec] = &[
     generate_pair!(
         "rsa",
         "Generate an RSA key pair",
@@ -312,101 +311,143 @@ const GENERATE_PAIR: [CommandSpec; 3] = [
     ),
 ];
 
-const SHARE: CommandSpec = with_usage(
-    "key share --filter [<FILTER>...] --username <USERNAME> --role <ROLE>",
-    subcommand(
-        "share",
-        "Share a key in the HSM cluster with another user",
-        &[
-            CLUSTER_ID,
-            filter!("filter", "FILTER", "a matching key for sharing"),
-            with_help(
-                required("username", "USERNAME"),
-                "A username with which the key will be shared",
-            ),
-            ROLE,
-            APPROVAL,
-        ],
+/// The `key delete` command.
+pub const DELETE_KEY: CliCommand = CliCommand {
+    spec: subcommand(
+        "delete",
+        "Delete a key in the HSM cluster",
+        const {
+            &[
+                CLUSTER_ID,
+                filter!("filter", "FILTER", "a matching key for deletion"),
+            ]
+        },
     ),
-);
+    irreversible: Some("You can recover a deleted key only from a backup."),
+    affects: Some(Affects::Key),
+    ..command("delete-key", CloudhsmCli::delete_key)
+};
 
-const UNSHARE: CommandSpec = with_usage(
-    "key unshare --filter [<FILTER>...] --username <USERNAME> --role <ROLE>",
-    subcommand(
-        "unshare",
-        "Unshare a key in the HSM cluster with another user",
-        &[
-            CLUSTER_ID,
-            filter!("filter", "FILTER", "a matching key for unsharing"),
-            with_help(
-                required("username", "USERNAME"),
-                "A username with which the key will be unshared",
-            ),
-            ROLE,
-            APPROVAL,
-        ],
+const SHARE: CliCommand = CliCommand {
+    spec: with_usage(
+        "key share --filter [<FILTER>...] --username <USERNAME> --role <ROLE>",
+        subcommand(
+            "share",
+            "Share a key in the HSM cluster with another user",
+            &[
+                CLUSTER_ID,
+                filter!("filter", "FILTER", "a matching key for sharing"),
+                with_help(
+                    required("username", "USERNAME"),
+                    "A username with which the key will be shared",
+                ),
+                ROLE,
+                APPROVAL,
+            ],
+        ),
     ),
-);
+    affects: Some(Affects::Key),
+    ..command("share-key", CloudhsmCli::share_key)
+};
 
-const SET_ATTRIBUTE: CommandSpec = with_usage(
-    "cloudhsm-cli key set-attribute [OPTIONS] --filter [<FILTER>...] --name <KEY_ATTRIBUTE> \
+const UNSHARE: CliCommand = CliCommand {
+    spec: with_usage(
+        "key unshare --filter [<FILTER>...] --username <USERNAME> --role <ROLE>",
+        subcommand(
+            "unshare",
+            "Unshare a key in the HSM cluster with another user",
+            &[
+                CLUSTER_ID,
+                filter!("filter", "FILTER", "a matching key for unsharing"),
+                with_help(
+                    required("username", "USERNAME"),
+                    "A username with which the key will be unshared",
+                ),
+                ROLE,
+                APPROVAL,
+            ],
+        ),
+    ),
+    ..command("unshare-key", CloudhsmCli::unshare_key)
+};
+
+const SET_ATTRIBUTE: CliCommand = CliCommand {
+    spec: with_usage(
+        "cloudhsm-cli key set-attribute [OPTIONS] --filter [<FILTER>...] --name <KEY_ATTRIBUTE> \
      --value <KEY_ATTRIBUTE_VALUE>",
-    subcommand(
-        "set-attribute",
-        "Set an attribute for a key in the HSM cluster",
-        &[
-            CLUSTER_ID,
-            filter!("filter", "FILTER", "a matching key to modify"),
-            Opt {
-                validator: Some(|name| {
-                    if TEMPLATES.contains(&name) {
-                        Ok(())
-                    } else {
-                        parse_attribute(name).map(drop)
-                    }
-                }),
-                ..with_help(
-                    required("name", "KEY_ATTRIBUTE"),
-                    "Name of attribute to be set",
-                )
-            },
-            Opt {
-                value: Value::OneOrMore("KEY_ATTRIBUTE_VALUE"),
-                ..with_help(required("value", ""), "Attribute value to be set")
-            },
-            APPROVAL,
-        ],
+        subcommand(
+            "set-attribute",
+            "Set an attribute for a key in the HSM cluster",
+            &[
+                CLUSTER_ID,
+                filter!("filter", "FILTER", "a matching key to modify"),
+                Opt {
+                    validator: Some(|name| {
+                        if TEMPLATES.contains(&name) {
+                            Ok(())
+                        } else {
+                            parse_attribute(name).map(drop)
+                        }
+                    }),
+                    ..with_help(
+                        required("name", "KEY_ATTRIBUTE"),
+                        "Name of attribute to be set",
+                    )
+                },
+                Opt {
+                    value: Value::OneOrMore("KEY_ATTRIBUTE_VALUE"),
+                    ..with_help(required("value", ""), "Attribute value to be set")
+                },
+                APPROVAL,
+            ],
+        ),
     ),
-);
+    allows_admins: true,
+    affects: Some(Affects::Key),
+    ..command("set-attribute", CloudhsmCli::set_attribute)
+};
 
-const GENERATE_FILE: CommandSpec = with_usage(
-    "key generate-file --encoding <ENCODING> --path <PATH> --filter [<FILTER>...]",
-    subcommand(
-        "generate-file",
-        "Generate a key file from a key in the HSM cluster. This command does not export any \
+const GENERATE_FILE: CliCommand = CliCommand {
+    spec: with_usage(
+        "key generate-file --encoding <ENCODING> --path <PATH> --filter [<FILTER>...]",
+        subcommand(
+            "generate-file",
+            "Generate a key file from a key in the HSM cluster. This command does not export any \
          private key data from the HSM",
-        &[
-            CLUSTER_ID,
-            Opt {
-                possible_values: &["reference-pem", "pem", "cloudhsm-reference-pem"],
-                ..with_help(
-                    required("encoding", "ENCODING"),
-                    "Encoding format for the key file\n\nPossible values:\n\
+            &[
+                CLUSTER_ID,
+                Opt {
+                    possible_values: &["reference-pem", "pem", "cloudhsm-reference-pem"],
+                    ..with_help(
+                        required("encoding", "ENCODING"),
+                        "Encoding format for the key file\n\nPossible values:\n\
                      - reference-pem:          PEM formatted key reference (supports private \
                      keys)\n\
                      - pem:                    PEM format (supports public keys)\n\
                      - cloudhsm-reference-pem: CloudHSM reference PEM format (supports private \
                      keys)",
-                )
-            },
-            with_help(
-                required("path", "PATH"),
-                "Filepath where the key file will be written",
-            ),
-            filter!("filter", "FILTER", "a matching key for file generation"),
-        ],
+                    )
+                },
+                with_help(
+                    required("path", "PATH"),
+                    "Filepath where the key file will be written",
+                ),
+                filter!("filter", "FILTER", "a matching key for file generation"),
+            ],
+        ),
     ),
-);
+    newer_than_5_15: &["cloudhsm-reference-pem"],
+    ..command("generate-file", CloudhsmCli::generate_file)
+};
+
+const IMPORT: CliCommand = CliCommand {
+    spec: CommandSpec {
+        subcommands: &[IMPORT_PEM],
+        ..plain("import", inferred::ABOUT_IMPORT)
+    },
+    affects: Some(Affects::NewKey),
+    ..command("import-key", CloudhsmCli::import)
+};
 
 const IMPORT_PEM: CommandSpec = CommandSpec {
     layout: Some(HelpLayout {
@@ -435,7 +476,15 @@ const IMPORT_PEM: CommandSpec = CommandSpec {
     )
 };
 
-const WRAP: [CommandSpec; 8] = [
+const WRAP: CliCommand = CliCommand {
+    spec: CommandSpec {
+        subcommands: WRAP_MECHANISMS,
+        ..plain("wrap", inferred::ABOUT_WRAP)
+    },
+    ..command("wrap", CloudhsmCli::wrap)
+};
+
+const WRAP_MECHANISMS: &[CommandSpec] = &[
     wrap!("aes-gcm", AAD, TAG_LENGTH),
     wrap!("aes-no-pad"),
     wrap!("aes-pkcs5-pad"),
@@ -446,7 +495,16 @@ const WRAP: [CommandSpec; 8] = [
     wrap!("rsa-pkcs"),
 ];
 
-const UNWRAP: [CommandSpec; 8] = [
+const UNWRAP: CliCommand = CliCommand {
+    spec: CommandSpec {
+        subcommands: UNWRAP_MECHANISMS,
+        ..plain("unwrap", inferred::ABOUT_UNWRAP)
+    },
+    affects: Some(Affects::NewKey),
+    ..command("unwrap", CloudhsmCli::unwrap)
+};
+
+const UNWRAP_MECHANISMS: &[CommandSpec] = &[
     unwrap!("aes-gcm", AAD, TAG_LENGTH; IV),
     unwrap!("aes-no-pad"),
     unwrap!("aes-pkcs5-pad"),
@@ -457,37 +515,42 @@ const UNWRAP: [CommandSpec; 8] = [
     unwrap!("rsa-pkcs"),
 ];
 
-const REPLICATE: CommandSpec = subcommand(
-    "replicate",
-    "Replicate a key from a source to a destination cluster",
-    &[
-        filter!("filter", "FILTER", "matching key on the source cluster"),
-        with_help(
-            required(SOURCE_CLUSTER_ID, "SOURCE_CLUSTER_ID"),
-            "Source cluster ID",
-        ),
-        with_help(
-            required(DESTINATION_CLUSTER_ID, "DESTINATION_CLUSTER_ID"),
-            "Destination cluster ID",
-        ),
-    ],
-);
-
-pub const CRYPTO: CommandSpec = CommandSpec {
-    subcommands: &[
-        CommandSpec {
-            subcommands: &SIGN,
-            ..plain("sign", inferred::ABOUT_SIGN)
-        },
-        CommandSpec {
-            subcommands: &VERIFY,
-            ..plain("verify", inferred::ABOUT_VERIFY)
-        },
-    ],
-    ..plain("crypto", inferred::ABOUT_CRYPTO)
+const REPLICATE: CliCommand = CliCommand {
+    spec: subcommand(
+        "replicate",
+        "Replicate a key from a source to a destination cluster",
+        &[
+            filter!("filter", "FILTER", "matching key on the source cluster"),
+            with_help(
+                required(SOURCE_CLUSTER_ID, "SOURCE_CLUSTER_ID"),
+                "Source cluster ID",
+            ),
+            with_help(
+                required(DESTINATION_CLUSTER_ID, "DESTINATION_CLUSTER_ID"),
+                "Destination cluster ID",
+            ),
+        ],
+    ),
+    allows_admins: true,
+    affects: Some(Affects::Key),
+    ..command("replicate-key", CloudhsmCli::replicate_key)
 };
 
-const SIGN: [CommandSpec; 6] = [
+pub const CRYPTO: CliCommand = with_subcommands!(
+    spec_only(plain("crypto", inferred::ABOUT_CRYPTO)),
+    [SIGN, VERIFY]
+);
+
+const SIGN: CliCommand = CliCommand {
+    spec: CommandSpec {
+        subcommands: SIGN_MECHANISMS,
+        ..plain("sign", inferred::ABOUT_SIGN)
+    },
+    newer_than_5_15: &["ed25519", "ml-dsa", "--data-type"],
+    ..command("sign", CloudhsmCli::sign)
+};
+
+const SIGN_MECHANISMS: &[CommandSpec] = &[
     next_line_help(with_usage(
         "crypto sign ecdsa --key-filter [<KEY_FILTER>...] --hash-function <HASH_FUNCTION> \
          <--data-path <DATA_PATH>|--data <DATA>>",
@@ -554,7 +617,17 @@ const SIGN_OPTIONS: &[Opt] = &[
     DATA_TYPE,
 ];
 
-const VERIFY: [CommandSpec; 6] = [
+/// The `crypto verify` command.
+pub const VERIFY: CliCommand = CliCommand {
+    spec: CommandSpec {
+        subcommands: VERIFY_MECHANISMS,
+        ..plain("verify", inferred::ABOUT_VERIFY)
+    },
+    newer_than_5_15: &["ed25519", "ml-dsa", "--data-type"],
+    ..command("verify", CloudhsmCli::verify)
+};
+
+const VERIFY_MECHANISMS: &[CommandSpec] = &[
     with_usage(
         "crypto verify ecdsa --key-filter [<KEY_FILTER>...] --hash-function <HASH_FUNCTION> \
          <--data-path <DATA_PATH>|--data <DATA>> \
