@@ -1,5 +1,6 @@
 //! One command's words, whether they were read from a runbook or recorded by the shell.
 
+use dojo_cluster::cloudhsm_cli::{Affects, CliCommand};
 use dojo_machine::Extension;
 use dojo_world::{Tool, option_values, probe::Component};
 
@@ -72,6 +73,37 @@ impl Invocation {
         self.words.windows(2).any(|pair| pair == [first, second]) && self.has(first)
     }
 
+    /// Returns the records of the CloudHSM CLI commands and groups that this names and that
+    /// `is_wanted` accepts. The command needn't be valid or simulated.
+    pub fn cli_commands(
+        &self,
+        is_wanted: impl Fn(&CliCommand) -> bool,
+    ) -> impl Iterator<Item = &'static CliCommand> {
+        let wanted = CliCommand::all()
+            .iter()
+            .filter(move |(_, it)| is_wanted(it));
+        wanted.filter_map(|(name, command)| {
+            let is_named = match name.split(' ').collect::<Vec<_>>()[..] {
+                // A deeply nested name such as `set-quorum-value` is clear without its parents.
+                [_, _, .., last] if last.contains('-') => self.has(last),
+                [.., parent, last] if !command.has_subcommands() => self.has_pair(parent, last),
+                [.., last] => self.has(last),
+                [] => false,
+            };
+            is_named.then_some(*command)
+        })
+    }
+
+    pub fn is_cli(&self, command: &CliCommand) -> bool {
+        self.cli_commands(|it| it == command).next().is_some()
+    }
+
+    /// Returns `true` for a CloudHSM CLI command that affects one of `parts`.
+    pub fn affects(&self, parts: &[Affects]) -> bool {
+        let is_wanted = |it: &CliCommand| it.affects.is_some_and(|part| parts.contains(&part));
+        self.cli_commands(is_wanted).next().is_some()
+    }
+
     /// Returns `true` if any keyword contains `part`, which must be in lowercase.
     pub fn mentions(&self, part: &str) -> bool {
         self.keywords()
@@ -136,6 +168,7 @@ impl Invocation {
     }
 
     pub fn creates_key(&self) -> bool {
+        // These match SDK 3 commands, `pkcs11-tool`, and misspelled CloudHSM CLI commands.
         let starts = [
             "generate-sym",
             "generate-asym",
@@ -149,8 +182,7 @@ impl Invocation {
             "--keypairgen",
             "--keygen",
         ];
-        self.has_pair("key", "import")
-            || self.has_pair("key", "unwrap")
+        self.affects(&[Affects::NewKey])
             || self.has("--write-object")
             || self
                 .keywords()

@@ -1,6 +1,7 @@
 //! Recognizes commands that can't be undone on a real cluster.
 
 use dojo_base::{event::ToolEvent, program::InputKind, record::Command};
+use dojo_cluster::cloudhsm_cli::table;
 
 use crate::invocation::Invocation;
 
@@ -27,23 +28,25 @@ pub(crate) fn reason(call: &Invocation, is_in_tool: bool) -> Option<&'static str
     if !(is_in_tool || call.is_cloudhsm()) || call.has_any(&["help", "--help", "-h"]) {
         return None;
     }
-    Some(if call.is_api("create-cluster") {
-        "You can't change a cluster's mode or subnets later."
+    if call.is_api("create-cluster") {
+        Some("You can't change a cluster's mode or subnets later.")
     } else if call.is_api("initialize-cluster") {
-        "You can't replace the cluster's certificate or trust anchor later."
-    } else if call.has_pair("cluster", "activate") || call.has_pair("changePswd", "PRECO") {
-        "Activation happens once, and AWS can't recover the password."
+        Some("You can't replace the cluster's certificate or trust anchor later.")
     } else if call.is_api("delete-cluster") || call.is_api("delete-hsm") {
-        "Once the last HSM is deleted, the keys exist only in backups."
+        Some("Once the last HSM is deleted, the keys exist only in backups.")
     } else if call.is_api("delete-backup") {
-        "A deleted backup is gone permanently after seven days."
-    } else if call.has_pair("user", "delete") || call.has("deleteUser") {
-        "You can recover a deleted user only from a backup."
-    } else if call.has_pair("key", "delete") || call.has("deleteKey") {
-        "You can recover a deleted key only from a backup."
-    } else if call.has_any(&["set-quorum-value", "setMValue"]) {
-        "Changing the quorum again requires that many approvals."
+        Some("A deleted backup is gone permanently after seven days.")
+    } else if call.has_pair("changePswd", "PRECO") {
+        table::ACTIVATE.irreversible
+    } else if call.has("deleteUser") {
+        table::DELETE_USER.irreversible
+    } else if call.has("deleteKey") {
+        table::DELETE_KEY.irreversible
+    } else if call.has("setMValue") {
+        table::SET_QUORUM_VALUE.irreversible
     } else {
-        return None;
-    })
+        call.cli_commands(|it| it.irreversible.is_some())
+            .next()?
+            .irreversible
+    }
 }

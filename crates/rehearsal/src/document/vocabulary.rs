@@ -1,6 +1,6 @@
 //! Recognizes prompts, command names, and output by their appearance.
 
-use dojo_cluster::{cmu, kmu};
+use dojo_cluster::{cloudhsm_cli, cmu, kmu};
 use dojo_world::Tool;
 
 /// What a command is meant to be typed into.
@@ -57,9 +57,13 @@ pub(super) fn prompted(line: &str) -> Option<Prompted<'_>> {
 
 fn tool_of(line: &str) -> Option<Tool> {
     let word = line.split_whitespace().next()?;
+    let is_cli_group = cloudhsm_cli::table::ROOT
+        .find(word)
+        .is_some_and(|it| it.is_group());
     if ["quit", "exit", "help"].contains(&word) {
         None
-    } else if regex!(r"^(login --|(user|key|cluster|crypto|quorum) [a-z])").is_match(line) {
+    } else if line.starts_with("login --") || (is_cli_group && regex!(r"^\S+ [a-z]").is_match(line))
+    {
         Some(Tool::Cli)
     } else if line.starts_with("loginHSM -") {
         Some(Tool::Kmu)

@@ -5,7 +5,7 @@ use dojo_base::{
     event::{Clue, ToolEvent},
     reason::Reason,
 };
-use dojo_cluster::service::KMS_USER;
+use dojo_cluster::{cloudhsm_cli::Affects, service::KMS_USER};
 
 use super::outside::OTHER_CLIENTS;
 use crate::{
@@ -147,9 +147,7 @@ pub(super) fn users<'a>(
 /// Returns `true` for a command that creates a user or gives one a new password.
 pub(super) fn sets_password(call: &Invocation) -> bool {
     ["createUser", "changePswd"].contains(&call.program())
-        || call.has_pair("user", "create")
-        || call.has_pair("user", "change-password")
-        || call.has_pair("cluster", "activate")
+        || call.affects(&[Affects::Activation, Affects::Password])
 }
 
 /// Returns the state that a command depends on if it's rejected for `reason`, or `None` if the
@@ -249,12 +247,18 @@ pub(super) fn replaced_by(call: &Invocation) -> Vec<Need> {
 
 /// Returns what a CloudHSM command would have supplied, apart from files and [`replaced_by`].
 pub(super) fn of_cloudhsm_command(call: &Invocation) -> Vec<Need> {
+    let words = call.words.iter().cloned();
+    let name = Invocation {
+        words: words
+            .take_while(|word| call.program() == "aws" || !word.starts_with("--"))
+            .collect(),
+        ..Invocation::default()
+    };
+    // Prefixes match the commands that have no record, such as SDK 3's and misspelled ones.
     let starts = |prefixes: &[&str]| {
-        let mut words = call
-            .words
+        name.words
             .iter()
-            .take_while(|word| call.program() == "aws" || !word.starts_with("--"));
-        words.any(|word| prefixes.iter().any(|prefix| word.starts_with(prefix)))
+            .any(|word| prefixes.iter().any(|prefix| word.starts_with(prefix)))
     };
     let mut needs = Vec::new();
     if call.program() == "aws" {
@@ -266,33 +270,37 @@ pub(super) fn of_cloudhsm_command(call: &Invocation) -> Vec<Need> {
             call.mentions("connect-custom-key-store")
                 .then(|| Need::User(KMS_USER.into())),
         );
-    } else if call.program().starts_with("configure") || call.has("mtls") {
+    } else if call.program().starts_with("configure") || call.affects(&[Affects::Clients]) {
         needs.extend((!OTHER_CLIENTS.contains(&call.program())).then_some(Need::Client));
-    } else if sets_password(call) || call.has("deleteUser") || call.has_pair("user", "delete") {
+    } else if sets_password(call) || call.has("deleteUser") || call.affects(&[Affects::User]) {
         needs.push(Need::User(
             call.username().unwrap_or("admin").to_lowercase(),
         ));
-        needs.extend((call.has("activate") || call.has("PRECO")).then_some(Need::Cluster));
-    } else if starts(&[
-        "quorum",
-        "change-quorum",
-        "register",
-        "setMValue",
-        "getToken",
-        "approve",
-    ]) {
+        let activates = call.affects(&[Affects::Activation]) || call.has("PRECO");
+        needs.extend(activates.then_some(Need::Cluster));
+    } else if name.affects(&[Affects::Quorum])
+        || starts(&[
+            "quorum",
+            "change-quorum",
+            "register",
+            "setMValue",
+            "getToken",
+            "approve",
+        ])
+    {
         needs.push(Need::Quorum);
-    } else if starts(&[
-        "gen",
-        "im",
-        "unwrap",
-        "unWrap",
-        "share",
-        "set",
-        "replicate",
-        "delete",
-    ]) || call.has("--keypairgen")
-        || call.has("--keygen")
+    } else if name.affects(&[Affects::NewKey, Affects::Key])
+        || starts(&[
+            "gen",
+            "im",
+            "unwrap",
+            "unWrap",
+            "share",
+            "set",
+            "replicate",
+            "delete",
+        ])
+        || call.has_any(&["--keypairgen", "--keygen"])
     {
         needs.push(Need::Key);
     }

@@ -14,10 +14,6 @@ use crate::{
     spelling::is_near,
 };
 
-const CLI_WORDS: [&str; 10] = [
-    "user", "key", "cluster", "crypto", "quorum", "login", "logout", "help", "quit", "exit",
-];
-
 const SECOND_TERMINAL: TerminalId = 2;
 const LOCAL_TERMINAL: TerminalId = 3;
 
@@ -163,7 +159,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let mut words = command.text.split_whitespace();
         let name = words.next().unwrap_or_default();
         let resembles = |word: &str| {
-            let mut known = CLI_WORDS.iter().chain(cmu::NAMES.iter());
+            let cli = cloudhsm_cli::table::ROOT.all_subcommands().into_iter();
+            let mut known = cli.map(|it| it.name).chain(cmu::NAMES).chain(["exit"]);
             known.any(|known| known.eq_ignore_ascii_case(word) || is_near(known, word))
         };
         let is_for_tool = resembles(name)

@@ -7,6 +7,7 @@ use std::{
 
 use dojo_cluster::{
     cloud::ClusterState,
+    cloudhsm_cli::table,
     hsm::{Class, UserType},
 };
 use dojo_world::{World, keys};
@@ -48,7 +49,7 @@ impl Use<'_> {
     fn needs_public_key(&self) -> bool {
         self.call
             .has_any(&["attr.class=public-key", "pem", "pubkey"])
-            || self.call.has_pair("crypto", "verify")
+            || self.call.is_cli(&table::VERIFY)
             || self.option == "--wrapping-filter"
     }
 

@@ -1,6 +1,6 @@
 //! Infers the quorum policy that a runbook takes for granted.
 
-use dojo_cluster::{cloud::ClusterState, hsm::Service};
+use dojo_cluster::{cloud::ClusterState, cloudhsm_cli::table, hsm::Service};
 use dojo_world::World;
 
 use super::{
@@ -22,11 +22,11 @@ fn service(call: &Call, position: usize) -> Option<Service> {
 }
 
 fn requests_token(call: &Call) -> bool {
-    call.has("getToken") || (call.has("quorum") && call.has_pair("token-sign", "generate"))
+    call.has("getToken") || (call.has("quorum") && call.is_cli(&table::GENERATE_TOKEN))
 }
 
 fn sets_quorum(call: &Call) -> bool {
-    call.has_any(&["set-quorum-value", "setMValue"])
+    call.has("setMValue") || call.is_cli(&table::SET_QUORUM_VALUE)
 }
 
 pub(super) fn assume(world: &mut World, script: &Script, decisions: &mut Decisions) {
