@@ -183,7 +183,7 @@ impl Rehearsal {
         for (name, value) in launch.environment.iter().filter(|(_, it)| !it.is_empty()) {
             let named = self
                 .placeholders
-                .public
+                .by_key
                 .values()
                 .filter(|it| it.is_named(name));
             plan.values
@@ -338,7 +338,7 @@ impl Rehearsal {
             .filter(|key| {
                 !self.placeholders.near_misses.contains(*key) || self.plan.values.contains_key(*key)
             })
-            .filter_map(|key| self.placeholders.public.get(key))
+            .filter_map(|key| self.placeholders.by_key.get(key))
             .collect()
     }
 
@@ -346,7 +346,7 @@ impl Rehearsal {
     /// aren't placeholders unless you [give them a value](Self::set_value).
     pub fn misspelled_variables(&self) -> Vec<&Placeholder> {
         let keys = self.placeholders.near_misses.iter();
-        keys.filter_map(|key| self.placeholders.public.get(key))
+        keys.filter_map(|key| self.placeholders.by_key.get(key))
             .collect()
     }
 

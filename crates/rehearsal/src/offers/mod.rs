@@ -9,6 +9,7 @@ use dojo_cluster::{
 };
 use dojo_world::{KEY_FILE, World};
 
+use self::usage::Role;
 use crate::placeholders::{Placeholder, key};
 
 enum Resource {
@@ -57,9 +58,9 @@ fn key_class(name: &str) -> Option<Class> {
 }
 
 /// Returns the file name in `name`, or else a word that's valid as a username, label, or tag.
-fn made_up(name: &str, role: Option<&str>) -> String {
+fn made_up(name: &str, role: Option<Role>) -> String {
     const USERNAME_MAX: usize = 31;
-    if role != Some("user")
+    if role != Some(Role::User)
         && let Some(file) = regex!(r"(?i)(?:path.to.)?(\w[\w.-]*\.\w+)$").captures(name)
     {
         return file[1].to_owned();
@@ -76,14 +77,7 @@ impl Offer {
         if placeholder.is_secret {
             return None;
         }
-        let role = placeholder.role();
-        let names = || {
-            placeholder
-                .variable
-                .iter()
-                .filter(|_| role.is_none())
-                .chain([&placeholder.name])
-        };
+        let names = || placeholder.variable.iter().chain([&placeholder.name]);
         let own = placeholder.key();
         let made_up = || Self::stand_in(placeholder);
         let is_free = |name: &str| {
@@ -94,12 +88,14 @@ impl Offer {
             .is_match(name)
         };
         let by_name = names().find_map(|name| Self::named(&key(name), &key(name)));
-        match role {
-            Some(usage::UNUSED) => Some(made_up()),
+        match placeholder.role {
+            Some(Role::Unused) => Some(made_up()),
             // The option says whether a key is given by handle or by reference.
-            Some(role) if role.contains("key ") => Self::named(&key(role), &(own + role)),
+            Some(role @ (Role::KeyReference | Role::KeyHandle | Role::WrappingKeyHandle)) => {
+                Self::named(&key(role.name()), &(own + role.name()))
+            }
             Some(role) => by_name
-                .or_else(|| Self::named(&key(role), &own))
+                .or_else(|| Self::named(&key(role.name()), &own))
                 .or_else(|| Some(made_up())),
             None => by_name.or_else(|| names().any(|name| is_free(name)).then(made_up)),
         }
@@ -109,15 +105,11 @@ impl Offer {
     pub fn stand_in(placeholder: &Placeholder) -> Self {
         /// Keeps a password within an HSM's limit of 32 characters.
         const PASSWORD_SUFFIX_MAX: usize = 24;
-        let role = placeholder.role();
+        let role = placeholder.role;
         let value = made_up(&placeholder.name, role);
-        let own = key(placeholder
-            .variable
-            .as_ref()
-            .filter(|_| role.is_none())
-            .unwrap_or(&placeholder.name));
+        let own = key(placeholder.variable.as_ref().unwrap_or(&placeholder.name));
         let is_name = match role {
-            Some(role) => ["user", "admin", "label"].contains(&role),
+            Some(role) => matches!(role, Role::User | Role::Admin | Role::Label),
             None => {
                 ["user", "officer", "label", "owner"]
                     .iter()

@@ -16,7 +16,10 @@ use crate::{
         quoting::{Quoting, Scanner},
     },
     invocation::Invocation,
-    offers::{Offer, usage},
+    offers::{
+        Offer,
+        usage::{self, Role},
+    },
     spelling::{is_near, is_series},
     syntax,
 };
@@ -31,6 +34,8 @@ pub struct Placeholder {
     pub name: String,
     /// The shell variable that the placeholder is assigned to, which works as another name for it.
     pub variable: Option<String>,
+    /// What its position implies, if it has no `variable`.
+    pub(crate) role: Option<Role>,
     /// Whether the value is a password, which is never saved or reported.
     pub is_secret: bool,
 }
@@ -80,24 +85,8 @@ impl Placeholder {
     pub fn is_named(&self, name: &str) -> bool {
         self.variable
             .iter()
-            .filter(|_| self.role().is_none())
             .chain([&self.name])
             .any(|own| key(own) == key(name))
-    }
-
-    /// Returns what the placeholder's position implies. The type can't gain a field, so inside this
-    /// crate, `variable` holds the role in parentheses.
-    pub(crate) fn role(&self) -> Option<&str> {
-        self.variable
-            .as_deref()?
-            .strip_prefix('(')?
-            .strip_suffix(')')
-    }
-
-    /// Returns `true` if the lab can supply the value, going only by its name. See also
-    /// [`Rehearsal::is_offered`](crate::Rehearsal::is_offered).
-    pub fn is_offered(&self) -> bool {
-        Offer::of(self).is_some()
     }
 }
 
@@ -136,8 +125,6 @@ pub(crate) struct Placeholders {
     /// The keys that are only ever [near misses](Form::NearMiss).
     pub near_misses: BTreeSet<String>,
     pub by_key: BTreeMap<String, Placeholder>,
-    /// The same placeholders without their roles, for callers outside this crate.
-    pub public: BTreeMap<String, Placeholder>,
     /// The keys that each step uses.
     pub by_step: Vec<Vec<String>>,
 }
@@ -208,9 +195,11 @@ impl Placeholders {
                         .entry(placeholder.key())
                         .or_insert(placeholder.clone());
                     known.is_secret |= placeholder.is_secret;
-                    let is_used = placeholder.role() != Some(usage::UNUSED);
-                    if known.role() == Some(usage::UNUSED) || known.variable.is_none() && is_used {
-                        known.variable = placeholder.variable;
+                    let is_unknown = known.variable.is_none() && known.role.is_none();
+                    if known.role == Some(Role::Unused)
+                        || is_unknown && placeholder.role != Some(Role::Unused)
+                    {
+                        (known.variable, known.role) = (placeholder.variable, placeholder.role);
                     }
                 }
             }
@@ -218,14 +207,8 @@ impl Placeholders {
         }
         // A name isn't a typo if the runbook also uses it as a regular placeholder.
         all.near_misses.retain(|key| !regular_keys.contains(key));
-        for placeholder in all.by_key.values_mut() {
-            if placeholder.is_secret && placeholder.role().is_some() {
-                placeholder.variable = None;
-            }
-        }
-        all.public.clone_from(&all.by_key);
-        for placeholder in all.public.values_mut().filter(|it| it.role().is_some()) {
-            placeholder.variable = None;
+        for placeholder in all.by_key.values_mut().filter(|it| it.is_secret) {
+            placeholder.role = None;
         }
         all
     }
@@ -330,7 +313,7 @@ impl Placeholders {
             position = slot.range.end;
         }
         marked += &text[position..];
-        let mut assign = |word: &str, role: &str| {
+        let mut assign = |word: &str, role: Role| {
             for index in word
                 .split('\0')
                 .skip(1)
@@ -340,12 +323,10 @@ impl Placeholders {
                 let Some(Slot { placeholder, .. }) = slots.get_mut(index) else {
                     continue;
                 };
-                if role == usage::PASSWORD {
+                if role == Role::Password {
                     placeholder.is_secret = true;
-                } else {
-                    placeholder
-                        .variable
-                        .get_or_insert_with(|| format!("({role})"));
+                } else if placeholder.variable.is_none() {
+                    placeholder.role.get_or_insert(role);
                 }
             }
         };
@@ -359,10 +340,10 @@ impl Placeholders {
             for (name, value) in &invocation.assignments {
                 let is_login = name == "CLOUDHSM_PIN" || name == "n3fips_password";
                 if let Some((user, password)) = value.split_once(':').filter(|_| is_login) {
-                    assign(user, "user");
-                    assign(password, usage::PASSWORD);
+                    assign(user, Role::User);
+                    assign(password, Role::Password);
                 } else if names_secret(name) {
-                    assign(value, usage::PASSWORD);
+                    assign(value, Role::Password);
                 }
             }
             let is_own = self.functions.contains_key(invocation.program())
@@ -377,7 +358,7 @@ impl Placeholders {
                 }
             }
             for output in &invocation.outputs {
-                assign(output, "file");
+                assign(output, Role::File);
             }
         }
     }
@@ -517,6 +498,7 @@ fn describe(name: &str, before: &str, after: &str) -> Placeholder {
             || password_position.is_match(before) && !after.starts_with(':')
             || regex!(r#"PIN=["']?$"#).is_match(before) && !after.starts_with(':'),
         variable,
+        role: None,
     }
 }
 
@@ -544,8 +526,7 @@ pub(crate) fn fill<'a>(
                 if !is_plain
                     && (slot.placeholder.is_secret
                         || slot.form == Form::Fetch
-                        || slot.placeholder.variable.is_some()
-                            && slot.placeholder.role().is_none()) =>
+                        || slot.placeholder.variable.is_some()) =>
             {
                 format!("'{escaped}'")
             }

@@ -207,7 +207,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let supplied = self
             .values
             .keys()
-            .filter_map(|key| self.placeholders.public.get(key));
+            .filter_map(|key| self.placeholders.by_key.get(key));
         let mut compared =
             supplied.filter(|it| !it.is_secret && names.iter().any(|name| it.is_named(name)));
         Some(format!(
