@@ -17,6 +17,7 @@ mod document;
 mod invocation;
 mod irreversible;
 mod launch;
+mod migrate;
 mod offers;
 mod outcome;
 mod placeholders;

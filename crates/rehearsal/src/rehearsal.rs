@@ -13,7 +13,7 @@ use dojo_world::{Preset, World};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Correction, Document, Kind, Launch, Outcome, Placeholder, Status, Step, document,
+    Correction, Document, Kind, Launch, Outcome, Placeholder, Status, Step,
     offers::Offer,
     placeholders::{self, Placeholders},
     run::{State, StepRecord, StepRun},
@@ -49,23 +49,6 @@ impl Plan {
         let document = Document::parse(&self.source, &self.corrections)?;
         Placeholders::check_limit(&document)?;
         Ok(document)
-    }
-
-    /// Migrates a plan and its actions that were saved before rehearsals had a [`Launch`].
-    pub fn regroup(&mut self, actions: &mut BTreeMap<usize, Action>) {
-        document::regroup(self, actions);
-    }
-
-    /// Returns the actions by [`Step::offset`], for a plan from the first release that had
-    /// rehearsals. Returns `None` if there are too many for that release to have written them.
-    pub fn original_actions(&self) -> Option<BTreeMap<usize, Action>> {
-        let offsets = document::original_offsets(&self.source);
-        (self.actions.len() <= offsets.len()).then(|| {
-            offsets
-                .into_iter()
-                .zip(self.actions.iter().copied())
-                .collect()
-        })
     }
 }
 

@@ -34,8 +34,6 @@ struct Section {
 #[derive(Default)]
 struct Reader<'a> {
     source: &'a str,
-    /// Whether to find only the steps that the first release did, which saved plans refer to.
-    is_original: bool,
     /// The line and text of each CloudHSM command that the prose only suggests.
     suggestions: Vec<(usize, String)>,
     line_starts: Vec<usize>,
@@ -57,30 +55,30 @@ struct Reader<'a> {
 }
 
 /// Returns `None` as soon as there are too many steps.
-pub(super) fn steps(source: &str, finds_unfenced: bool) -> Option<Vec<Step>> {
+pub(super) fn steps(source: &str) -> Option<Vec<Step>> {
     let mut masked = masking::without_wrappers(source);
-    let unfenced = if finds_unfenced {
-        unfenced::steps(source, &masked)
-    } else {
-        Vec::new()
-    };
+    let unfenced = unfenced::steps(source, &masked);
     if unfenced.len() > STEPS_MAX {
         return None;
     }
     for step in &unfenced {
         masking::hide(&mut masked, step.range.clone());
     }
+    read_steps(source, &masked, unfenced)
+}
+
+/// Finds the steps in the Markdown of `masked`, and puts the `unfenced` ones in order among them.
+pub(crate) fn read_steps(source: &str, masked: &str, unfenced: Vec<Step>) -> Option<Vec<Step>> {
     let line_starts = [0]
         .into_iter()
         .chain(source.match_indices('\n').map(|(at, _)| at + 1));
     let mut reader = Reader {
         source,
-        is_original: !finds_unfenced,
         line_starts: line_starts.collect(),
         unfenced: unfenced.into(),
         ..Reader::default()
     };
-    for (event, range) in Parser::new(&masked).into_offset_iter() {
+    for (event, range) in Parser::new(masked).into_offset_iter() {
         match event {
             Event::Text(text) if *text == masked[range.clone()] => {
                 reader.read_text(range);
@@ -385,7 +383,7 @@ impl Reader<'_> {
 
         // A command that the prose mentions before a block often introduces that block.
         for inline in mem::take(&mut self.section.inline_commands) {
-            if step.kind == Kind::Commands || self.is_original {
+            if step.kind == Kind::Commands {
                 step.introductions
                     .push((self.line_of(inline.range.start), inline.code));
             } else if step.kind == Kind::Output || !step.code.contains(&inline.code) {

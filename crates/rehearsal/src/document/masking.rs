@@ -8,7 +8,7 @@ pub(super) fn hide(text: &mut String, range: Range<usize>) {
 }
 
 /// Hides tags such as `<details>`, and fences around Markdown. Both swallow the fences inside them.
-pub(super) fn without_wrappers(source: &str) -> String {
+pub(crate) fn without_wrappers(source: &str) -> String {
     let mut masked = source.to_owned();
     // The open fence's line and marker, and whether it could contain Markdown.
     let mut open: Option<(Range<usize>, &str, bool)> = None;

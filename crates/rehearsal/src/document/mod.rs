@@ -3,12 +3,12 @@
 mod block;
 mod distribution;
 mod format;
-mod markdown;
-mod masking;
+pub(crate) mod markdown;
+pub(crate) mod masking;
 mod prose;
 pub(crate) mod quoting;
 mod rewrite;
-mod script;
+pub(crate) mod script;
 mod shape;
 #[cfg(all(test, not(target_arch = "wasm32")))]
 mod tests;
@@ -30,7 +30,7 @@ use self::distribution::Distribution;
 pub use self::format::decode;
 pub(crate) use self::{
     block::{Answer, Command},
-    rewrite::{fenced, regroup},
+    rewrite::fenced,
     unread::STRAY_OPTION,
     vocabulary::Target,
 };
@@ -87,7 +87,7 @@ pub struct Correction {
 
 /// How a step's code is written in the source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Form {
+pub(crate) enum Form {
     #[default]
     Fenced,
     Indented,
@@ -146,8 +146,8 @@ pub struct Step {
     output_lines: BTreeSet<usize>,
     language: String,
     prose_answers: Vec<String>,
-    form: Form,
-    range: Range<usize>,
+    pub(crate) form: Form,
+    pub(crate) range: Range<usize>,
 }
 
 #[derive(Clone, Debug)]
@@ -242,9 +242,9 @@ impl Document {
         let source = normalize(source);
         format::check_markup(&source)?;
         let steps = if script::is_script(&source) {
-            script::steps(&source, script::is_for_bash(&source))
+            script::steps(&source)
         } else {
-            markdown::steps(&source, true)
+            markdown::steps(&source)
         };
         let mut steps = steps.ok_or("the runbook has more than the limit of 2,000 steps")?;
         let mut commands = 0;
@@ -308,18 +308,11 @@ impl Document {
     }
 }
 
-fn normalize(source: &str) -> String {
+pub(crate) fn normalize(source: &str) -> String {
     source
         .trim_start_matches('\u{feff}')
         .replace("\r\n", "\n")
         .replace('\r', "\n")
-}
-
-/// Returns each step's offset according to the first release that had rehearsals. It read only
-/// Markdown, and only the commands in code blocks or after "Run."
-pub(crate) fn original_offsets(source: &str) -> Vec<usize> {
-    let steps = markdown::steps(&normalize(source), false).unwrap_or_default();
-    steps.iter().map(Step::offset).collect()
 }
 
 /// Marks the commands that have a version for the other operating system. Only those can be skipped

@@ -1,9 +1,6 @@
 //! Writes corrected steps back into the Markdown, leaving the rest of it as it was.
 
-use std::collections::BTreeMap;
-
-use super::{Document, Form, Kind, Step, normalize, script};
-use crate::{Action, Plan};
+use super::{Document, Form};
 
 /// Wraps `code` in a fence that nothing inside it can close.
 pub(crate) fn fenced(code: &str, language: &str) -> String {
@@ -54,44 +51,4 @@ impl Document {
         }
         markdown + &self.source[position..]
     }
-}
-
-/// Migrates a Bash script's plan and its actions from when steps were found without the shell's
-/// parser. If the steps differ now, the edits become part of the source.
-pub(crate) fn regroup(plan: &mut Plan, actions: &mut BTreeMap<usize, Action>) -> Option<()> {
-    let source = normalize(&plan.source);
-    let is_affected = script::is_script(&source) && script::is_for_bash(&source);
-    let old = script::steps(&source, false).filter(|_| is_affected)?;
-    let ranges = |steps: &[Step]| -> Vec<_> { steps.iter().map(|it| it.range.clone()).collect() };
-    if ranges(&old) == ranges(&script::steps(&source, true)?) {
-        return None;
-    }
-
-    let mut edited = String::new();
-    let mut position = 0;
-    let mut spans = Vec::new();
-    for step in &old {
-        edited += &source[position..step.range.start];
-        let correction = plan.corrections.get(&step.offset());
-        let is_inert = correction.is_some_and(|it| it.kind != Kind::Commands);
-        let action = actions.get(&step.offset());
-        spans.push((
-            edited.len(),
-            action.map(|it| if is_inert { Action::Skip } else { *it }),
-        ));
-        edited += correction.map_or(&step.code, |it| &it.code);
-        position = step.range.end;
-    }
-    edited += &source[position..];
-    let action_of = |step: &Step| {
-        let (_, action) = spans.iter().rfind(|(start, _)| *start <= step.offset())?;
-        Some((step.offset(), (*action)?))
-    };
-    *actions = script::steps(&edited, true)?
-        .iter()
-        .filter_map(action_of)
-        .collect();
-    plan.corrections.clear();
-    plan.source = edited;
-    Some(())
 }

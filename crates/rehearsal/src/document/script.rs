@@ -10,7 +10,7 @@ pub(super) fn has_shebang(source: &str) -> bool {
 
 /// Returns `true` if Bash could run a script as a file. Any other is a list of commands to type, at
 /// a Windows prompt or an HSM tool's.
-pub(super) fn is_for_bash(source: &str) -> bool {
+pub(crate) fn is_for_bash(source: &str) -> bool {
     let lines: Vec<_> = source.split('\n').collect();
     let is_typed = |statement: &Range<usize>| {
         let line = lines[statement.start].trim();
@@ -47,7 +47,7 @@ pub(super) fn continuations(source: &str, is_for_bash: bool) -> Vec<bool> {
 }
 
 /// Returns `true` if `source` has a shebang, or has nothing but commands and comments.
-pub(super) fn is_script(source: &str) -> bool {
+pub(crate) fn is_script(source: &str) -> bool {
     let first = source.trim_start().lines().next().unwrap_or_default();
     if first.starts_with("#!") && first.contains("sh") {
         return true;
@@ -76,7 +76,8 @@ pub(super) fn is_script(source: &str) -> bool {
 }
 
 /// Returns `None` if there are too many steps.
-pub(super) fn steps(source: &str, is_for_bash: bool) -> Option<Vec<Step>> {
+pub(crate) fn steps(source: &str) -> Option<Vec<Step>> {
+    let is_for_bash = is_for_bash(source);
     let mut steps: Vec<Step> = Vec::new();
     let continues = continuations(source, is_for_bash);
     let language = if is_for_bash && has_shebang(source) {
