@@ -36,11 +36,7 @@ impl Tally {
     }
 }
 
-#[allow(
-    clippy::elidable_lifetime_names,
-    reason = "the compatibility check compares this header with the released one"
-)]
-impl<'a> Report<'a> {
+impl Report<'_> {
     /// Returns the line and status of each CloudHSM command so far. A loop that repeats the same
     /// command counts it once.
     pub fn cloudhsm_commands(&self) -> impl Iterator<Item = (usize, Status)> {
