@@ -1,7 +1,6 @@
 //! Mutual TLS: the `cluster mtls` commands and client certificate validation
 //! (`docs/reference/cloudhsm-cli-keys.md` §6).
 
-use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     crypto::{KeyKind, x509::Certificate},
     diagnosis::{self, Expected},
@@ -9,6 +8,7 @@ use dojo_base::{
     reason::Reason,
     saved::{self, Value},
 };
+use pem::{EncodeConfig, LineEnding, Pem};
 use serde_json::json;
 
 use super::{
@@ -28,9 +28,6 @@ use crate::{
 };
 
 const MAX_ANCHOR_BYTES: usize = 6_980;
-
-/// The number of bytes that fill a 64-character line of Base64.
-const PEM_LINE_BYTES: usize = 48;
 
 impl CloudhsmCli {
     /// Fails unless the cluster is reachable and its HSM type has mutual TLS.
@@ -267,13 +264,8 @@ fn has_supported_key(certificate: &Certificate) -> bool {
 
 /// Encodes a certificate as canonical PEM, so that certificates can be compared as strings.
 fn to_pem(certificate: &Certificate) -> String {
-    let lines: String = certificate
-        .der
-        .0
-        .chunks(PEM_LINE_BYTES)
-        .map(|line| BASE64_STANDARD.encode(line) + "\n")
-        .collect();
-    format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n")
+    let block = Pem::new("CERTIFICATE", certificate.der.0.as_slice());
+    pem::encode_config(&block, EncodeConfig::new().set_line_ending(LineEnding::LF))
 }
 
 /// Returns, in PEM format, each of the cluster's trust anchors that validates the client

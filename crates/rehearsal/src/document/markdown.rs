@@ -99,13 +99,9 @@ pub(crate) fn read_steps(source: &str, masked: &str, unfenced: Vec<Step>) -> Opt
     (reader.steps.len() <= STEPS_MAX).then_some(reader.steps)
 }
 
+/// Decodes HTML entities. A writer uses `&nbsp;` for layout, so it becomes an ordinary space.
 pub(super) fn unescape(html: &str) -> String {
-    html.replace("&lt;", "<")
-        .replace("&gt;", ">")
-        .replace("&quot;", "\"")
-        .replace("&#39;", "'")
-        .replace("&nbsp;", " ")
-        .replace("&amp;", "&")
+    html_escape::decode_html_entities(&html.replace("&nbsp;", " ")).into_owned()
 }
 
 impl Reader<'_> {

@@ -168,3 +168,12 @@ fn other_systems_have_no_unread_lines() {
         .collect();
     assert_eq!(counts, [1, 1, 0, 0, 0, 0]);
 }
+
+#[test]
+fn html_entities_are_decoded_once_and_shell_operators_are_kept() {
+    let source = "<pre>ls&nbsp;-l && echo &#x27;&lt;a&gt; &amp;lt;&#39; 2>&1; pwd</pre>";
+    assert_eq!(
+        parse(source).steps[0].code,
+        "ls -l && echo '<a> &lt;' 2>&1; pwd"
+    );
+}
