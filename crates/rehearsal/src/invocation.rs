@@ -262,3 +262,40 @@ fn is_hsm_service(word: &str) -> bool {
 pub(crate) fn file_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or(path)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{irreversible, syntax::tool_command};
+
+    #[test]
+    fn a_cli_command_is_matched_to_its_record_even_if_it_cannot_run() {
+        for (line, affects, reason) in [
+            (
+                "cluster activate",
+                Some(Affects::Activation),
+                "happens once",
+            ),
+            ("user delete", Some(Affects::User), "deleted user"),
+            ("key delete --filter x", Some(Affects::Key), "deleted key"),
+            ("key unwrap des", Some(Affects::NewKey), ""),
+            (
+                "quorum set-quorum-value",
+                Some(Affects::Quorum),
+                "approvals",
+            ),
+            ("quorum token-sign set-timeout", Some(Affects::Quorum), ""),
+            ("quorum token-sign delete", Some(Affects::Quorum), ""),
+            ("cluster mtls unknown", Some(Affects::Clients), ""),
+            ("activate", None, ""),
+            ("login --username user delete", None, ""),
+        ] {
+            let call = tool_command(Tool::Cli, line);
+            let found = call.cli_commands(|_| true).find_map(|it| it.affects);
+            assert_eq!(found, affects, "{line}");
+            let actual = irreversible::reason(&call, true);
+            assert_eq!(actual.is_some(), !reason.is_empty(), "{line}");
+            assert!(actual.unwrap_or_default().contains(reason), "{line}");
+        }
+    }
+}
