@@ -25,5 +25,6 @@ pub mod hsm_text;
 pub mod inferred;
 pub mod key_text;
 pub mod kmu;
+mod migrate;
 pub mod secret;
 pub mod service;

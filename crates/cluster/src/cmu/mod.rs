@@ -21,9 +21,10 @@ mod run;
 mod saved_form;
 mod start;
 mod table;
-mod task;
+pub(crate) mod task;
 mod wording;
 
+pub(crate) use commands::{certificates::GET_CERT, encryption::ENABLE_E2E};
 pub use config::parse as parse_config;
 pub use config::{config_error, configured_hosts, configured_trust_anchors};
 use dojo_base::{
@@ -79,7 +80,7 @@ pub struct Cmu {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "lowercase")]
-enum State {
+pub(crate) enum State {
     /// Waiting for [`Event::Started`].
     #[default]
     New,

@@ -1,110 +1,22 @@
-//! Loads and validates a saved [`Cmu`], including formats written by earlier releases.
-//!
-//! The current format saves every running command the same way, as a [`Task`] and what it's waiting
-//! for. Earlier releases had a separate state for each prompt and file, and those are converted on
-//! load.
+//! Loads a saved [`Cmu`] and rejects one whose state is impossible.
 
-use dojo_base::clock::LabTime;
 use serde::Deserialize;
 
 use super::{
-    Cmu, Request, State,
-    commands::{certificates::GET_CERT, encryption::ENABLE_E2E},
+    Cmu, State,
     table::{FailurePrompt, Run},
-    task::{Bytes, Collected, Item, Recorded, Stage, Task, TaskInput, WaitsFor},
+    task::{Stage, Task, WaitsFor},
 };
-use crate::{
-    client::Connections,
-    hsm::{CertificateKind, User},
-    secret::Secret,
-};
+use crate::{client::Connections, migrate::SavedCmuState};
 
 /// A deserialized [`Cmu`] that hasn't been validated yet.
 #[derive(Deserialize)]
 pub(super) struct SavedForm {
     #[serde(rename = "servers")]
     connections: Connections,
-    state: SavedState,
+    state: SavedCmuState,
     #[serde(default, rename = "alone")]
     server_mode: Option<usize>,
-}
-
-/// The variants of [`State`], plus the legacy states that earlier releases wrote instead of
-/// `Running`.
-#[derive(Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum SavedState {
-    New,
-    Configuring {
-        path: String,
-    },
-    Connecting {
-        next: usize,
-        due: LabTime,
-    },
-    /// Waiting for the trust anchor file for the server at index `next`. `starting` is `true`
-    /// during startup. Earlier releases also used this state for `enable_e2e`, with `starting` set
-    /// to `false`.
-    Encrypting {
-        next: usize,
-        #[serde(default = "default_starting")]
-        starting: bool,
-        #[serde(default)]
-        failed: bool,
-    },
-    Ready,
-    Running {
-        task: Task,
-        waits_for: WaitsFor,
-    },
-    /// Waiting for a password that isn't echoed. Only earlier releases saved this state.
-    Hidden {
-        request: Request,
-        entries: Vec<Secret>,
-    },
-    /// Waiting for a y/n answer after CMU's CAUTION box. Only earlier releases saved this state.
-    Confirm {
-        request: Request,
-    },
-    /// Waiting at the retry prompt after `server` failed. Only earlier releases saved this state.
-    Retry {
-        request: Request,
-        server: usize,
-        #[serde(default)]
-        removed: Vec<Removed>,
-    },
-    /// Waiting until `due` for a slow server to respond. Only earlier releases saved this state.
-    Working {
-        request: Request,
-        server: usize,
-        removed: Vec<Removed>,
-        due: LabTime,
-        #[serde(default)]
-        progress: Progress,
-    },
-    /// Waiting for `getCert` to write its file. Only earlier releases saved this state.
-    Saving {
-        path: String,
-        text: Bytes,
-        kind: u32,
-    },
-}
-
-/// A user that `deleteUser` removed from `server`, kept for `rollBack`. Only earlier releases saved
-/// this form.
-#[derive(Deserialize)]
-struct Removed {
-    server: usize,
-    user: User,
-}
-
-#[derive(Default, Deserialize)]
-struct Progress {
-    failed: bool,
-}
-
-fn default_starting() -> bool {
-    true
 }
 
 const NO_SUCH_SERVER: &str = "unknown server";
@@ -138,137 +50,6 @@ impl TryFrom<SavedForm> for Cmu {
             server_mode,
         })
     }
-}
-
-impl SavedState {
-    /// Converts this saved state to the current [`State`] format. The caller must validate the
-    /// result.
-    fn into_state(
-        self,
-        connections: &Connections,
-        server_mode: Option<usize>,
-    ) -> Result<State, &'static str> {
-        let running = |task, waits_for| State::Running { task, waits_for };
-        Ok(match self {
-            Self::New => State::New,
-            Self::Configuring { path } => State::Configuring { path },
-            Self::Connecting { next, due } => State::Connecting { next, due },
-            Self::Encrypting {
-                next,
-                starting: true,
-                ..
-            } => State::Encrypting { next },
-            Self::Encrypting {
-                next,
-                starting: false,
-                failed,
-            } => {
-                check_server(next, connections)?;
-                let path = connections.servers()[next].owner_cert_path.clone();
-                let task = Task {
-                    failed,
-                    ..task_on_server(Request::bare(&ENABLE_E2E), next)
-                };
-                running(task, WaitsFor::Read { path })
-            }
-            Self::Ready => State::Ready,
-            Self::Running { task, waits_for } => running(task, waits_for),
-            Self::Hidden { request, entries } => at_password_prompt(request, entries)?,
-            Self::Confirm { request } => {
-                let task = Task {
-                    stage: Stage::Prepare,
-                    ..Task::new(request)
-                };
-                running(task, WaitsFor::Confirm)
-            }
-            Self::Retry {
-                request,
-                server,
-                removed,
-            } => {
-                let task = Task {
-                    collected: collected(removed),
-                    failed: true,
-                    ..task_on_server(request, server)
-                };
-                running(task, WaitsFor::Failure)
-            }
-            Self::Working {
-                request,
-                server,
-                removed,
-                due,
-                progress: Progress { failed },
-            } => {
-                let task = Task {
-                    collected: collected(removed),
-                    failed,
-                    ..task_on_server(request, server)
-                };
-                running(task, WaitsFor::Latency { due })
-            }
-            Self::Saving {
-                path,
-                text: bytes,
-                kind,
-            } => {
-                CertificateKind::from_number(kind).ok_or("unknown certificate type")?;
-                let request = Request {
-                    words: vec![path.clone(), kind.to_string()],
-                    ..Request::bare(&GET_CERT)
-                };
-                // `getCert` runs only in server mode, but hand-edited saved data may have no
-                // selected server, so default to server 0.
-                let task = task_on_server(request, server_mode.unwrap_or_default());
-                running(task, WaitsFor::Write { path, bytes })
-            }
-        })
-    }
-}
-
-/// Creates a task that's running on server `index`, with the simulated latency already elapsed.
-fn task_on_server(request: Request, index: usize) -> Task {
-    Task {
-        stage: Stage::Server(index),
-        waited: true,
-        ..Task::new(request)
-    }
-}
-
-/// Builds the state for a command that's waiting at a password prompt. `entries` holds the
-/// passwords entered so far.
-fn at_password_prompt(request: Request, entries: Vec<Secret>) -> Result<State, &'static str> {
-    let prompt = request
-        .command
-        .hidden_prompts
-        .get(entries.len())
-        .ok_or(INVALID_STATE)?;
-    let inputs = entries
-        .into_iter()
-        .map(Recorded::Secret)
-        .map(TaskInput::Other)
-        .collect();
-
-    Ok(State::Running {
-        task: Task {
-            inputs,
-            ..Task::new(request)
-        },
-        waits_for: WaitsFor::Line {
-            prompt: (*prompt).to_owned(),
-            hidden: true,
-        },
-    })
-}
-
-fn collected(removed: Vec<Removed>) -> Vec<Collected> {
-    removed
-        .into_iter()
-        .map(|Removed { server, user }| Collected {
-            server,
-            item: Item::User(user),
-        })
-        .collect()
 }
 
 fn check_server(index: usize, connections: &Connections) -> Result<(), &'static str> {
@@ -311,16 +92,16 @@ fn check_task(
 
 #[cfg(test)]
 mod tests {
-    use dojo_base::saved;
+    use dojo_base::{clock::LabTime, saved};
 
     use super::*;
     use crate::{
         cmu::{
-            CmuCommand,
+            CmuCommand, Request,
             commands::{help, listings, users},
-            task::Item,
+            task::{Bytes, Collected, Item, Recorded, TaskInput},
         },
-        secret::Salt,
+        secret::{Salt, Secret},
     };
 
     fn cmu(state: State) -> Cmu {

@@ -45,7 +45,7 @@ use crate::{
 
 /// A CMU command in progress, with everything needed to resume it after it waits for input.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(super) struct Task {
+pub(crate) struct Task {
     pub request: Request,
     pub stage: Stage,
     /// The input lines, files, and job results received so far, oldest first. Input received during
@@ -69,7 +69,7 @@ pub(super) struct Task {
 /// The stages of a command, in execution order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum Stage {
+pub(crate) enum Stage {
     /// The stage that prompts for the password if the command line has `-hpswd`.
     Password,
     /// The stage for checks that don't need a server, such as reading input files. It comes before
@@ -87,7 +87,7 @@ pub(super) enum Stage {
 /// What a suspended command needs in order to continue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum WaitsFor {
+pub(crate) enum WaitsFor {
     /// Waiting for an answer to the confirmation prompt that follows the CAUTION box.
     Confirm,
     /// Waiting for the user to choose what to do after a server fails, such as retry or ignore.
@@ -124,13 +124,13 @@ impl From<Need> for WaitsFor {
 }
 
 /// A line, file, or other input that's saved so a command's stage can rerun from the start.
-pub(super) type TaskInput = replay::RecordedResponse<Recorded, Bytes>;
+pub(crate) type TaskInput = replay::RecordedResponse<Recorded, Bytes>;
 
 /// A CMU-specific value that a running command saves for when its stage reruns. Lines, files, and
 /// cryptographic job results are saved in their own `RecordedResponse` variants.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum Recorded {
+pub(crate) enum Recorded {
     /// A password entered at a prompt that doesn't echo input.
     Secret(Secret),
     /// The result of a step that must not be repeated when the stage reruns, such as an HSM's
@@ -156,7 +156,7 @@ impl From<HsmError> for Stop {
 
 /// Bytes that serialize as a string if they're valid UTF-8, and as a list of numbers otherwise.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Bytes(pub Vec<u8>);
+pub(crate) struct Bytes(pub Vec<u8>);
 
 impl AsRef<[u8]> for Bytes {
     fn as_ref(&self) -> &[u8] {
@@ -199,7 +199,7 @@ impl<'de> Visitor<'de> for BytesVisitor {
 
 /// An item that a command collected from one server, tagged with that server's index.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(super) struct Collected {
+pub(crate) struct Collected {
     pub server: usize,
     pub item: Item,
 }
@@ -207,7 +207,7 @@ pub(super) struct Collected {
 /// Data from a server that a command keeps for a later stage or for `rollBack`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum Item {
+pub(crate) enum Item {
     /// A copy of the user that `deleteUser` deleted, kept so that `rollBack` can restore it.
     User(User),
     /// Raw bytes, such as one server's part of an output file. The parts are combined and written
@@ -323,7 +323,7 @@ impl Task {
         self
     }
 
-    pub fn failure_prompt(&self) -> FailurePrompt {
+    pub(super) fn failure_prompt(&self) -> FailurePrompt {
         match &self.request.command.run {
             Run::Servers(stages) => stages.failure_prompt,
             Run::Once(_) => FailurePrompt::None,

@@ -29,7 +29,7 @@ mod hsms;
 pub mod identity;
 mod image;
 mod initialize;
-mod kms;
+pub(crate) mod kms;
 pub(crate) mod logs;
 mod model;
 pub mod network;

@@ -1,7 +1,7 @@
 //! KMS keys in a CloudHSM key store, from creation to scheduled deletion
 //! (`docs/reference/cluster-setup.md` §12).
 
-use std::{collections::BTreeMap, ops::RangeInclusive, rc::Rc};
+use std::{ops::RangeInclusive, rc::Rc};
 
 use dojo_base::{
     bytes::{Bytes, to_hex},
@@ -35,20 +35,16 @@ const WAITING_PERIOD_DAYS: RangeInclusive<u64> = 7..=30;
 const TAGS_MAX: usize = 50;
 const KEY_BYTES: usize = 32;
 
-/// The maximum number of keys to rebuild from an older save, which recorded only a key count. No
-/// HSM holds this many, so the limit matters only if the count is corrupt.
-const RESTORED_KEYS_MAX: u32 = 20_000;
-
 /// A KMS key's metadata. Its key material is an HSM key whose label is the KMS key's ARN.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct KmsKey {
+pub(crate) struct KmsKey {
     id: String,
     #[serde(
         default = "network::default_region",
         skip_serializing_if = "network::is_default_region"
     )]
     region: String,
-    created: LabTime,
+    pub created: LabTime,
     description: String,
     tags: Tags,
     state: KeyState,
@@ -64,7 +60,7 @@ enum KeyState {
 }
 
 impl KmsKey {
-    fn new(id: String, created: LabTime) -> Self {
+    pub(crate) fn new(id: String, created: LabTime) -> Self {
         Self {
             id,
             region: network::default_region(),
@@ -75,7 +71,7 @@ impl KmsKey {
         }
     }
 
-    fn arn(&self) -> String {
+    pub(crate) fn arn(&self) -> String {
         format!("arn:aws:kms:{}:{ACCOUNT}:key/{}", self.region, self.id)
     }
 
@@ -109,34 +105,11 @@ impl KeyStore {
             .to_vec()
     }
 
-    fn key_id(&self, number: u32, salt: &Salt) -> String {
+    pub(crate) fn key_id(&self, number: u32, salt: &Salt) -> String {
         let digits = to_hex(&self.random_bytes("id", number, salt));
         [0..8, 8..12, 12..16, 16..20, 20..32]
             .map(|range| &digits[range])
             .join("-")
-    }
-
-    /// Rebuilds the key list after loading an older save, which recorded only the number of keys.
-    pub(super) fn restore_key_list(&mut self, cluster: Option<&Cluster>, salt: &Salt) {
-        if self.kms_keys.is_some() {
-            return;
-        }
-        let hsm_keys = cluster
-            .and_then(|cluster| cluster.nodes().first())
-            .map_or(&[][..], |node| node.hsm().keys());
-        let creation_times: BTreeMap<&str, LabTime> = hsm_keys
-            .iter()
-            .map(|key| (key.label.as_str(), key.created))
-            .collect();
-        let keys = (0..self.keys_created.min(RESTORED_KEYS_MAX)).map(|number| {
-            let mut key = KmsKey::new(self.key_id(number, salt), self.created);
-            key.created = creation_times
-                .get(key.arn().as_str())
-                .copied()
-                .unwrap_or(self.created);
-            key
-        });
-        self.kms_keys = Some(keys.collect());
     }
 
     /// Deletes the KMS keys whose deletion waiting period is over. If the key store is

@@ -1,7 +1,7 @@
 //! The parts of AWS KMS that use a cluster as a CloudHSM key store
 //! (`docs/reference/cloudhsm-cli-keys.md` §10, `docs/reference/cluster-setup.md` §12).
 
-pub(super) mod keys;
+pub(crate) mod keys;
 pub(super) mod stores;
 
 use dojo_base::{bytes::to_hex, clock::LabTime, reason::Reason};
@@ -45,18 +45,18 @@ pub struct KeyStore {
     cluster: String,
     /// KMS's copy of the `kmsuser` password, which may not match the password on the HSMs.
     password: Secret,
-    created: LabTime,
+    pub(crate) created: LabTime,
     /// How many keys have ever been created in the key store. Key IDs are derived from this.
     #[serde(rename = "keys")]
-    keys_created: u32,
+    pub(crate) keys_created: u32,
     /// The key store's KMS keys. In state saved by an earlier release, this is `None` until
-    /// [`Account::settle_key_stores`] rebuilds the list from `keys_created`.
+    /// [`Self::migrate`] rebuilds the list from `keys_created`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    kms_keys: Option<Vec<KmsKey>>,
+    pub(crate) kms_keys: Option<Vec<KmsKey>>,
     /// The digest of the cluster's certificate (see [`lineage`]). It's kept so that the key store
     /// can still be moved to a related cluster after the original is deleted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    lineage: Option<String>,
+    pub(crate) lineage: Option<String>,
 }
 
 /// The connection state of a key store. The API reports every variant after `Disconnected` as
@@ -148,10 +148,7 @@ impl Account {
         for store in &mut self.key_stores {
             let mut clusters = self.clusters.iter_mut().map(|record| &mut record.cluster);
             let cluster = clusters.find(|cluster| cluster.id() == store.cluster);
-            if store.lineage.is_none() {
-                store.lineage = cluster.as_deref().map(lineage);
-            }
-            store.restore_key_list(cluster.as_deref(), salt);
+            store.migrate(cluster.as_deref(), salt);
             store.delete_due_keys(cluster, now);
         }
     }
@@ -159,7 +156,7 @@ impl Account {
 
 /// Returns a digest of the cluster certificate. A cluster restored from a backup keeps the original
 /// certificate, so two clusters have the same digest only if they share a backup history.
-fn lineage(cluster: &Cluster) -> String {
+pub(crate) fn lineage(cluster: &Cluster) -> String {
     to_hex(&Sha256::digest(cluster.certificate().unwrap_or_default()))
 }
 
