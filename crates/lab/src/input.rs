@@ -60,11 +60,16 @@ pub enum Input {
     /// A line that **Show me** typed for the learner. It runs like any other line, but doesn't add
     /// to the learner's command or mistake counts.
     Show(String),
-    /// The learner asked for a hint. The lab only counts the request, except that a runbook's
-    /// surprise marks the current step as failed.
+    /// The learner asked for a hint. The lab only counts the request.
     Hint,
     /// The learner marked the current step as finished and asked for it to be checked.
     Check,
+    /// Completes the current step of a runbook's practice lab. Any other lab ignores it.
+    CheckOff,
+    /// Marks the current step of a surprise as failed. Any other lab ignores it.
+    MarkFailed,
+    /// Ends a surprise at its current step, unless that step is optional. Any other lab ignores it.
+    Stop,
     /// The learner pressed Ctrl-C.
     Interrupt,
     /// The learner pressed Ctrl-D, or piped input ran out.
@@ -77,8 +82,7 @@ pub enum Input {
     /// The learner chose **Connect**, which logs them in to the client instance without their
     /// having to type a command.
     Connect,
-    /// Skips the optional lesson step with this ID. In a runbook's surprise, skipping a required
-    /// current step stops the runbook there.
+    /// Skips the optional lesson step with this ID.
     Skip(String),
     /// Writes or deletes a file on an emulated machine without going through a terminal. If the
     /// terminal has the file open in an editor, the editor writes it with its own permissions.

@@ -198,12 +198,12 @@ impl Lab {
             Input::Undo => self.undo(terminal, &mut console),
             Input::Redo => self.redo(terminal, &mut console),
             Input::Reset => self.reset(terminal, &mut console),
-            Input::Skip(step) if self.can_stop_at(&step) => self.stop(&mut console),
             Input::Skip(step) => self.skip(&step, &mut console),
             Input::WaitUntil(time) => self.state.world.clock = time.max(self.state.world.clock),
-            Input::Hint if self.surprise().is_some() => self.mark_failed(),
             Input::Hint => self.count(Counter::Hints, 1),
-            Input::Check if self.is_runbook_practice() => self.check_off(),
+            Input::CheckOff => self.check_off(),
+            Input::MarkFailed => self.mark_failed(),
+            Input::Stop => self.stop(&mut console),
             Input::Check => {
                 if !self.awaits_confirmation(terminal) {
                     self.count(Counter::FailedChecks, 1);

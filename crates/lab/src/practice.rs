@@ -9,8 +9,7 @@ use crate::course::{Exercise, practice::ID_PREFIX};
 
 impl Lab {
     /// Returns `true` in a runbook's practice lab. It isn't recorded or checked for damage,
-    /// [`Input::Check`](super::Input::Check) completes the current step, and every new terminal
-    /// starts on the local computer.
+    /// the learner checks off each step, and every new terminal starts on the local computer.
     pub fn is_runbook_practice(&self) -> bool {
         let id = self.start.lesson.as_deref();
         self.custom_lesson.is_none() && id.is_some_and(|id| id.starts_with(ID_PREFIX))
@@ -21,9 +20,7 @@ impl Lab {
         self.starting_state(self.revision()).world
     }
 
-    /// Returns the surprise's number, if this practice lab may hide a problem. In a surprise,
-    /// [`Input::Hint`](super::Input::Hint) marks the current step as failed, and
-    /// [`Input::Skip`](super::Input::Skip) with a required current step stops the runbook there.
+    /// Returns the surprise's number, if this practice lab may hide a problem.
     pub fn surprise(&self) -> Option<u32> {
         Exercise::find_practice(self.start.lesson.as_deref()?)?.surprise()
     }
@@ -54,7 +51,8 @@ impl Lab {
 
     /// Completes the current step. This can be undone.
     pub(super) fn check_off(&mut self) {
-        let Some(step) = self.current_step().cloned() else {
+        let current = self.current_step().filter(|_| self.is_runbook_practice());
+        let Some(step) = current.cloned() else {
             return;
         };
         self.push_undo(format!("Check off: {}", step.title));
@@ -64,19 +62,21 @@ impl Lab {
     }
 
     pub(super) fn mark_failed(&mut self) {
-        let step = self.current_step().map(|step| step.id.clone());
+        let step = self.surprise_step().map(|step| step.id.clone());
         if let Some((progress, step)) = self.state.progress.as_mut().zip(step) {
             progress.marked_failed.insert(step);
         }
     }
 
-    pub(super) fn can_stop_at(&self, step: &str) -> bool {
-        let is_required = |current: &Step| current.id == step && !current.optional;
-        self.surprise().is_some() && self.current_step().is_some_and(is_required)
+    fn surprise_step(&self) -> Option<&Step> {
+        self.surprise().and(self.current_step())
     }
 
     /// Gives up the remaining steps. This can be undone.
     pub(super) fn stop(&mut self, console: &mut Console) {
+        if self.surprise_step().is_none_or(|step| step.optional) {
+            return;
+        }
         self.push_undo("Stop here".to_owned());
         if let Some((progress, lesson)) = self.state.progress.as_mut().zip(self.lesson.as_ref()) {
             progress.abandon(lesson);

@@ -409,7 +409,7 @@ impl Lab {
             (Input::Job(job, _), Some(Waiting::Job(awaited))) if job == awaited => {
                 RecordedInput::Job
             }
-            (Input::Job(..), _) => NO_OP,
+            (Input::Job(..) | Input::CheckOff | Input::MarkFailed | Input::Stop, _) => NO_OP,
             (Input::WaitUntil(time), _) => RecordedInput::WaitUntil(*time),
             (Input::Connect, _) => RecordedInput::Connect,
             (Input::Skip(step), _) => RecordedInput::Skip(step.clone()),

@@ -55,7 +55,7 @@ pub(super) fn buttons(handle: &LabHandle, runbook: &Runbook, step: &RunbookStep)
         Variant::Primary
     };
     let on_failed = then_reveal(
-        then_focus(handle.on_click_input(Input::Hint), [ADVICE_ID; 2]),
+        then_focus(handle.on_click_input(Input::MarkFailed), [ADVICE_ID; 2]),
         "#step-advice",
     );
     html! {
@@ -65,13 +65,13 @@ pub(super) fn buttons(handle: &LabHandle, runbook: &Runbook, step: &RunbookStep)
                 title={not_run.map(AttrValue::Static)}
                 icon={Icon::CheckCircle}
                 {variant}
-                onclick={then_next(Input::Check)}
+                onclick={then_next(Input::CheckOff)}
             />
             if can_fail {
                 <Button label="Mark as failed" pressed={is_failed} onclick={on_failed} />
             }
             if is_failed {
-                <Button label="Stop here" onclick={then_next(Input::Skip(step.id.clone()))} />
+                <Button label="Stop here" onclick={then_next(Input::Stop)} />
             }
             if let Some(status) = not_run {
                 <span class="help">{ status }</span>

@@ -196,7 +196,7 @@ impl Learner {
             Some(step),
             "only the learner completes a step"
         );
-        self.apply(Input::Check);
+        self.apply(Input::CheckOff);
     }
 
     pub fn find(&self, id: &str) -> RunbookStep {

@@ -1,5 +1,6 @@
 //! Follows each runbook in the simulated shell, both correctly and with one thing wrong.
 
+mod inputs;
 mod learner;
 mod lookups;
 mod marks;

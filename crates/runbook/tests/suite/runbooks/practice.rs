@@ -85,13 +85,13 @@ fn practice_is_ungraded_and_unlisted() {
 #[test]
 fn a_check_mark_can_be_undone_and_only_a_conditional_part_can_be_skipped() {
     let mut learner = Learner::new("tear-down");
-    learner.apply(Input::Check);
+    learner.apply(Input::CheckOff);
     learner.apply(Input::Undo);
     for step in ["connect", "accept-lost-password"] {
         learner.apply(Input::Skip(step.into()));
     }
     for _ in 0..6 {
-        learner.apply(Input::Check);
+        learner.apply(Input::CheckOff);
     }
     let steps = learner.lab.steps();
     assert_eq!(
@@ -114,7 +114,7 @@ fn checking_off_every_step_does_not_do_the_job() {
     for runbook in all_runbooks() {
         let mut learner = Learner::new(&runbook.id);
         while learner.step().is_some() {
-            learner.apply(Input::Check);
+            learner.apply(Input::CheckOff);
         }
         assert!(missing(&learner).is_some(), "{}", runbook.id);
     }

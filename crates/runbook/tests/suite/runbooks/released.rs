@@ -46,7 +46,7 @@ fn finish(learner: &mut Learner) {
             }
             learner.pass(&step);
         }
-        learner.apply(Input::Check);
+        learner.apply(Input::CheckOff);
     }
 }
 

@@ -56,9 +56,8 @@ fn outcome(learner: &mut Learner) -> Outcome {
 }
 
 fn stop(learner: &mut Learner) {
-    let id = learner.step().unwrap().id;
-    learner.apply(Input::Hint);
-    learner.apply(Input::Skip(id));
+    learner.apply(Input::MarkFailed);
+    learner.apply(Input::Stop);
 }
 
 /// Does each step until one fails, and returns that step and its output.
@@ -71,13 +70,13 @@ fn work_until_failure(learner: &mut Learner) -> Option<(RunbookStep, String)> {
         if let Err(output) = learner.attempt(&step) {
             return Some((step, output));
         }
-        learner.apply(Input::Check);
+        learner.apply(Input::CheckOff);
     }
     None
 }
 
 fn recover(learner: &mut Learner, problem: &Problem, failed: &RunbookStep) {
-    learner.apply(Input::Hint);
+    learner.apply(Input::MarkFailed);
     learner.reload();
     let correction = problem.mistype.clone().map(|(right, wrong)| (wrong, right));
     learner.replacements.extend(correction);
@@ -89,7 +88,7 @@ fn recover(learner: &mut Learner, problem: &Problem, failed: &RunbookStep) {
     for step in runbook.steps().filter(|it| repeated.contains(&it.number)) {
         learner.pass(step);
     }
-    learner.apply(Input::Check);
+    learner.apply(Input::CheckOff);
     assert_eq!(work_until_failure(learner), None);
 }
 
@@ -100,7 +99,7 @@ fn ignore_failures(learner: &mut Learner) {
             learner.apply(Input::Interrupt);
         }
         _ = learner.attempt(&step);
-        learner.apply(Input::Check);
+        learner.apply(Input::CheckOff);
     }
 }
 
@@ -110,7 +109,7 @@ fn play(id: &str, problem: Option<&Problem>) {
 
     let mut idle = start.clone();
     while idle.step().is_some() {
-        idle.apply(Input::Check);
+        idle.apply(Input::CheckOff);
     }
     let expected = unless_clean(Outcome::Missed, Outcome::Unfinished);
     assert_eq!(outcome(&mut idle), expected);
@@ -130,7 +129,7 @@ fn play(id: &str, problem: Option<&Problem>) {
     assert_contains(&output, problem.shows.as_deref().unwrap_or_default());
 
     let mut careless = careful.clone();
-    careless.apply(Input::Check);
+    careless.apply(Input::CheckOff);
     ignore_failures(&mut careless);
     assert_eq!(outcome(&mut careless.clone()), Outcome::Missed);
     if let Some(undos) = careless.lab.undos_to(&failed.id) {
@@ -148,7 +147,7 @@ fn play(id: &str, problem: Option<&Problem>) {
 
     let mut guesser = start;
     while guesser.step().as_ref() != Some(&failed) {
-        guesser.apply(Input::Check);
+        guesser.apply(Input::CheckOff);
     }
     stop(&mut guesser);
     assert_eq!(outcome(&mut guesser), Outcome::StoppedNeedlessly);
@@ -312,7 +311,7 @@ fn the_account_shows_whether_a_listed_address_is_in_use() {
 fn a_different_repair_counts_even_if_it_comes_late_and_unannounced() {
     let mut learner = hiding("activate-linux", Some("cmu-stale-address"));
     work_until_failure(&mut learner).unwrap();
-    learner.apply(Input::Check);
+    learner.apply(Input::CheckOff);
     learner
         .type_lines("sudo sed -i s/10.0.1.99/$address/ /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg");
     assert_eq!(work_until_failure(&mut learner), None);
@@ -362,7 +361,7 @@ fn a_repair_is_not_a_recovery_until_the_job_is_done() {
     work_until_failure(&mut learner).unwrap();
     learner.type_lines("quit\nsudo cp customerCA.crt /opt/cloudhsm/etc/");
     while learner.step().is_some() {
-        learner.apply(Input::Check);
+        learner.apply(Input::CheckOff);
     }
     assert_eq!(outcome(&mut learner), Outcome::Unfinished);
 }
