@@ -11,7 +11,10 @@ use std::{cell::Cell, rc::Rc};
 
 use dojo_base::console::EditRequest;
 use dojo_cluster::assets::Certificates;
-use dojo_lab::{CustomLesson, Lab, course::Exercise};
+use dojo_lab::{
+    CustomLesson, Lab,
+    course::{Exercise, ExerciseKind},
+};
 use dojo_lesson::{Inline, Lesson};
 use dojo_machine::{Flavour, LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
 use dojo_reference::Match;
@@ -213,18 +216,19 @@ pub(super) fn practice_pages(lab: &Lab) -> Option<&'static InstructorPages> {
 
 /// Returns the chunk that generates `exercise`, unless it's an ordinary lesson.
 pub(super) fn generator_chunk(exercise: Exercise) -> Option<Chunk> {
-    match exercise.practiced_runbook() {
-        Some(_) => Some(Chunk::Teaching),
-        None => exercise.is_drill().then_some(Chunk::Setup),
+    match exercise.kind {
+        ExerciseKind::Lesson => None,
+        ExerciseKind::Drill(_) => Some(Chunk::Setup),
+        ExerciseKind::Practice { .. } => Some(Chunk::Teaching),
     }
 }
 
 /// Generates `exercise` from its template. Returns `None` until its [`generator_chunk`] has loaded.
 pub(super) fn instantiate(exercise: Exercise, lesson: Lesson) -> Option<Lesson> {
-    match generator_chunk(exercise) {
-        Some(Chunk::Teaching) => (instructor_pages()?.practice_lesson)(exercise, lesson),
-        Some(_) => Some(GENERATE_DRILL.get()?(exercise, lesson)),
-        None => Some(lesson),
+    match exercise.kind {
+        ExerciseKind::Lesson => Some(lesson),
+        ExerciseKind::Drill(_) => Some(GENERATE_DRILL.get()?(exercise, lesson)),
+        ExerciseKind::Practice { .. } => (instructor_pages()?.practice_lesson)(exercise, lesson),
     }
 }
 

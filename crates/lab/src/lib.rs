@@ -64,7 +64,7 @@ use dojo_world::World;
 
 use self::{failure::FailureLog, state::State, undo::UndoHistory};
 use crate::{
-    course::{Counter, Tally},
+    course::{Counter, Exercise, ExerciseKind, Tally},
     grading::damage::DamageCache,
 };
 
@@ -85,6 +85,8 @@ const RUN_JOB: Option<fn(&Job) -> JobOutput> = None;
 #[derive(Clone, Debug)]
 pub struct Lab {
     start: Start,
+    /// `None` in the sandbox and in a custom lesson.
+    kind: Option<ExerciseKind>,
     lesson: Option<Rc<Lesson>>,
     /// A lesson that isn't built in. A saved lab embeds it, since it can't be looked up by ID.
     custom_lesson: Option<Rc<CustomLesson>>,
@@ -123,8 +125,10 @@ impl Lab {
     }
 
     fn with_state(start: Start, lesson: Option<Rc<Lesson>>, state: State) -> Self {
+        let exercise = start.lesson.as_deref().and_then(Exercise::find_any);
         Self {
             start,
+            kind: exercise.map(|exercise| exercise.kind),
             lesson,
             custom_lesson: None,
             state,

@@ -5,14 +5,18 @@ use dojo_lesson::Step;
 use dojo_world::World;
 
 use super::{Lab, state::State, terminals::CONNECT_LABEL};
-use crate::course::{Exercise, practice::ID_PREFIX};
+use crate::course::ExerciseKind;
 
 impl Lab {
     /// Returns `true` in a runbook's practice lab. It isn't recorded or checked for damage,
     /// the learner checks off each step, and every new terminal starts on the local computer.
     pub fn is_runbook_practice(&self) -> bool {
-        let id = self.start.lesson.as_deref();
-        self.custom_lesson.is_none() && id.is_some_and(|id| id.starts_with(ID_PREFIX))
+        matches!(self.kind, Some(ExerciseKind::Practice { .. }))
+    }
+
+    /// Returns what kind of built-in exercise this is, or `None` in the sandbox or a custom lesson.
+    pub fn exercise_kind(&self) -> Option<ExerciseKind> {
+        self.kind
     }
 
     /// Builds the world that the lab started in.
@@ -22,7 +26,10 @@ impl Lab {
 
     /// Returns the surprise's number, if this practice lab may hide a problem.
     pub fn surprise(&self) -> Option<u32> {
-        Exercise::find_practice(self.start.lesson.as_deref()?)?.surprise()
+        match self.kind? {
+            ExerciseKind::Practice { surprise, .. } => surprise,
+            ExerciseKind::Lesson | ExerciseKind::Drill(_) => None,
+        }
     }
 
     /// Returns the first line of each command entered during the current step. Returns `None` if

@@ -53,7 +53,7 @@ impl LabAddress {
             return (custom.id()? == id).then_some(custom);
         }
 
-        let exercise = Exercise::find(id).or_else(|| Exercise::find_practice(id))?;
+        let exercise = Exercise::find_any(id)?;
         let Start {
             preset, flavour, ..
         } = Start::lesson(exercise, 0)?;

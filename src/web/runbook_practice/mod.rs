@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use self::ending::Ending;
 pub(super) use self::terminals::open_buttons;
-use dojo_lab::{Lab, course::Exercise};
+use dojo_lab::Lab;
 use dojo_lesson::Step;
 use dojo_runbook::{
     Runbook,
@@ -20,7 +20,7 @@ use dojo_runbook::{
 };
 
 use super::{
-    addresses,
+    addresses::{self, LabAddress},
     elements::{bool_attribute, marked_up},
     lesson::{MoreBelow, StepBody, header, step_list_with, undo_controls},
     state::LabHandle,
@@ -36,7 +36,10 @@ const SURPRISE_OVERVIEW: &str = "Something may be wrong in this lab, or nothing 
     is graded, and this page's link gives anyone the same surprise.";
 
 fn runbook(handle: &LabHandle) -> Option<Runbook> {
-    practice::runbook(Exercise::find_practice(&handle.address().id()?)?)
+    match handle.address() {
+        LabAddress::Lesson { exercise, .. } => practice::runbook(exercise),
+        _ => None,
+    }
 }
 
 /// Says which steps are the learner's, if a surprise doesn't have all of them.

@@ -153,11 +153,24 @@ pub fn catalog() -> &'static [Entry] {
 pub struct Exercise {
     /// The lesson's catalog entry. For a drill or a practice lab, it's the entry for its template.
     pub entry: &'static Entry,
-    drill: Option<DrillId>,
-    /// The ID of the runbook to practice.
-    runbook: Option<&'static str>,
-    /// The number that decides which problem the practice lab hides, if it may hide one.
-    surprise: Option<u32>,
+    /// How the lesson is derived from `entry`.
+    pub kind: ExerciseKind,
+}
+
+/// What an [`Exercise`]'s ID says about it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExerciseKind {
+    /// A lesson that's used as the catalog has it. This includes scenarios and drill templates.
+    Lesson,
+    /// A drill that's generated from a template.
+    Drill(DrillId),
+    /// A runbook's practice lab.
+    Practice {
+        /// The ID of the lesson or course that has the runbook.
+        runbook: &'static str,
+        /// The number that decides which problem the lab hides, if it may hide one.
+        surprise: Option<u32>,
+    },
 }
 
 /// The error returned when a lesson file doesn't match its catalog entry.
@@ -181,12 +194,8 @@ impl Exercise {
             .iter()
             .flat_map(Entry::with_unaided)
             .find(|entry| entry.id == entry_id)?;
-        Some(Self {
-            entry,
-            drill,
-            runbook: None,
-            surprise: None,
-        })
+        let kind = drill.map_or(ExerciseKind::Lesson, ExerciseKind::Drill);
+        Some(Self { entry, kind })
     }
 
     /// Looks up a runbook's practice lab by an ID such as `practice-tear-down`, or a surprise by
@@ -196,49 +205,51 @@ impl Exercise {
         let name = id.strip_prefix(practice::ID_PREFIX)?;
         let surprise = practice::split_surprise(name);
         let (runbook, entry) = practice::template(surprise.map_or(name, |(runbook, _)| runbook))?;
-        Some(Self {
-            entry,
-            drill: None,
-            runbook: Some(runbook),
-            surprise: surprise.map(|(_, number)| number),
-        })
+        let surprise = surprise.map(|(_, number)| number);
+        let kind = ExerciseKind::Practice { runbook, surprise };
+        Some(Self { entry, kind })
+    }
+
+    /// Looks up the ID of any built-in lab: a lesson, a drill, or a practice lab.
+    pub fn find_any(id: &str) -> Option<Self> {
+        Self::find(id).or_else(|| Self::find_practice(id))
     }
 
     /// Returns the ID of the runbook, if this is its practice lab.
     pub fn practiced_runbook(self) -> Option<&'static str> {
-        self.runbook
-    }
-
-    /// Returns the number in the ID, if this is a practice lab that may hide a problem.
-    pub fn surprise(self) -> Option<u32> {
-        self.surprise
+        match self.kind {
+            ExerciseKind::Practice { runbook, .. } => Some(runbook),
+            ExerciseKind::Lesson | ExerciseKind::Drill(_) => None,
+        }
     }
 
     /// Returns the lesson or drill ID, such as `users` or `drill-easy-4711`. This is the inverse of
-    /// [`Exercise::find`] and [`Exercise::find_practice`].
+    /// [`Exercise::find_any`].
     pub fn id(self) -> Cow<'static, str> {
-        match (self.drill, self.runbook) {
-            (Some(drill), _) => drill.to_string().into(),
-            (_, Some(runbook)) => match self.surprise {
+        match self.kind {
+            ExerciseKind::Lesson => self.entry.id.into(),
+            ExerciseKind::Drill(drill) => drill.to_string().into(),
+            ExerciseKind::Practice { runbook, surprise } => match surprise {
                 Some(number) => practice::surprise_id(runbook, number.into()).into(),
                 None => practice::id(runbook).into(),
             },
-            _ => self.entry.id.into(),
         }
     }
 
     /// Returns the display title. A drill's title includes its drill number.
     pub fn title(self) -> Cow<'static, str> {
-        match (self.drill, self.runbook) {
-            (Some(drill), _) => drill.title(self.entry.title).into(),
-            (_, Some(runbook)) => practice::title(runbook, self.entry, self.surprise).into(),
-            _ => self.entry.title.into(),
+        match self.kind {
+            ExerciseKind::Lesson => self.entry.title.into(),
+            ExerciseKind::Drill(drill) => drill.title(self.entry.title).into(),
+            ExerciseKind::Practice { runbook, surprise } => {
+                practice::title(runbook, self.entry, surprise).into()
+            }
         }
     }
 
     /// Returns `true` for a generated drill, but not for a template or a repair drill.
     pub fn is_drill(self) -> bool {
-        self.drill.is_some()
+        matches!(self.kind, ExerciseKind::Drill(_))
     }
 
     /// Parses the lesson from the contents of its JSON file. For a drill, `text` is the template
@@ -262,10 +273,10 @@ impl Exercise {
     /// Generates the drill from its template, or returns any other lesson unchanged. A practice lab
     /// gets its template's starting world but no steps, which are in the runbook.
     pub fn instantiate(self, lesson: Lesson) -> Lesson {
-        match (self.drill, self.runbook) {
-            (Some(id), _) => drill::generate(lesson, id),
-            (_, Some(_)) => practice::without_steps(self, lesson),
-            _ => lesson,
+        match self.kind {
+            ExerciseKind::Lesson => lesson,
+            ExerciseKind::Drill(id) => drill::generate(lesson, id),
+            ExerciseKind::Practice { .. } => practice::without_steps(self, lesson),
         }
     }
 }
@@ -309,15 +320,8 @@ mod tests {
             assert_eq!(entry.client, lesson.client, "{id}");
             assert_eq!(entry.steps, lesson.steps.len(), "{id}");
             assert_eq!(entry.next, lesson.next.as_deref(), "{id}");
-            assert_eq!(
-                Exercise::find(id),
-                Some(Exercise {
-                    entry,
-                    drill: None,
-                    surprise: None,
-                    runbook: None
-                })
-            );
+            let kind = ExerciseKind::Lesson;
+            assert_eq!(Exercise::find(id), Some(Exercise { entry, kind }));
         }
     }
 

@@ -27,7 +27,8 @@ mod tally;
 
 pub use achievement::Achievement;
 pub use catalog::{
-    Entry, Exercise, LESSON_FILES, LessonMismatch, SHARED_SOURCE, SHELL_BASICS, catalog,
+    Entry, Exercise, ExerciseKind, LESSON_FILES, LessonMismatch, SHARED_SOURCE, SHELL_BASICS,
+    catalog,
 };
 #[cfg(not(target_arch = "wasm32"))]
 pub use catalog::{built_in, lessons};

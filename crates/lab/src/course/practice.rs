@@ -5,7 +5,7 @@ use dojo_lesson::{Document, DrillScoring, LESSONS_WITH_RUNBOOKS, Lesson};
 
 use super::{Course, Entry, Exercise, drill};
 
-pub(crate) const ID_PREFIX: &str = "practice-";
+pub(super) const ID_PREFIX: &str = "practice-";
 
 /// Returns the ID of a runbook's practice lab.
 pub fn id(runbook: &str) -> String {

@@ -169,8 +169,7 @@ impl SavedLab {
                 return Err(corrupted("the embedded lesson doesn't match the lab"));
             }
         } else if let Some(id) = &start.lesson
-            && Exercise::find(id).is_none()
-            && Exercise::find_practice(id).is_none()
+            && Exercise::find_any(id).is_none()
         {
             return Err(corrupted("it refers to an unknown lesson"));
         }

@@ -36,6 +36,12 @@ const REVEALING_VIEWS: [&str; 5] = ["picture", "users", "keys", "audit", "state"
 
 const OWNER_PASSWORD: &str = "<KeyOwnerPassword>";
 
+/// The goal of a step that only the learner can complete, by checking it off.
+const NEVER_MET: Goal = Goal::AnyOf(Vec::new());
+
+/// The goal of a step that a colleague has done.
+const ALREADY_MET: Goal = Goal::AllOf(Vec::new());
+
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Labs {
@@ -70,7 +76,7 @@ fn setup(runbook: &str) -> Option<&'static Setup> {
 /// Returns the runbook that `exercise` practices. A surprise may have only its first parts.
 pub fn runbook(exercise: Exercise) -> Option<Runbook> {
     let whole = Runbook::find(exercise.practiced_runbook()?)?;
-    match Surprise::find(exercise) {
+    match Surprise::find(exercise.kind) {
         Some(surprise) => surprise.excerpt(whole),
         None => Some(whole),
     }
@@ -89,7 +95,7 @@ pub fn lesson(exercise: Exercise, template: Lesson) -> Option<Lesson> {
             .extend(part.steps.iter().map(|step| unjudged(step, optional)));
     }
     lesson.revision = lesson.highest_since().max(job::REVISION);
-    if let Some(surprise) = Surprise::find(exercise) {
+    if let Some(surprise) = Surprise::find(exercise.kind) {
         hide(surprise, &runbook, &mut lesson);
     }
     Some(lesson)
@@ -112,7 +118,7 @@ fn hide(surprise: Surprise, runbook: &Runbook, lesson: &mut Lesson) {
     for step in &mut lesson.steps {
         step.hidden_views = REVEALING_VIEWS.map(String::from).into();
         if done.iter().any(|it| it.id == step.id) {
-            step.goal = Goal::AllOf(Vec::new());
+            step.goal = ALREADY_MET;
             step.checkpoints.clear();
         }
         if let Some(problem) = surprise.problem().filter(|it| it.noticed_by == step.id) {
@@ -123,7 +129,6 @@ fn hide(surprise: Surprise, runbook: &Runbook, lesson: &mut Lesson) {
     }
 }
 
-/// Returns a step whose goal is never met, so that only the learner can complete it.
 fn unjudged(step: &RunbookStep, optional: bool) -> Step {
     let checkpoint = tables::result_of(&step.id).and_then(|it| it.checkpoint(&step.id));
     Step {
@@ -144,7 +149,7 @@ fn unjudged(step: &RunbookStep, optional: bool) -> Step {
         needs_confirmation: false,
         hints: Vec::new(),
         solution: Vec::new(),
-        goal: Goal::AnyOf(Vec::new()),
+        goal: NEVER_MET,
         earlier_goal: None,
         checkpoints: checkpoint.into_iter().collect(),
     }

@@ -2,7 +2,7 @@
 
 use dojo_lab::{
     Lab,
-    course::{Exercise, drill::Prng},
+    course::{ExerciseKind, drill::Prng},
 };
 use dojo_lesson::{Change, WorldChange};
 
@@ -23,13 +23,16 @@ pub struct Surprise {
 }
 
 impl Surprise {
-    /// Returns the surprise that `exercise` names, if it's one.
+    /// Returns the surprise that `kind` names, if it's one.
     ///
     /// Links and saved labs have only the number, so these draws can never change. The steps are
     /// drawn first, which keeps them from saying whether there's a problem.
-    pub fn find(exercise: Exercise) -> Option<Self> {
-        let mut prng = Prng::new(exercise.surprise()?.into());
-        let stretch = *draw(&mut prng, &tables::stretches(exercise.practiced_runbook()?))?;
+    pub fn find(kind: ExerciseKind) -> Option<Self> {
+        let ExerciseKind::Practice { runbook, surprise } = kind else {
+            return None;
+        };
+        let mut prng = Prng::new(surprise?.into());
+        let stretch = *draw(&mut prng, &tables::stretches(runbook))?;
         let hidden = draw(&mut prng, &stretch.problems).filter(|_| prng.roll(CLEAN_ODDS) != 0);
         let problem = tables::problems().iter().find(|it| Some(&it.id) == hidden);
         Some(Self { stretch, problem })
@@ -37,7 +40,7 @@ impl Surprise {
 
     /// Returns the surprise that `lab` is, if it's one.
     pub fn of(lab: &Lab) -> Option<Self> {
-        Self::find(Exercise::find_practice(&lab.lesson()?.id)?)
+        Self::find(lab.exercise_kind()?)
     }
 
     /// Returns the hidden problem, if there is one.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use dojo_lab::{
     Input,
     course::{
-        Exercise,
+        Exercise, ExerciseKind,
         practice::{has_surprises, surprise_id},
     },
 };
@@ -25,7 +25,7 @@ type Draw = (usize, Option<&'static str>);
 
 fn draw(runbook: &str, number: u64) -> Draw {
     let exercise = Exercise::find_practice(&surprise_id(runbook, number)).unwrap();
-    let surprise = Surprise::find(exercise).unwrap();
+    let surprise = Surprise::find(exercise.kind).unwrap();
     let done = surprise
         .steps_done(&practice::runbook(exercise).unwrap())
         .len();
@@ -236,7 +236,11 @@ fn a_number_keeps_its_problem() {
 fn only_a_short_number_of_a_listed_runbook_is_a_surprise() {
     let id = "practice-activate-linux-99999";
     let exercise = Exercise::find_practice(id).unwrap();
-    assert_eq!((&*exercise.id(), exercise.surprise()), (id, Some(99_999)));
+    let kind = ExerciseKind::Practice {
+        runbook: "activate-linux",
+        surprise: Some(99_999),
+    };
+    assert_eq!((&*exercise.id(), exercise.kind), (id, kind));
     assert_eq!(Exercise::find(id), None);
     for name in [
         "activate-linux-100000",
