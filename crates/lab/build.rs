@@ -89,13 +89,7 @@ fn compile() -> Result<(), Box<dyn Error>> {
                 None => "None".to_owned(),
             };
             writeln!(catalog, "{},", write_lesson(&lesson, &unaided_entry)?)?;
-            writeln!(
-                placements,
-                "Placement {{ name: {:?}, kind: LessonKind::{:?}, section_title: {:?} }},",
-                listed.name(),
-                section.kind,
-                section.title
-            )?;
+            writeln!(placements, "{},", placement(section, listed))?;
             let summary = json!({
                 "kind": "lesson",
                 "id": lesson.id,
@@ -142,6 +136,19 @@ fn read_indexed_events() -> Result<BTreeMap<String, IndexedEvents>, Box<dyn Erro
     Ok(serde_json::from_str(&text)?)
 }
 
+/// Formats what the manifest says about a lesson as a Rust expression.
+fn placement(section: &Section, lesson: &Listing) -> String {
+    format!(
+        "Placement {{ name: {:?}, kind: LessonKind::{:?}, section_title: {:?}, \
+         has_runbook: {}, has_surprises: {} }}",
+        lesson.name(),
+        section.kind,
+        section.title,
+        lesson.runbook,
+        lesson.surprises,
+    )
+}
+
 /// Describes a course for the listing, with the ID of each lesson's Linux version.
 fn course_summary(course: &Section) -> serde_json::Value {
     let lessons: Vec<_> = course.lessons.iter().map(Listing::linux_id).collect();
@@ -157,14 +164,15 @@ fn course_entry(course: &Section, ids: &[String]) -> String {
         .unwrap_or_default();
     format!(
         "Course {{ id: {:?}, title: {:?}, tool: {:?}, summary: {:?}, audience: {:?}, \
-         entries: {:?}, runbook_length: {} }}",
+         entries: {:?}, runbook_length: {}, has_surprises: {} }}",
         course.id(),
         course.title,
         course.tool,
         course.summary,
         course.audience,
         start..start + listed.len(),
-        course.runbook_length()
+        course.runbook_length(),
+        course.surprises
     )
 }
 

@@ -1,5 +1,5 @@
 //! Merges the runbooks into JSON documents, so that the web app doesn't need a TOML parser to show
-//! them, and lists their names.
+//! them.
 
 #![allow(
     clippy::disallowed_macros,
@@ -45,10 +45,6 @@ fn merge_runbooks(out_dir: &Path) -> Result<(), Box<dyn Error>> {
     }
     write_practice_tables(&mut library, out_dir)?;
     library.insert("steps".to_owned(), steps.into());
-
-    let runbooks = library.get("runbooks").and_then(toml::Value::as_table);
-    let names: Vec<_> = runbooks.ok_or("there are no runbooks")?.keys().collect();
-    fs::write(out_dir.join("runbook_names.rs"), format!("&{names:?}\n"))?;
     Ok(fs::write(
         out_dir.join("runbooks.json"),
         serde_json::to_string(&library)?,

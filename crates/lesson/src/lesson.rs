@@ -10,21 +10,6 @@ use crate::{
     ReviewCheck, Stage,
 };
 
-/// The lessons in `static/runbooks/index.toml`. The runbooks are compiled in a crate that depends on
-/// this one, so a test there keeps this list current.
-pub const LESSONS_WITH_RUNBOOKS: &[&str] = &[
-    "activate-linux",
-    "activate-windows",
-    "activate-cloudhsm-cli-linux",
-    "activate-cloudhsm-cli-windows",
-    "back-up-and-restore",
-    "mutual-tls",
-    "pause-cluster",
-    "recover-in-another-region",
-    "tear-down",
-    "upgrade-client",
-];
-
 /// What the ID of a lesson's unaided version adds to the guided lesson's ID.
 pub const UNAIDED_SUFFIX: &str = "-unaided";
 
@@ -411,12 +396,6 @@ impl Lesson {
     /// Looks up a step by its ID.
     pub fn step(&self, id: &str) -> Option<&Step> {
         self.steps.iter().find(|step| step.id == id)
-    }
-
-    /// Returns `true` for a built-in lesson that has a runbook, or a custom lesson that lists the
-    /// prerequisites for one. Only built-in runbooks can be opened.
-    pub fn has_runbook(&self) -> bool {
-        LESSONS_WITH_RUNBOOKS.contains(&self.id.as_str()) || !self.prerequisites.is_empty()
     }
 
     /// Looks up a coach note by its ID.

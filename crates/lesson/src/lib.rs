@@ -33,8 +33,8 @@ pub use events::{EVENTS, EventKind, EventPattern, Stream, check_event};
 pub use facts::{FACTS, Fact, FactKind, FactSource, Quantifier};
 pub use goal::Goal;
 pub use lesson::{
-    Change, Checkpoint, ConditionalText, DrillScoring, LESSONS_WITH_RUNBOOKS, Lesson,
-    LessonCredential, Note, Situation, Step, UNAIDED_SUFFIX, UserState, WorldChange,
+    Change, Checkpoint, ConditionalText, DrillScoring, Lesson, LessonCredential, Note, Situation,
+    Step, UNAIDED_SUFFIX, UserState, WorldChange,
 };
 pub use migrate::IndexedEvents;
 pub use question::{Question, QuestionKind, QuestionOption};

@@ -38,8 +38,6 @@ pub const IAM_POLICY_NOTICE: &str = "This IAM policy wasn't tested on AWS. It ha
 /// The labels of the lines to fill in at the end of a runbook.
 pub const SIGN_OFF: [&str; 4] = ["Cluster ID", "Performed by", "Witnessed by", "Date"];
 
-const NAMES: &[&str] = include!(concat!(env!("OUT_DIR"), "/runbook_names.rs"));
-
 /// A procedure with no simulator-specific values in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Runbook {
@@ -105,7 +103,8 @@ impl Runbook {
     /// Returns `true` if the built-in lesson or course `id` has a runbook of its own. Unlike
     /// [`Runbook::find`], this doesn't need the runbooks' text.
     pub fn exists(id: &str) -> bool {
-        NAMES.contains(&name(id))
+        Exercise::find(id).is_some_and(|it| it.entry.has_runbook())
+            || Course::find(id).is_some_and(Course::has_runbook)
     }
 
     /// Returns the runbook for the built-in lesson or course `id`, if it has one.

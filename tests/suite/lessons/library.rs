@@ -123,6 +123,18 @@ fn the_manifest_and_the_files_must_agree() {
     assert_error("manifest.toml:9", "short", "long", "more than once");
     assert_error("manifest.toml:6", "then = \"", "then = \"x", "no section");
     assert_error("manifest.toml:6", "then", "runbook_end", "no lesson");
+    assert_error(
+        "manifest.toml:3",
+        "then",
+        "surprises = true #",
+        "no runbook",
+    );
+    assert_error(
+        "manifest.toml:8",
+        " }",
+        ", surprises = true }",
+        "no runbook",
+    );
     assert_error("manifest.toml:3", "standalone", "course", "needs a tool");
     assert_error("topic/long/lesson.toml:1", "second", "x", "hosts and IDs");
     assert_error("topic/short.toml:1", "", "next = 'x'\n", "sets the order");

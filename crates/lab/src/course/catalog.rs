@@ -75,6 +75,15 @@ impl Entry {
         self.placement().map(|placement| placement.section_title)
     }
 
+    /// Returns `true` if the lesson has a runbook of its own. An unaided version never does.
+    pub fn has_runbook(&self) -> bool {
+        self.guided_id() == self.id && self.placement().is_some_and(|it| it.has_runbook)
+    }
+
+    pub(super) fn has_surprises(&self) -> bool {
+        self.has_runbook() && self.placement().is_some_and(|it| it.has_surprises)
+    }
+
     /// Returns the index of the guided lesson in the catalog.
     pub(super) fn position(&self) -> Option<usize> {
         CATALOG
@@ -131,6 +140,8 @@ struct Placement {
     name: &'static str,
     kind: LessonKind,
     section_title: &'static str,
+    has_runbook: bool,
+    has_surprises: bool,
 }
 
 /// One placement for each entry in [`CATALOG`].

@@ -24,6 +24,7 @@ pub struct Course {
     entries: Range<usize>,
     /// How many lessons, counting from the first, the course's runbook covers.
     runbook_length: usize,
+    pub(super) has_surprises: bool,
 }
 
 impl PartialEq for Course {

@@ -1,7 +1,7 @@
 //! Identifies the runbooks' practice labs. Each one borrows its starting world from the lesson that
 //! teaches the procedure, and `dojo_runbook::practice` adds the runbook's steps.
 
-use dojo_lesson::{Document, DrillScoring, LESSONS_WITH_RUNBOOKS, Lesson};
+use dojo_lesson::{Document, DrillScoring, Lesson};
 
 use super::{Course, Entry, Exercise, drill};
 
@@ -12,9 +12,12 @@ pub fn id(runbook: &str) -> String {
     format!("{ID_PREFIX}{runbook}")
 }
 
-/// Returns `true` if `static/runbooks/surprises.toml` lists the runbook.
+/// Returns `true` if the lesson or course with this ID has a runbook with surprises.
 pub fn has_surprises(runbook: &str) -> bool {
-    runbook.starts_with("activate-") || matches!(runbook, "build-a-cluster" | "tear-down")
+    match Course::find(runbook) {
+        Some(course) => course.has_surprises,
+        None => Exercise::find(runbook).is_some_and(|it| it.entry.has_surprises()),
+    }
 }
 
 /// Returns the ID of one of a runbook's surprises, deriving its number from `random`.
@@ -36,9 +39,7 @@ pub(super) fn template(runbook: &str) -> Option<(&'static str, &'static Entry)> 
         return Some((course.id, course.runbook_lessons().first()?));
     }
     let entry = Exercise::find(runbook)?.entry;
-    LESSONS_WITH_RUNBOOKS
-        .contains(&runbook)
-        .then_some((entry.id, entry))
+    entry.has_runbook().then_some((entry.id, entry))
 }
 
 pub(super) fn title(runbook: &str, template: &Entry, surprise: Option<u32>) -> String {

@@ -54,6 +54,9 @@ pub struct Section {
     pub audience: String,
     /// The name of the last lesson in the course's runbook.
     runbook_end: Option<Spanned<String>>,
+    /// Whether the course's runbook has surprises.
+    #[serde(default)]
+    pub surprises: bool,
     /// The section or lesson to suggest after the last lesson.
     then: Option<Spanned<String>>,
     /// The lessons, in order.
@@ -67,6 +70,12 @@ pub struct Listing {
     name: Spanned<String>,
     linux: Option<String>,
     windows: Option<String>,
+    /// Whether each guided version has a runbook of its own.
+    #[serde(default)]
+    pub runbook: bool,
+    /// Whether those runbooks have surprises.
+    #[serde(default)]
+    pub surprises: bool,
 }
 
 impl Listing {
@@ -164,6 +173,16 @@ impl Manifest {
                 && section.runbook_length() == 0
             {
                 return fail(end, "runbook_end: the course has no lesson with this name");
+            }
+            if section.surprises && section.runbook_end.is_none() {
+                return fail(&section.id, "surprises: the course has no runbook_end");
+            }
+            if let Some(lesson) = section
+                .lessons
+                .iter()
+                .find(|it| it.surprises && !it.runbook)
+            {
+                return fail(&lesson.name, "surprises: the lesson has no runbook");
             }
             if let Some(then) = &section.then
                 && self.destination(then.get_ref()).is_none()

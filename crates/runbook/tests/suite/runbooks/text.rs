@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use dojo_base::bytes::to_hex;
-use dojo_lab::course::{self, Entry};
+use dojo_lab::course::{self, Entry, practice::has_surprises};
 use dojo_machine::Flavour;
 use dojo_runbook::{Runbook, Secret, Terminal, Values};
 use sha2::{Digest, Sha256};
@@ -20,11 +20,19 @@ fn only_the_documented_procedures_have_runbooks() {
 }
 
 #[test]
-fn a_lesson_knows_whether_it_has_a_runbook() {
-    for entry in course::catalog().iter().flat_map(Entry::with_unaided) {
-        let lesson = course::built_in(entry.id).unwrap();
-        let exists = Runbook::of(&lesson).is_some();
-        assert_eq!(lesson.has_runbook(), exists, "{}", entry.id);
+fn the_manifest_lists_every_runbook_and_those_with_surprises() {
+    let table = include_str!("../../../../../static/runbooks/surprises.toml");
+    let table = table.parse::<toml::Table>().unwrap();
+    let with_surprises: Vec<_> = (table["surprises"].as_array().unwrap().iter())
+        .flat_map(|stretch| stretch["runbooks"].as_array().unwrap())
+        .collect();
+
+    let lessons = course::catalog().iter().flat_map(Entry::with_unaided);
+    let courses = course::COURSES.iter().map(|course| course.id);
+    for id in lessons.map(|entry| entry.id).chain(courses) {
+        assert_eq!(Runbook::exists(id), Runbook::find(id).is_some(), "{id}");
+        let is_listed = with_surprises.iter().any(|it| it.as_str() == Some(id));
+        assert_eq!(has_surprises(id), is_listed, "{id}");
     }
 }
 
