@@ -138,14 +138,16 @@ fn read_indexed_events() -> Result<BTreeMap<String, IndexedEvents>, Box<dyn Erro
 
 /// Formats what the manifest says about a lesson as a Rust expression.
 fn placement(section: &Section, lesson: &Listing) -> String {
+    let leaves = lesson.leaves.iter().map(|it| format!("KeptFiles::{it:?}"));
     format!(
         "Placement {{ name: {:?}, kind: LessonKind::{:?}, section_title: {:?}, \
-         has_runbook: {}, has_surprises: {} }}",
+         has_runbook: {}, has_surprises: {}, leaves: &[{}] }}",
         lesson.name(),
         section.kind,
         section.title,
         lesson.runbook,
         lesson.surprises,
+        leaves.collect::<Vec<_>>().join(", "),
     )
 }
 

@@ -4,12 +4,12 @@
 //! Only the resource IDs are shared. Passwords and keys still depend on the lab's own seed.
 
 use dojo_cluster::secret::Salt;
-use dojo_lesson::{Lesson, Stage, WorldChange};
+use dojo_lesson::{Lesson, Stage, WorldChange, loader::library::KeptFiles};
 use dojo_machine::{Flavour, MachineId};
 use dojo_world::{Preset, Software, World, account, registry};
 
 use super::staging;
-use crate::course::{Course, Exercise};
+use crate::course::{Course, Entry, Exercise};
 
 /// The revision in which the lessons began to share a cluster.
 const REVISION: u32 = 2;
@@ -35,15 +35,10 @@ const BEFORE_ACTIVATION: [Stage; 9] = [
     Stage::CaKeyRemoved,
 ];
 
-/// What the solution of `plan-cluster` writes.
-const PLAN: &str = "subnets=subnet-fd54af9b,subnet-49a1bc00,subnet-6f950334\n\
-    type=hsm2m.medium mode=FIPS\n\
-    ca-key=security-team admin=ana deputy=ben\n";
-
 /// A lesson's place in the story.
 pub(super) struct Chapter {
-    /// The names of the lessons before it.
-    earlier: Vec<&'static str>,
+    /// The Linux version of each lesson before it.
+    earlier: Vec<&'static Entry>,
 }
 
 impl Chapter {
@@ -52,10 +47,13 @@ impl Chapter {
         let entry = Exercise::find(&lesson.id)?.entry;
         let course = Course::of(entry).filter(|course| course.id == COURSE && !lesson.unaided)?;
         let earlier: Vec<_> = (course.lessons().iter())
-            .map(|lesson| lesson.linux.name())
-            .take_while(|name| *name != entry.name())
+            .map(|lesson| lesson.linux)
+            .take_while(|other| other.name() != entry.name())
             .collect();
-        (!earlier.contains(&LAST_LESSON)).then_some(Self { earlier })
+        earlier
+            .iter()
+            .all(|it| it.name() != LAST_LESSON)
+            .then_some(Self { earlier })
     }
 
     /// Like [`Self::of`], but also returns `None` for an attempt that predates the story.
@@ -91,17 +89,14 @@ impl Chapter {
         }
     }
 
-    /// Writes the files that the earlier lessons tell the learner to keep, apart from the ones that
-    /// the stages of cluster setup already write.
     fn restore_files(&self, world: &mut World) {
-        for lesson in &self.earlier {
-            match *lesson {
-                "plan-cluster" => {
-                    _ = world.put_file(MachineId::Instance, "plan.txt", Some(PLAN.to_owned()));
+        for files in self.earlier.iter().flat_map(|lesson| lesson.leaves()) {
+            match *files {
+                KeptFiles::File { name, text } => {
+                    _ = world.put_file(MachineId::Instance, name, Some(text.to_owned()));
                 }
-                "verify-identity" => _ = account::save_identity_certificates(world),
-                "install-and-configure" => _ = account::save_offline_ca(world),
-                _ => {}
+                KeptFiles::IdentityCertificates => _ = account::save_identity_certificates(world),
+                KeptFiles::OfflineCa => _ = account::save_offline_ca(world),
             }
         }
     }

@@ -6,7 +6,10 @@
 use std::{borrow::Cow, fmt};
 
 use dojo_base::saved;
-use dojo_lesson::{Lesson, loader::library::LessonKind};
+use dojo_lesson::{
+    Lesson,
+    loader::library::{KeptFiles, LessonKind},
+};
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
@@ -84,6 +87,11 @@ impl Entry {
         self.has_runbook() && self.placement().is_some_and(|it| it.has_surprises)
     }
 
+    /// Returns the files that the later lessons in the build course start with.
+    pub(crate) fn leaves(&self) -> &'static [KeptFiles<&'static str>] {
+        self.placement().map_or(&[], |placement| placement.leaves)
+    }
+
     /// Returns the index of the guided lesson in the catalog.
     pub(super) fn position(&self) -> Option<usize> {
         CATALOG
@@ -142,6 +150,7 @@ struct Placement {
     section_title: &'static str,
     has_runbook: bool,
     has_surprises: bool,
+    leaves: &'static [KeptFiles<&'static str>],
 }
 
 /// One placement for each entry in [`CATALOG`].

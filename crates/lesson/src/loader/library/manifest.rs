@@ -76,6 +76,26 @@ pub struct Listing {
     /// Whether those runbooks have surprises.
     #[serde(default)]
     pub surprises: bool,
+    /// The files that the later lessons in the build course start with.
+    #[serde(default)]
+    pub leaves: Vec<KeptFiles<String>>,
+}
+
+/// Files that a lesson tells the learner to keep. The catalog has them with `&str` for `Text`.
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub enum KeptFiles<Text> {
+    /// A text file in the home directory on the client instance.
+    File {
+        /// The file's name.
+        name: Text,
+        /// The file's contents.
+        text: Text,
+    },
+    /// The certificates that prove the first HSM's identity, on the client instance.
+    IdentityCertificates,
+    /// The CA's certificate and encrypted key, on the local computer.
+    OfflineCa,
 }
 
 impl Listing {

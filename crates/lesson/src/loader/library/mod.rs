@@ -17,7 +17,7 @@ use std::{io, path::Path};
 use self::files::Files;
 pub use self::{
     files::JoinedText,
-    manifest::{LessonKind, Listing, Manifest, Section},
+    manifest::{KeptFiles, LessonKind, Listing, Manifest, Section},
 };
 use super::{LessonError, LoadedLesson, raw::RawShared, source::Source};
 
