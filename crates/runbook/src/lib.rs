@@ -23,6 +23,7 @@ pub use self::{
 use dojo_lab::course::{Course, Exercise, catalog, practice::has_surprises};
 use dojo_lesson::Lesson;
 use dojo_machine::Flavour;
+use serde::Deserialize;
 
 /// The warning at the top of every runbook.
 pub const NOTICE: &str = "This runbook was tested on HSM Dojo's simulator, not on AWS. Compare it \
@@ -45,14 +46,28 @@ pub struct Runbook {
     pub id: String,
     /// The procedure's name.
     pub title: String,
+    /// Increases in each release that changes the runbook.
+    pub version: u32,
     /// When not to use the procedure. Like all text in a runbook, it marks code with backticks.
     pub warning: Option<String>,
     /// What the reader needs before starting.
-    pub prerequisites: Vec<String>,
+    pub prerequisites: Vec<Prerequisite>,
+    /// An IAM policy document that allows the runbook's `aws` commands.
+    pub iam_policy: Option<&'static str>,
     /// The steps, grouped by stage.
     pub parts: Vec<RunbookPart>,
     /// The operating system, which determines how variables are written.
     pub flavour: Flavour,
+}
+
+/// Something for the reader to check before the first step.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Prerequisite {
+    /// A stable identifier, which saved check marks refer to.
+    pub id: String,
+    /// The check box's label.
+    pub text: String,
 }
 
 /// One stage of a procedure.
@@ -60,6 +75,8 @@ pub struct Runbook {
 pub struct RunbookPart {
     /// The stage's title, or `None` if this is the runbook's only part.
     pub title: Option<String>,
+    /// A sentence that says when to skip the part, or `None` if every reader follows it.
+    pub condition: Option<String>,
     /// The steps, in order.
     pub steps: Vec<RunbookStep>,
 }
@@ -91,6 +108,14 @@ pub struct RunbookStep {
     pub on_failure: Option<String>,
     /// The URL of the related page in the AWS CloudHSM User Guide.
     pub guide: Option<String>,
+    /// Whether each key owner does this step, with their own username as `KEY_OWNER`.
+    pub is_for_each_owner: bool,
+    /// The ID of the last step that needs the tool or login that this one starts.
+    pub lasts_through: Option<String>,
+    /// The practice labs' revision that added the step. A lab that began earlier skips it.
+    pub since: Option<u32>,
+    /// What a check mark approves if it was saved without a [fingerprint](Self::fingerprint).
+    pub unversioned_fingerprints: &'static [String],
 }
 
 /// Returns the name that a lesson's Linux and Windows runbooks share. A course's is its ID.
@@ -121,37 +146,9 @@ impl Runbook {
         Self::find(&lesson.id)
     }
 
-    /// Returns the runbook for `course`, which has no steps if the course doesn't have one.
-    pub fn of_course(course: &Course, _lessons: &[Lesson]) -> Self {
-        Self::find(course.id).unwrap_or_else(|| Self {
-            id: course.id.to_owned(),
-            title: course.title.to_owned(),
-            warning: None,
-            prerequisites: Vec::new(),
-            parts: Vec::new(),
-            flavour: Flavour::Linux,
-        })
-    }
-
-    /// Returns a number that increases in each release that changes the runbook.
-    pub fn version(&self) -> u32 {
-        library::version(&self.id).unwrap_or(1)
-    }
-
     /// Returns the version, followed by [`NOTICE`].
     pub fn notice(&self) -> String {
-        format!("Version {}. {NOTICE}", self.version())
-    }
-
-    /// Returns an IAM policy document that allows the runbook's `aws` commands, if it has one.
-    pub fn iam_policy(&self) -> Option<&'static str> {
-        library::iam_policy(&self.id)
-    }
-
-    /// Says when to follow `part`, unless every reader follows it.
-    pub fn condition(&self, part: &RunbookPart) -> Option<String> {
-        let condition = library::only_if(&self.id, part)?;
-        Some(format!("Skip this part unless {condition}."))
+        format!("Version {}. {NOTICE}", self.version)
     }
 
     /// Iterates over the steps in every part.
@@ -201,11 +198,6 @@ impl Runbook {
 }
 
 impl RunbookStep {
-    /// Returns `true` if each key owner does this step, with their own username as `KEY_OWNER`.
-    pub fn is_for_each_owner(&self) -> bool {
-        library::is_for_each_owner(&self.id)
-    }
-
     /// Returns why the step can't be undone, and which steps must have succeeded first.
     pub fn caution(&self) -> Option<String> {
         let reason = self.irreversible.as_ref()?;

@@ -7,7 +7,8 @@ use dojo_machine::Flavour;
 use serde::Deserialize;
 
 use super::{
-    Entry, Runbook, RunbookPart, RunbookStep, Terminal, Variable, name, practice::Labs, secrets,
+    Entry, Prerequisite, Runbook, RunbookPart, RunbookStep, Terminal, Variable, name,
+    practice::Labs, secrets,
 };
 
 const GUIDE_URL: &str = "https://docs.aws.amazon.com/cloudhsm/latest/userguide";
@@ -42,13 +43,6 @@ struct Outline {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Prerequisite {
-    id: String,
-    text: String,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
 struct PartOutline {
     title: Option<String>,
     only_if: Option<String>,
@@ -63,9 +57,7 @@ struct PartOutline {
 struct StepSource {
     title: String,
     guide: Option<String>,
-    /// The practice labs' revision that added the step. A lab that began earlier skips it.
     since: Option<u32>,
-    /// The last step that needs the tool or login that this one starts.
     lasts_through: Option<String>,
     irreversible: Option<String>,
     #[serde(default)]
@@ -81,46 +73,8 @@ struct StepSource {
     on_failure: Option<String>,
 }
 
-pub(super) fn version(id: &str) -> Option<u32> {
-    Some(LIBRARY.runbooks.get(name(id))?.version)
-}
-
-pub(super) fn prerequisite_id(runbook: &str, text: &str) -> Option<&'static str> {
-    let prerequisites = &LIBRARY.runbooks.get(name(runbook))?.prerequisites;
-    Some(&prerequisites.iter().find(|it| it.text == text)?.id)
-}
-
 pub(super) fn variables() -> &'static [Variable] {
     &LIBRARY.variables
-}
-
-pub(super) fn iam_policy(runbook: &str) -> Option<&'static str> {
-    LIBRARY.runbooks.get(name(runbook))?.iam_policy.as_deref()
-}
-
-pub(super) fn only_if(runbook: &str, part: &RunbookPart) -> Option<&'static str> {
-    let parts = &LIBRARY.runbooks.get(name(runbook))?.parts;
-    let outline = parts.iter().find(|it| it.title == part.title)?;
-    outline.only_if.as_deref()
-}
-
-pub(super) fn is_for_each_owner(step: &str) -> bool {
-    LIBRARY.steps.get(step).is_some_and(|it| it.each_owner)
-}
-
-pub(super) fn since(step: &str) -> Option<u32> {
-    LIBRARY.steps.get(step)?.since
-}
-
-pub(super) fn lasts_through(step: &str) -> Option<&'static str> {
-    LIBRARY.steps.get(step)?.lasts_through.as_deref()
-}
-
-pub(super) fn unversioned_fingerprints(step: &str) -> &'static [String] {
-    LIBRARY
-        .unversioned_marks
-        .get(step)
-        .map_or(&[], Vec::as_slice)
 }
 
 pub(super) fn practice_labs() -> &'static Labs {
@@ -144,6 +98,7 @@ pub(super) fn assemble(
         }
         parts.push(RunbookPart {
             title: part.title.clone(),
+            condition: (part.only_if.as_ref()).map(|it| format!("Skip this part unless {it}.")),
             steps: part
                 .steps
                 .iter()
@@ -158,12 +113,10 @@ pub(super) fn assemble(
     Some(Runbook {
         id: id.to_owned(),
         title: own_title.clone().unwrap_or(title),
+        version: outline.version,
         warning: outline.warning.clone(),
-        prerequisites: outline
-            .prerequisites
-            .iter()
-            .map(|it| it.text.clone())
-            .collect(),
+        prerequisites: outline.prerequisites.clone(),
+        iam_policy: outline.iam_policy.as_deref(),
         parts,
         flavour,
     })
@@ -224,6 +177,10 @@ impl StepWriter {
                 .guide
                 .as_ref()
                 .map(|page| format!("{GUIDE_URL}/{page}.html")),
+            is_for_each_owner: source.each_owner,
+            lasts_through: source.lasts_through.clone(),
+            since: source.since,
+            unversioned_fingerprints: LIBRARY.unversioned_marks.get(id).map_or(&[], Vec::as_slice),
         })
     }
 

@@ -16,7 +16,7 @@ impl Runbook {
     }
 
     /// Like [`Runbook::to_markdown`], with the reader's values and check marks. `is_checked`
-    /// receives a step's ID or a prerequisite's text.
+    /// receives the ID of a step or a prerequisite.
     pub fn to_markdown_with(&self, values: &Values, is_checked: &dyn Fn(&str) -> bool) -> String {
         self.to_markdown_with_changes(values, is_checked, &|_| false)
     }
@@ -32,7 +32,7 @@ impl Runbook {
         let prerequisites = self
             .prerequisites
             .iter()
-            .map(|item| format!("{} {item}", checkbox(item)));
+            .map(|item| format!("{} {}", checkbox(&item.id), item.text));
         let mut blocks = vec![
             format!("# Runbook: {}", self.title),
             format!("> {}", self.notice()),
@@ -48,7 +48,7 @@ impl Runbook {
             self.conventions(),
             lines(prerequisites),
         ]);
-        if let Some(policy) = self.iam_policy() {
+        if let Some(policy) = self.iam_policy {
             blocks.extend([
                 IAM_POLICY_NOTICE.to_owned(),
                 format!("```json\n{policy}\n```"),
@@ -56,7 +56,7 @@ impl Runbook {
         }
         for part in &self.parts {
             blocks.extend(part.title.iter().map(|title| format!("## {title}")));
-            blocks.extend(self.condition(part).map(|text| format!("> **{text}**")));
+            blocks.extend(part.condition.iter().map(|text| format!("> **{text}**")));
             let level = if part.title.is_some() { "###" } else { "##" };
             for step in &part.steps {
                 blocks.push(format!("{level} {}. {}", step.number, step.title));

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use dojo_base::bytes::to_hex;
 use sha2::{Digest, Sha256};
 
-use super::{Entry, Runbook, RunbookStep, Values, library};
+use super::{Entry, Runbook, RunbookStep, Values};
 
 /// The IDs of the clusters and backups that a runbook creates along the way.
 const LATER_TARGETS: [&str; 4] = ["TEST_CLUSTER_ID", "TEST_BACKUP_ID", "COPY_ID", "STANDBY_ID"];
@@ -29,11 +29,6 @@ fn digest(text: &str) -> String {
 }
 
 impl Runbook {
-    /// Returns the ID to save when the reader checks `item`, a step's ID or a prerequisite's text.
-    pub fn mark_id<'a>(&self, item: &'a str) -> &'a str {
-        library::prerequisite_id(&self.id, item).unwrap_or(item)
-    }
-
     /// Returns the `marks` that are still valid for the `new` values, given that the reader checked
     /// them with the `old` ones. Filling in a blank value changes nothing.
     pub fn valid_marks(
@@ -86,7 +81,7 @@ impl RunbookStep {
         let current = self.fingerprint();
         match approved {
             Some(approved) => approved != current,
-            None => !library::unversioned_fingerprints(&self.id).contains(&current),
+            None => !self.unversioned_fingerprints.contains(&current),
         }
     }
 

@@ -1,6 +1,6 @@
 //! Says how to continue a runbook after its shell has closed.
 
-use super::{Entry, Runbook, RunbookStep, library};
+use super::{Entry, Runbook, RunbookStep};
 
 /// The title of the section that restores a reader's values.
 pub const RESUME_TITLE: &str = "Resume in a new shell";
@@ -23,7 +23,7 @@ impl Runbook {
     /// or login that they start.
     pub fn steps_to_repeat(&self, step: &RunbookStep) -> Vec<&RunbookStep> {
         let is_needed = |earlier: &&RunbookStep| {
-            let last = library::lasts_through(&earlier.id);
+            let last = earlier.lasts_through.as_deref();
             let last = self.steps().find(|it| Some(it.id.as_str()) == last);
             earlier.number < step.number && last.is_some_and(|last| step.number <= last.number)
         };

@@ -27,7 +27,7 @@ pub fn runbooks() -> Html {
             <Card tag="li" title={runbook.title.clone()} href={addresses::runbook_hash(&runbook.id)}>
                 <p class="help">
                     { pluralize(runbook.steps().count(), "step") }
-                    { format!(", version {}", runbook.version()) }
+                    { format!(", version {}", runbook.version) }
                 </p>
             </Card>
         }

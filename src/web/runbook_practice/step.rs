@@ -50,7 +50,7 @@ pub(super) fn current(handle: &LabHandle, runbook: &Runbook, id: &str) -> Option
             <div class="step-header">
                 <h2 id="current-step-title" tabindex="-1">{ text_node(&step.title) }</h2>
             </div>
-            if let Some(condition) = runbook.condition(part) {
+            if let Some(condition) = &part.condition {
                 <Callout tone={Tone::Info}>
                     <p>{ condition }{ " In the lab, you can practice it anyway." }</p>
                     <p>{ skip_button(handle, part) }</p>

@@ -89,7 +89,7 @@ pub fn lesson(exercise: Exercise, template: Lesson) -> Option<Lesson> {
     let additions = setup(&runbook.id).into_iter().flat_map(|it| &it.changes);
     lesson.changes.extend(additions.cloned().map(change));
     for part in &runbook.parts {
-        let optional = runbook.condition(part).is_some();
+        let optional = part.condition.is_some();
         lesson
             .steps
             .extend(part.steps.iter().map(|step| unjudged(step, optional)));
@@ -136,7 +136,7 @@ fn unjudged(step: &RunbookStep, optional: bool) -> Step {
         title: step.title.clone(),
         optional,
         stays_open: false,
-        since: library::since(&step.id),
+        since: step.since,
         irreversible: step.irreversible.clone(),
         text: Document::default(),
         explanation: None,
@@ -205,7 +205,7 @@ pub struct Prompt {
 /// Returns what to do in `step`, given the lab's current state.
 pub fn turns(runbook: &Runbook, step: &RunbookStep, lab: &Lab) -> Vec<Turn> {
     let values = values::current(runbook, lab);
-    if !step.is_for_each_owner() {
+    if !step.is_for_each_owner {
         return vec![turn(runbook, step, lab, &values)];
     }
     starting_owners(lab)

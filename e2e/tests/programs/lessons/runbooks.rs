@@ -118,7 +118,7 @@ fn follow(id: &str, region: &str, mode: &str, native: &Rc<NativeEnv>) {
 
     // What the reader typed is exactly what the downloaded file has in its code blocks.
     let mut markdown = runbook.to_markdown_with(&reader.values, &|_| false);
-    if let Some(policy) = runbook.iam_policy() {
+    if let Some(policy) = runbook.iam_policy {
         markdown = markdown.replace(&format!("{policy}\n```"), "");
     }
     let resume_block = runbook.resume_block();

@@ -56,8 +56,8 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
         move || drop(listener)
     });
 
-    let prerequisites = runbook.prerequisites.iter().map(|text| {
-        html! { <li>{ sheet.checkbox(text, marked_up(text)) }</li> }
+    let prerequisites = runbook.prerequisites.iter().map(|item| {
+        html! { <li>{ sheet.checkbox(&item.id, marked_up(&item.text)) }</li> }
     });
     let sign_off = SIGN_OFF.map(|label| {
         html! { <div class="handwritten"><span>{ label }</span><span class="rule" /></div> }
@@ -73,7 +73,7 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
                     <p>{ runbook.practice_advice() }</p>
                     <p>{ runbook.conventions() }</p>
                     <ul class="checklist" role="list">{ for prerequisites }</ul>
-                    if let Some(code) = runbook.iam_policy() {
+                    if let Some(code) = runbook.iam_policy {
                         <p>{ IAM_POLICY_NOTICE }</p>
                         <CopyableCode {code} />
                     }

@@ -51,7 +51,7 @@ impl Sheet {
     }
 
     pub fn is_checked(&self, key: &str) -> bool {
-        self.record.checked.contains(self.runbook.mark_id(key))
+        self.record.checked.contains(key)
     }
 
     pub fn needs_another_look(&self, step: &RunbookStep) -> bool {
@@ -70,7 +70,7 @@ impl Sheet {
     pub fn checkbox(&self, key: &str, label: Html) -> Html {
         let checked = self.is_checked(key);
         let sheet = self.clone();
-        let key = self.runbook.mark_id(key).to_owned();
+        let key = key.to_owned();
         let onchange = move |_| sheet.update(|draft| draft.toggle(&key));
         html! {
             <label class="runbook-check">

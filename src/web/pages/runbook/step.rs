@@ -25,7 +25,7 @@ pub(super) fn part_section(part: &RunbookPart, sheet: &Sheet) -> Html {
         Some(title) => html! {
             <section class="runbook-part">
                 <h2>{ text_node(title) }</h2>
-                if let Some(condition) = sheet.runbook.condition(part) {
+                if let Some(condition) = &part.condition {
                     <Callout tone={Tone::Info}><p><strong>{ condition }</strong></p></Callout>
                 }
                 { for steps("h3") }

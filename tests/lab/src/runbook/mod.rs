@@ -98,7 +98,7 @@ impl<T: Terminals> Reader<T> {
 
     /// Performs a step, and returns its output as `Ok` only if that has the expected text.
     pub fn perform(&mut self, step: &RunbookStep) -> Result<String, String> {
-        if !step.is_for_each_owner() {
+        if !step.is_for_each_owner {
             return self.perform_once(step);
         }
         if step.id == "list-own-keys" {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use dojo_runbook::{Entry, Runbook, RunbookStep, Values};
+use dojo_runbook::{Entry, Prerequisite, Runbook, RunbookStep, Values};
 
 use super::all_runbooks;
 
@@ -15,8 +15,7 @@ fn step(runbook: &str, id: &str) -> RunbookStep {
 fn every_check_box_in_a_runbook_has_its_own_id() {
     for runbook in all_runbooks() {
         let mut ids: BTreeSet<_> = runbook.steps().map(|step| step.id.as_str()).collect();
-        for text in &runbook.prerequisites {
-            let id = runbook.mark_id(text);
+        for Prerequisite { id, .. } in &runbook.prerequisites {
             assert!(!id.contains(' ') && ids.insert(id), "{}: {id}", runbook.id);
         }
     }

@@ -30,7 +30,7 @@ fn steps_from(learner: &Learner, first: &str) -> Vec<RunbookStep> {
     let runbook = &learner.runbook;
     let first = learner.find(first).number;
     (runbook.parts.iter())
-        .filter(|part| runbook.condition(part).is_none())
+        .filter(|part| part.condition.is_none())
         .flat_map(|part| &part.steps)
         .filter(|step| step.number >= first)
         .cloned()

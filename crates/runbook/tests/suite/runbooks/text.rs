@@ -203,7 +203,7 @@ fn actions_in(text: &str) -> BTreeSet<String> {
 #[test]
 fn the_iam_policy_allows_every_aws_command_in_the_build_runbook() {
     let runbook = Runbook::find(BUILD).unwrap();
-    let policy = runbook.iam_policy().unwrap();
+    let policy = runbook.iam_policy.unwrap();
     assert_contains(&runbook.to_markdown(), &format!("```json\n{policy}\n```"));
     dojo_base::saved::parse(policy).unwrap();
 
@@ -337,7 +337,7 @@ fn a_changed_runbook_gets_a_new_version() {
         format!(
             "{} {} {}\n",
             runbook.id,
-            runbook.version(),
+            runbook.version,
             to_hex(&digest[..4])
         )
     };

@@ -278,7 +278,7 @@ impl Operator {
     /// Has a crypto user write their file, using whichever cluster the client is configured for.
     pub fn list_keys_as(&mut self, name: &str) {
         let runbook = super::find("tear-down");
-        let step = runbook.steps().find(|step| step.is_for_each_owner());
+        let step = runbook.steps().find(|step| step.is_for_each_owner);
         self.reader
             .perform_as(step.unwrap(), name, "crypto-user")
             .unwrap();

@@ -176,10 +176,7 @@ impl Operator {
             .values
             .insert("HSM_COUNT".into(), count.to_string());
 
-        let usual_parts = runbook
-            .parts
-            .iter()
-            .filter(|part| runbook.condition(part).is_none());
+        let usual_parts = runbook.parts.iter().filter(|part| part.condition.is_none());
         for step in usual_parts
             .flat_map(|part| &part.steps)
             .filter(|step| step.id != "connect")
