@@ -8,6 +8,7 @@ mod entry;
 mod library;
 mod markdown;
 mod marks;
+pub mod migrate;
 pub mod practice;
 mod resume;
 mod secrets;
@@ -15,7 +16,7 @@ mod variables;
 
 pub use self::{
     entry::{Entry, Terminal},
-    marks::{CHANGED_STEP, upgrade_mark},
+    marks::CHANGED_STEP,
     resume::{RESUME_INTRODUCTION, RESUME_TITLE},
     secrets::Secret,
     variables::{Values, Variable},

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use dojo_base::bytes::to_hex;
 use sha2::{Digest, Sha256};
 
-use super::{Entry, Runbook, RunbookStep, Values};
+use super::{Entry, Runbook, RunbookStep, Values, migrate};
 
 /// The IDs of the clusters and backups that a runbook creates along the way.
 const LATER_TARGETS: [&str; 4] = ["TEST_CLUSTER_ID", "TEST_BACKUP_ID", "COPY_ID", "STANDBY_ID"];
@@ -14,17 +14,7 @@ const LATER_TARGETS: [&str; 4] = ["TEST_CLUSTER_ID", "TEST_BACKUP_ID", "COPY_ID"
 pub const CHANGED_STEP: &str = "This step may have changed since you checked it, so make sure that \
     what you did still meets it.";
 
-/// Converts a saved check mark to an ID. Older records have a prerequisite's text, so the IDs of
-/// the prerequisites from those releases are digests of that text.
-pub fn upgrade_mark(mark: String) -> String {
-    if mark.contains(' ') {
-        digest(&mark)
-    } else {
-        mark
-    }
-}
-
-fn digest(text: &str) -> String {
+pub(super) fn digest(text: &str) -> String {
     to_hex(&Sha256::digest(text)[..4])
 }
 
@@ -42,9 +32,7 @@ impl Runbook {
                 [old, new].map(|values| values.get(name).map_or("", |value| value.trim()));
             !old.is_empty() && old != new
         };
-        // Values saved before version 4 identify an activation's cluster by its only HSM.
-        let is_activation = self.steps().any(|step| step.id == "confirm-cluster");
-        if has_changed("CLUSTER_ID") || (is_activation && has_changed("HSM_IP")) {
+        if has_changed("CLUSTER_ID") || migrate::cluster_variable(self).is_some_and(has_changed) {
             return BTreeSet::new();
         }
 

@@ -23,6 +23,7 @@ mod hsm_card;
 mod keys;
 mod lesson;
 mod listing;
+mod migrate;
 pub mod paste;
 mod pulse;
 pub mod quiz;

@@ -6,6 +6,8 @@
 use dojo_base::saved;
 use serde::{Deserialize, Serialize};
 
+use crate::migrate;
+
 /// The definition of one setting and its possible values.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Setting {
@@ -216,7 +218,7 @@ impl Settings {
     pub fn read(text: &str) -> Self {
         let pairs = match saved::read(text) {
             Ok(SavedSettings { chosen, .. }) => chosen,
-            Err(_) => parse_legacy_format(text),
+            Err(_) => migrate::settings(text),
         };
         pairs.iter().fold(Self::default(), |settings, (id, value)| {
             settings.with(id, value)
@@ -288,14 +290,6 @@ impl Settings {
 
 fn setting_index(id: &str) -> Option<usize> {
     SETTINGS.iter().position(|setting| setting.id == id)
-}
-
-/// Parses settings that were saved in the older format, such as `theme=dark text=115`.
-fn parse_legacy_format(text: &str) -> Vec<(String, String)> {
-    text.split_whitespace()
-        .filter_map(|pair| pair.split_once('='))
-        .map(|(id, value)| (id.to_owned(), value.to_owned()))
-        .collect()
 }
 
 #[cfg(test)]

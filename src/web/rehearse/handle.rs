@@ -16,7 +16,7 @@ use super::{NEXT_ACTION, values};
 use crate::web::{
     browser,
     effects::after_render,
-    storage::RehearsalRecord,
+    storage::{RehearsalRecord, migrate},
     teaching::BrowserRunner,
     ui::{Feedback, Tone},
 };
@@ -50,16 +50,11 @@ impl Session {
             name,
             preset,
             flavour,
-            mut plan,
+            plan,
             choices,
             actions,
             launch,
-        } = record;
-        // Only the first release, which found fewer steps, saved a rehearsal without choices.
-        let mut actions = actions.or_else(|| plan.original_actions().filter(|_| choices.is_none()));
-        if let Some(actions) = actions.as_mut().filter(|_| launch.is_none()) {
-            plan.regroup(actions);
-        }
+        } = migrate::rehearsal(record);
         let mut rehearsal = if let Some(choices) = choices {
             Rehearsal::infer(plan, choices, SEED)?
         } else {

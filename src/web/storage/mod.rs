@@ -33,6 +33,7 @@ mod import;
 mod keys;
 mod lab_record;
 mod learner_name;
+pub(crate) mod migrate;
 mod open_lab;
 mod progress;
 mod recovery;

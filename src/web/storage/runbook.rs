@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_runbook::{RunbookStep, Values, upgrade_mark};
-use serde::{Deserialize, Deserializer, Serialize};
+use dojo_runbook::{RunbookStep, Values};
+use serde::{Deserialize, Serialize};
 
 use super::{
     BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store,
@@ -15,7 +15,7 @@ use super::{
 pub(crate) struct RunbookRecord {
     pub values: Values,
     /// The IDs of the checked steps and prerequisites.
-    #[serde(deserialize_with = "read_marks")]
+    #[serde(deserialize_with = "dojo_runbook::migrate::read_marks")]
     pub checked: BTreeSet<String>,
     /// Each step's fingerprint when it was last checked, by ID. Older records don't have these.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -64,11 +64,6 @@ impl RunbookRecord {
         }
         Ok(())
     }
-}
-
-fn read_marks<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<String>, D::Error> {
-    let marks = Vec::<String>::deserialize(deserializer)?;
-    Ok(marks.into_iter().map(upgrade_mark).collect())
 }
 
 fn key(id: &str) -> String {

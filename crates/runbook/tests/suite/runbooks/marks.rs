@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use dojo_runbook::{Entry, Prerequisite, Runbook, RunbookStep, Values};
+use dojo_runbook::{Entry, Prerequisite, Runbook, RunbookStep, Values, migrate};
+use serde_json::json;
 
 use super::all_runbooks;
 
@@ -19,6 +20,18 @@ fn every_check_box_in_a_runbook_has_its_own_id() {
             assert!(!id.contains(' ') && ids.insert(id), "{}: {id}", runbook.id);
         }
     }
+}
+
+#[test]
+fn a_mark_that_was_saved_as_a_prerequisites_text_becomes_its_id() {
+    let saved = json!([
+        "connect",
+        "The cluster's state is `INITIALIZED`, and it has one HSM."
+    ]);
+    assert_eq!(
+        json!(migrate::read_marks(saved).unwrap()),
+        json!(["ae0ae445", "connect"])
+    );
 }
 
 #[test]
