@@ -22,10 +22,7 @@ fn main() -> std::process::ExitCode {
 #[cfg(target_arch = "wasm32")]
 fn main() {
     #[cfg(in_parts)]
-    {
-        hsm_dojo::web::loading::set_fetcher(chunks::fetch);
-        hsm_dojo::web::loading::set_first_cluster_fetcher(chunks::fetch_first_cluster);
-    }
+    hsm_dojo::web::loading::set_fetcher(chunks::fetch);
     hsm_dojo::web::run();
 }
 
@@ -46,6 +43,7 @@ mod chunks {
                 Chunk::Shell(Flavour::Windows) => windows().await,
                 Chunk::Tools => tools().await,
                 Chunk::Cli => cli().await,
+                Chunk::Cluster => cluster().await,
                 Chunk::Setup => setup().await,
                 Chunk::Rest => rest().await,
                 Chunk::Teaching => teaching().await,
@@ -54,16 +52,9 @@ mod chunks {
         });
     }
 
-    pub fn fetch_first_cluster(on_done: Box<dyn FnOnce()>) {
-        wasm_bindgen_futures::spawn_local(async move {
-            _ = cluster().await;
-            on_done();
-        });
-    }
-
     #[wasm_split(cluster, fallible)]
     fn cluster() -> Result<(), SplitLoaderError> {
-        deferred::register_first_cluster();
+        deferred::register_cluster();
         Ok(())
     }
 

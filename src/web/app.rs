@@ -8,8 +8,7 @@ use yew::prelude::*;
 
 use super::{
     addresses::{Route, use_route},
-    browser,
-    deferred::{self, Download},
+    browser, deferred,
     effects::after_render,
     elements::{keyed, text_element},
     loading,
@@ -68,14 +67,11 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     });
     let lesson = network::use_lesson(&route);
     let loaded_lesson = lesson.as_ref().ok().and_then(Option::as_deref);
-    let blocking_download = loading::blocking_download(&route, *route_needs_rest, loaded_lesson);
-    let is_waiting = blocking_download.is_some();
+    let blocking_chunk = loading::blocking_chunk(&route, *route_needs_rest, loaded_lesson);
+    let is_waiting = blocking_chunk.is_some();
     let next_chunk = loading::background_chunk(&route);
     let urgency = loading::use_urgency(&route, is_waiting, lesson.is_ok());
-    let placeholder = loading::use_download(
-        blocking_download.or(next_chunk.map(Download::Chunk)),
-        urgency,
-    );
+    let placeholder = loading::use_chunk(blocking_chunk.or(next_chunk), urgency);
     let offline_status = network::use_offline(placeholder.is_none());
     let in_task_editor = matches!(route, Route::TaskEditor(_));
     let in_lab =

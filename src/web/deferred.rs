@@ -35,6 +35,8 @@ use super::{
 /// A separately downloaded part of the web app. Chunks load in the order of these variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Chunk {
+    /// The start of [`Chunk::Setup`], which is enough to build a cluster up to its activation.
+    Cluster,
     /// The drill generator, and the AWS API that builds a lesson's starting cluster. This loads
     /// first if the lab needs it, and otherwise as part of [`Chunk::Rest`].
     Setup,
@@ -50,23 +52,6 @@ pub enum Chunk {
     /// The instructor pages, the user guides, and runbook rehearsal and practice. This chunk loads
     /// only on demand, and loading it also loads all the others.
     Teaching,
-}
-
-/// Something that a page can wait for. [`Chunk`] can't grow, so new ones go here.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Download {
-    Chunk(Chunk),
-    /// The start of [`Chunk::Setup`], which is enough to build a cluster up to its activation.
-    FirstCluster,
-}
-
-impl Download {
-    pub fn is_loaded(self) -> bool {
-        match self {
-            Self::Chunk(chunk) => is_loaded(chunk),
-            Self::FirstCluster => HAS_FIRST_CLUSTER.get(),
-        }
-    }
 }
 
 /// Entry points into `Chunk::Rest`. They cover the Settings dialog, some of the cluster panel's
@@ -156,7 +141,7 @@ thread_local! {
     static HAS_LINUX: Cell<bool> = const { Cell::new(false) };
     static HAS_WINDOWS: Cell<bool> = const { Cell::new(false) };
     static SAVING: Cell<Option<RenderSaving>> = const { Cell::new(None) };
-    static HAS_FIRST_CLUSTER: Cell<bool> = const { Cell::new(false) };
+    static HAS_CLUSTER: Cell<bool> = const { Cell::new(false) };
     static JOB_RUNNER: Cell<Option<RenderJobRunner>> = const { Cell::new(None) };
     static HAS_CLI: Cell<bool> = const { Cell::new(false) };
     static GENERATE_DRILL: Cell<Option<GenerateDrill>> = const { Cell::new(None) };
@@ -172,6 +157,7 @@ pub fn is_loaded(chunk: Chunk) -> bool {
         Chunk::Shell(Flavour::Windows) => HAS_WINDOWS.get(),
         Chunk::Tools => JOB_RUNNER.get().is_some(),
         Chunk::Cli => HAS_CLI.get(),
+        Chunk::Cluster => HAS_CLUSTER.get(),
         Chunk::Setup => GENERATE_DRILL.get().is_some(),
         Chunk::Rest => learner_pages().is_some(),
         Chunk::Teaching => instructor_pages().is_some(),
@@ -232,15 +218,15 @@ pub(super) fn instantiate(exercise: Exercise, lesson: Lesson) -> Option<Lesson> 
     }
 }
 
-/// Makes the part of [`Chunk::Setup`] that the CloudHSM CLI activation needs available.
-pub fn register_first_cluster() {
+/// Makes the code in [`Chunk::Cluster`] available.
+pub fn register_cluster() {
     registry::register_first_stages();
-    HAS_FIRST_CLUSTER.set(true);
+    HAS_CLUSTER.set(true);
 }
 
-/// Makes the code in [`Chunk::Setup`] available.
+/// Makes the code in [`Chunk::Setup`] and [`Chunk::Cluster`] available.
 pub fn register_setup() {
-    register_first_cluster();
+    register_cluster();
     registry::register_staging();
     GENERATE_DRILL.set(Some(Exercise::instantiate));
 }

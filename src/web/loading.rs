@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use dojo_lab::{needs_cluster_setup, needs_only_first_stages};
+use dojo_lab::needs_first_stages;
 use dojo_lesson::Lesson;
 use dojo_machine::Flavour;
 use gloo::{events::EventListener, timers::callback::Timeout};
@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::{
     addresses::{LabAddress, Route},
     browser,
-    deferred::{self, Chunk, Download},
+    deferred::{self, Chunk},
     storage,
     ui::Button,
 };
@@ -64,24 +64,6 @@ pub fn set_fetcher(fetcher: Fetch) {
     _ = FETCHER.set(fetcher);
 }
 
-type FetchFirstCluster = fn(on_done: Box<dyn FnOnce()>);
-
-static FIRST_CLUSTER_FETCHER: OnceLock<FetchFirstCluster> = OnceLock::new();
-
-/// Installs the function that downloads only the start of [`Chunk::Setup`]. Without one, the whole
-/// chunk is downloaded.
-pub fn set_first_cluster_fetcher(fetcher: FetchFirstCluster) {
-    _ = FIRST_CLUSTER_FETCHER.set(fetcher);
-}
-
-fn fetch_download(download: Download, on_done: Box<dyn FnOnce()>) {
-    match (download, FIRST_CLUSTER_FETCHER.get()) {
-        (Download::Chunk(chunk), _) => fetch(chunk, on_done),
-        (Download::FirstCluster, Some(fetcher)) => fetcher(on_done),
-        (Download::FirstCluster, None) => fetch(Chunk::Setup, on_done),
-    }
-}
-
 /// Downloads `chunk`, then calls `on_done` whether or not the download succeeded.
 ///
 /// In a build that isn't split into chunks, this calls `on_done` immediately.
@@ -114,24 +96,12 @@ pub fn blocking_chunk(route: &Route, needs_rest: bool, lesson: Option<&Lesson>) 
         _ if route.guide_section().is_some() => Chunk::Teaching,
         _ if needs_rest => Chunk::Rest,
         (_, Some(lesson)) if lesson.has_typed_lines() || lesson.uses_review() => Chunk::Rest,
-        (_, Some(lesson)) if needs_cluster_setup(lesson) => Chunk::Setup,
+        (_, Some(lesson)) if lesson.stages_setup() => Chunk::Setup,
+        (_, Some(lesson)) if needs_first_stages(lesson) => Chunk::Cluster,
         (Route::Lab(LabAddress::Lesson { exercise, .. }), _) if exercise.is_drill() => Chunk::Setup,
         _ => return None,
     };
     (!deferred::is_loaded(chunk)).then_some(chunk)
-}
-
-/// Like [`blocking_chunk`], but returns only as much of the chunk as the page needs.
-pub(super) fn blocking_download(
-    route: &Route,
-    needs_rest: bool,
-    lesson: Option<&Lesson>,
-) -> Option<Download> {
-    let download = match blocking_chunk(route, needs_rest, lesson)? {
-        Chunk::Setup if lesson.is_some_and(needs_only_first_stages) => Download::FirstCluster,
-        chunk => Download::Chunk(chunk),
-    };
-    (!download.is_loaded()).then_some(download)
 }
 
 /// Returns the next chunk to download once the page for `route` is open, if any are left.
@@ -192,49 +162,43 @@ fn use_is_active() -> bool {
 /// A failed download is retried.
 #[hook]
 pub fn use_chunk(chunk: Option<Chunk>, urgency: Urgency) -> Option<Html> {
-    use_download(chunk.map(Download::Chunk), urgency)
-}
-
-/// Like [`use_chunk`], for any download.
-#[hook]
-pub(super) fn use_download(download: Option<Download>, urgency: Urgency) -> Option<Html> {
     // Setting this state re-renders the calling component, which then requests the next chunk.
     let last_attempt = use_state(|| None);
     let status = match *last_attempt {
-        Some((attempted, status)) if Some(attempted) == download => status,
+        Some((attempted, status)) if Some(attempted) == chunk => status,
         _ => Status::Loading,
     };
 
     let start_download = Callback::from(move |()| {
-        let Some(download) = download else {
+        let Some(chunk) = chunk else {
             return;
         };
         let setter = last_attempt.setter();
         if status == Status::Failed {
-            setter.set(Some((download, Status::Retrying)));
+            setter.set(Some((chunk, Status::Retrying)));
         }
         let on_done = move || {
-            let has_failed = !download.is_loaded();
-            setter.set(has_failed.then_some((download, Status::Failed)));
+            let has_failed = !deferred::is_loaded(chunk);
+            setter.set(has_failed.then_some((chunk, Status::Failed)));
         };
-        fetch_download(download, Box::new(on_done));
+        fetch(chunk, Box::new(on_done));
     });
 
     let on_timeout = start_download.clone();
-    use_effect_with((download, status, urgency), move |_| {
+    use_effect_with((chunk, status, urgency), move |_| {
         let delay = match (status, urgency) {
             (Status::Loading, Urgency::Now) => Some(0),
             (Status::Loading, Urgency::Soon) => Some(POSTPONE_MILLIS),
             (Status::Failed, _) => Some(RETRY_DELAY_MILLIS),
             (Status::Loading, Urgency::Later) | (Status::Retrying, _) => None,
         };
-        let timer = download
+        let timer = chunk
             .and(delay)
             .map(|delay| Timeout::new(delay, move || on_timeout.emit(())));
         move || drop(timer)
     });
 
-    download.map(|_| placeholder(status, &start_download))
+    chunk.map(|_| placeholder(status, &start_download))
 }
 
 fn placeholder(status: Status, retry: &Callback<()>) -> Html {

@@ -57,7 +57,7 @@ pub use input::{Input, LINE_MAX, LineError};
 pub use recording::{Attempt, Outcome, RecordedInput, RecordingEntry};
 pub use runner::ReplayRunner;
 pub use state::Start;
-pub use story::{needs_cluster_setup, needs_only_first_stages};
+pub use story::needs_first_stages;
 
 use dojo_lesson::Lesson;
 use dojo_world::World;

@@ -102,14 +102,10 @@ impl Chapter {
     }
 }
 
-/// Returns `true` if a new lab for `lesson` needs the code that completes stages of cluster setup.
-pub fn needs_cluster_setup(lesson: &Lesson) -> bool {
-    lesson.stages_setup() || (Chapter::of(lesson).is_some() && has_own_cluster(lesson))
-}
-
-/// Returns `true` if that code is needed only for the stages before a cluster's activation.
-pub fn needs_only_first_stages(lesson: &Lesson) -> bool {
-    needs_cluster_setup(lesson) && !lesson.stages_setup()
+/// Returns `true` if the story completes the stages before activation for `lesson`. That's separate
+/// from any stages that the lesson [lists itself](Lesson::stages_setup).
+pub fn needs_first_stages(lesson: &Lesson) -> bool {
+    Chapter::of(lesson).is_some() && has_own_cluster(lesson)
 }
 
 /// Returns `true` for the activation lesson, whose preset has a cluster from a different CA.
