@@ -131,8 +131,8 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
             }
         }
         (Route::Unknown(hash), _) => not_found(&hash),
-        (Route::Instructors(path), _) => deferred::instructor_pages()
-            .map(|pages| (pages.page)(&path, certificates.clone()))
+        (Route::Instructors(page), _) => deferred::instructor_pages()
+            .map(|pages| (pages.page)(page, certificates.clone()))
             .unwrap_or_default(),
         (Route::Rehearse, _) => deferred::instructor_pages()
             .map(|pages| {

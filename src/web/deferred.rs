@@ -24,7 +24,7 @@ use dojo_world::{CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, TOOL_CODE, registry};
 use yew::prelude::*;
 
 use super::{
-    addresses::{LabAddress, Route},
+    addresses::{InstructorPage, LabAddress, Route},
     effects, guides, lesson, pages, panel, platform, rehearse, runbook_practice,
     settings::{self, SettingsDialog},
     state::{self, LabHandle, panel::PanelTab},
@@ -110,7 +110,7 @@ static SAVED_LABS: SavedLabs = SavedLabs {
 /// The entry points into `Chunk::Teaching`: the instructor pages, the lesson loader, the user
 /// guides, and runbook rehearsal and practice. The learner's tasks page also uses the loader.
 pub(super) struct InstructorPages {
-    pub page: fn(&str, Option<Rc<Certificates>>) -> Html,
+    pub page: fn(InstructorPage, Option<Rc<Certificates>>) -> Html,
     pub rehearse: fn(Option<Rc<Certificates>>) -> Html,
     pub guide: fn(&str) -> Html,
     pub matching_sentences: fn(&str, &[Match]) -> Vec<Option<String>>,

@@ -91,9 +91,10 @@ pub fn needs_rest_chunk(route: &Route) -> bool {
 /// of `needs_rest_chunk(route)` as `needs_rest`.
 pub fn blocking_chunk(route: &Route, needs_rest: bool, lesson: Option<&Lesson>) -> Option<Chunk> {
     let chunk = match (route, lesson) {
-        (Route::TaskEditor(_) | Route::Instructors(_) | Route::Rehearse, _) => Chunk::Teaching,
+        (Route::TaskEditor(_) | Route::Instructors(_) | Route::Rehearse | Route::Guide(_), _) => {
+            Chunk::Teaching
+        }
         (Route::Lab(address), _) if address.practiced_runbook().is_some() => Chunk::Teaching,
-        _ if route.guide_section().is_some() => Chunk::Teaching,
         _ if needs_rest => Chunk::Rest,
         (_, Some(lesson)) if lesson.has_typed_lines() || lesson.uses_review() => Chunk::Rest,
         (_, Some(lesson)) if lesson.stages_setup() => Chunk::Setup,

@@ -69,7 +69,7 @@ fn section(route: &Route) -> Option<&'static str> {
             }
             LabAddress::Lesson { .. } | LabAddress::Custom { .. } => addresses::PRACTICE,
         }),
-        Route::Reference(_) => Some(addresses::REFERENCE),
+        Route::Reference(_) | Route::Guide(_) => Some(addresses::REFERENCE),
         Route::Unknown(_) => None,
     }
 }

@@ -1,6 +1,6 @@
 //! URL routing: which page each address opens, and that page's title.
 
-use hsm_dojo::web::addresses::{HOME, LabAddress, Route, SANDBOX};
+use hsm_dojo::web::addresses::{HOME, InstructorPage, LabAddress, Route, SANDBOX};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{TestPage, assert_contains, document, wait_until, window};
@@ -47,12 +47,44 @@ async fn released_addresses_open_the_same_pages() {
             let route = format!("{:?}", Route::parse(address));
             assert_eq!(route.split('(').next(), Some(variant), "{address}");
 
-            // The instructor pages have a router of their own.
+            // An unknown instructor page has this variant too.
             if variant == "Instructors" {
                 let page = TestPage::fresh(address).await;
                 assert_ne!(page.text("h1"), "Page not found", "{address}");
             }
         }
+    }
+}
+
+#[wasm_bindgen_test]
+fn guides_and_instructor_pages_keep_their_arguments() {
+    assert_eq!(
+        Route::parse("#/reference/guide/instructors/give-an-exam"),
+        Route::Guide("instructors/give-an-exam".into())
+    );
+    assert_eq!(
+        Route::parse("#/reference/guide"),
+        Route::Reference("guide".into())
+    );
+    for (path, page) in [
+        ("?source=letter", InstructorPage::Overview),
+        ("results?a=1&b=2", InstructorPage::Results("a=1&b=2".into())),
+        (
+            "answers?drill-4711",
+            InstructorPage::Answers("drill-4711".into()),
+        ),
+        ("new-task", InstructorPage::NewTask),
+        ("lesson/", InstructorPage::CustomLesson),
+        (
+            "reference?steps",
+            InstructorPage::LessonFormat("steps".into()),
+        ),
+        ("lessons?a", InstructorPage::Unknown("lessons".into())),
+    ] {
+        assert_eq!(
+            Route::parse(&format!("#/instructors/{path}")),
+            Route::Instructors(page)
+        );
     }
 }
 

@@ -2,7 +2,7 @@
 
 use dojo_reference::guides::HelpTopic;
 
-use super::{LabAddress, Route};
+use super::{InstructorPage, LabAddress, Route};
 
 /// Returns the URL fragment of a guide's section, given an ID such as `instructors/give-an-exam`.
 pub(crate) fn guide_hash(section_id: &str) -> String {
@@ -10,14 +10,6 @@ pub(crate) fn guide_hash(section_id: &str) -> String {
 }
 
 impl Route {
-    /// Returns the ID of the guide section that this route opens, if it opens one.
-    pub(crate) fn guide_section(&self) -> Option<&str> {
-        match self {
-            Self::Reference(path) => path.strip_prefix("guide/"),
-            _ => None,
-        }
-    }
-
     /// Returns the URL fragment of the guide section that explains this page.
     pub(crate) fn help_hash(&self) -> String {
         let topic = match self {
@@ -30,12 +22,13 @@ impl Route {
             Self::Runbooks | Self::Runbook(_) | Self::CourseRunbook(_) => HelpTopic::Runbooks,
             Self::Rehearse => HelpTopic::Rehearsal,
             Self::Result(_) | Self::Tasks(_) => HelpTopic::Assignment,
-            Self::TaskEditor(_) => HelpTopic::TaskEditor,
-            Self::Instructors(path) if path.starts_with("new-task") => HelpTopic::TaskEditor,
-            Self::Instructors(path) if path.starts_with("results") => HelpTopic::ClassResults,
-            Self::Instructors(path) if path.starts_with("lesson") => HelpTopic::CustomLesson,
+            Self::TaskEditor(_) | Self::Instructors(InstructorPage::NewTask) => {
+                HelpTopic::TaskEditor
+            }
+            Self::Instructors(InstructorPage::Results(_)) => HelpTopic::ClassResults,
+            Self::Instructors(InstructorPage::CustomLesson) => HelpTopic::CustomLesson,
             Self::Instructors(_) => HelpTopic::Teaching,
-            Self::Reference(_) => HelpTopic::Reference,
+            Self::Reference(_) | Self::Guide(_) => HelpTopic::Reference,
         };
         guide_hash(topic.section_id())
     }

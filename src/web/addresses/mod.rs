@@ -10,8 +10,8 @@ mod route;
 pub(crate) use help::guide_hash;
 pub use lab::{LabAddress, lesson_hash, result_hash};
 pub use route::{
-    GLOSSARY, HOME, INSTRUCTORS, PRACTICE, Route, SANDBOX, TASKS, WORKSHEET, course_hash,
-    runbook_hash, use_route,
+    GLOSSARY, HOME, INSTRUCTORS, InstructorPage, PRACTICE, Route, SANDBOX, TASKS, WORKSHEET,
+    course_hash, runbook_hash, use_route,
 };
 pub(crate) use route::{
     REFERENCE, REHEARSE, RUNBOOKS, course_summary_hash, practice_hash, reference_hash,

@@ -89,12 +89,47 @@ pub enum Route {
     Tasks(Option<String>),
     /// The task editor, next to the terminal of the sandbox at this address.
     TaskEditor(LabAddress),
-    /// Any other instructor page. Holds the path and query string that follow `instructors/`.
-    Instructors(String),
+    /// Any other instructor page.
+    Instructors(InstructorPage),
     /// A URL that doesn't match any page. The string is its fragment, for the error message.
     Unknown(String),
     /// The Reference page. The string is the open entry's path, which may be empty.
     Reference(String),
+    /// A user guide. The string is the ID of the section to open, such as `instructors/give-an-exam`.
+    Guide(String),
+}
+
+/// A page under `#/instructors`, apart from the task editor.
+#[derive(Clone, Debug, PartialEq)]
+pub enum InstructorPage {
+    /// The Teach page, which links to the others.
+    Overview,
+    /// The page that verifies a class's results. The string is the URL's query.
+    Results(String),
+    /// The answer key for drills. The string is the drill's ID, which may be empty.
+    Answers(String),
+    /// The instructor's tasks, and the presets that a new one can start from.
+    NewTask,
+    /// The page that tests a custom lesson.
+    CustomLesson,
+    /// The lesson format reference. The string is a heading's anchor, which may be empty.
+    LessonFormat(String),
+    /// A name that doesn't match any page.
+    Unknown(String),
+}
+
+impl InstructorPage {
+    fn parse(name: &str, query: &str) -> Self {
+        let query = query.to_owned();
+        match name {
+            "results" => Self::Results(query),
+            "answers" => Self::Answers(query),
+            "new-task" => Self::NewTask,
+            "lesson" => Self::CustomLesson,
+            "reference" => Self::LessonFormat(query),
+            _ => Self::Unknown(name.to_owned()),
+        }
+    }
 }
 
 impl Route {
@@ -123,20 +158,25 @@ impl Route {
             None if path == "rehearse" => return Self::Rehearse,
             None if path == "glossary" => return Self::Glossary,
             None if path == "reference" => return Self::Reference(String::new()),
-            Some(("reference", entry)) => return Self::Reference(entry.to_owned()),
+            Some(("reference", entry)) => match entry.strip_prefix("guide/") {
+                Some(section) => return Self::Guide(section.to_owned()),
+                None => return Self::Reference(entry.to_owned()),
+            },
             Some(("runbook", id)) => match (Exercise::find(id), Course::find(id)) {
                 (Some(exercise), _) => return Self::Runbook(exercise),
                 (_, Some(course)) if course.has_runbook() => return Self::CourseRunbook(course),
                 _ => None,
             },
             None if path == "tasks" => return Self::Tasks(None),
-            None if path == "instructors" => return Self::Instructors(String::new()),
+            None if path == "instructors" => return Self::Instructors(InstructorPage::Overview),
             Some(("task", link)) => return Self::Tasks(Some(format!("{link}?{query}"))),
             Some(("instructors", "task")) => match LabAddress::sandbox(query) {
                 Some(sandbox) => return Self::TaskEditor(sandbox),
                 None => None,
             },
-            Some(("instructors", page)) => return Self::Instructors(format!("{page}?{query}")),
+            Some(("instructors", page)) => {
+                return Self::Instructors(InstructorPage::parse(page, query));
+            }
             Some(("lesson", id)) => LabAddress::lesson(id),
             Some(("result", id)) => {
                 LabAddress::lesson(id).filter(|lab| lab.practiced_runbook().is_none())
@@ -166,7 +206,7 @@ impl Route {
             Self::Runbooks => "Runbooks",
             Self::Rehearse => "Rehearse a runbook",
             Self::Glossary => "Glossary",
-            Self::Reference(_) => "Reference",
+            Self::Reference(_) | Self::Guide(_) => "Reference",
             Self::Runbook(exercise) => &format!("Runbook: {}", exercise.title()),
             Self::CourseRunbook(course) => &format!("Runbook: {}", course.title),
             Self::Result(_) => "Your result",

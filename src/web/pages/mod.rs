@@ -64,12 +64,10 @@ pub fn deferred_page(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
         Route::CourseSummary(course) => course_summary::course_summary(course),
         Route::Runbooks => runbooks::runbooks(),
         Route::Glossary => glossary::glossary(),
-        Route::Reference(path) => match route.guide_section() {
-            Some(id) => deferred::instructor_pages()
-                .map(|pages| (pages.guide)(id))
-                .unwrap_or_default(),
-            None => html! { <reference::Reference path={path.clone()} /> },
-        },
+        Route::Reference(path) => html! { <reference::Reference path={path.clone()} /> },
+        Route::Guide(section) => deferred::instructor_pages()
+            .map(|pages| (pages.guide)(section))
+            .unwrap_or_default(),
         Route::Runbook(exercise) => {
             hide_during_exam(&exercise.id(), runbook::runbook(&exercise.id()))
         }

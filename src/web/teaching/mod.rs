@@ -1,7 +1,7 @@
 //! The pages for instructors and lesson authors.
 //!
 //! The overview page creates exam links. From there, an instructor can go on to verify a class's
-//! results, look up the answers to drills, or test a custom lesson. [`page`] does the routing.
+//! results, look up the answers to drills, or test a custom lesson.
 //! The task editor is part of the lab page instead, because it needs a terminal.
 //!
 //! These pages and the lesson loader ([`load_lesson`]) form a chunk, a part of the app that's
@@ -31,26 +31,29 @@ use dojo_classroom::authoring;
 use dojo_lab::CustomLesson;
 
 use super::{
-    addresses,
+    addresses::{self, InstructorPage},
     elements::{self, back_link},
     guides,
     pages::not_found,
     storage::ExamSession,
 };
 
-/// Renders the instructor page for `path`, which is the part of the URL after `instructors/`.
-pub fn page(path: &str, certificates: Option<Rc<Certificates>>) -> Html {
+/// Renders an instructor page. The pages that replay or test a lesson use `certificates`.
+pub fn page(page: InstructorPage, certificates: Option<Rc<Certificates>>) -> Html {
     set_certificates(certificates);
-    let (name, query) = path.split_once('?').unwrap_or((path, ""));
-    match name {
-        "" => html! { <overview::Overview /> },
-        "results" => html! { <class::ClassResults query={query.to_owned()} /> },
-        "answers" if !ExamSession::in_progress().is_empty() => answers::closed_during_exam(),
-        "answers" => html! { <answers::AnswerKey key={query} drill={query.to_owned()} /> },
-        "new-task" => html! { <task_list::NewTask /> },
-        "lesson" => html! { <author::AuthorPage /> },
-        "reference" => guides::lesson_format(query),
-        unknown => not_found(&page_hash(unknown)),
+    match page {
+        InstructorPage::Overview => html! { <overview::Overview /> },
+        InstructorPage::Results(query) => html! { <class::ClassResults {query} /> },
+        InstructorPage::Answers(_) if !ExamSession::in_progress().is_empty() => {
+            answers::closed_during_exam()
+        }
+        InstructorPage::Answers(drill) => {
+            html! { <answers::AnswerKey key={&*drill} drill={drill.clone()} /> }
+        }
+        InstructorPage::NewTask => html! { <task_list::NewTask /> },
+        InstructorPage::CustomLesson => html! { <author::AuthorPage /> },
+        InstructorPage::LessonFormat(anchor) => guides::lesson_format(&anchor),
+        InstructorPage::Unknown(name) => not_found(&page_hash(&name)),
     }
 }
 

@@ -43,7 +43,7 @@ pub fn Reference(ReferenceProps { path }: &ReferenceProps) -> Html {
     use_effect_with((*query).clone(), |query| {
         let query = query.clone();
         move || {
-            if Route::parse(&browser::hash()).guide_section().is_some() {
+            if matches!(Route::parse(&browser::hash()), Route::Guide(_)) {
                 INTERRUPTED_QUERY.set(Some(query));
             }
         }
