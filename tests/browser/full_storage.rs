@@ -84,7 +84,7 @@ fn complete(id: &str) {
         attempt: Rc::clone(&lab.attempts()[0]),
     }]);
     storage::import(&storage::read_file(&saved::write(&file)).unwrap()).unwrap();
-    storage::save_progress(address, &lab).unwrap();
+    storage::save_progress(&lab).unwrap();
     storage::save_undo(
         &BrowserStorage::open().unwrap(),
         address,

@@ -22,7 +22,6 @@ pub use self::{
     variables::{Values, Variable},
 };
 use dojo_lab::course::{Course, Exercise, catalog, practice::has_surprises};
-use dojo_lesson::Lesson;
 use dojo_machine::Flavour;
 use serde::Deserialize;
 
@@ -140,11 +139,6 @@ impl Runbook {
             None => (Course::find(id)?.title.to_owned(), Flavour::Linux),
         };
         library::assemble(id, title, flavour, None)
-    }
-
-    /// Returns the runbook for `lesson`, if it has one.
-    pub fn of(lesson: &Lesson) -> Option<Self> {
-        Self::find(&lesson.id)
     }
 
     /// Returns the version, followed by [`NOTICE`].

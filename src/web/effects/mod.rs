@@ -18,6 +18,5 @@ pub use after_render::{
 pub use copying::{CLIPBOARD_BLOCKED, copy_then};
 pub use demonstration::use_demonstration;
 pub use jobs::jobs;
-pub use reveal::use_reveal;
-pub(crate) use reveal::{reveal_current_step, use_reveal_after};
+pub(crate) use reveal::{reveal_current_step, use_reveal};
 pub use waking::{delay_speedup, use_wake_timer};

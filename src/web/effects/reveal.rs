@@ -35,15 +35,10 @@ struct ScrollTrigger {
 /// Scrolls to the current step, or to the ending of a completed lesson, whenever the step or the
 /// pane layout changes. `pane` identifies the selected pane.
 ///
-/// The overview stays in view until the learner enters a command or completes a step.
+/// The overview stays in view until the learner enters a command or completes a step. The first
+/// `automatic_steps` are completed for the learner, so they don't count.
 #[hook]
-pub fn use_reveal(handle: &LabHandle, pane: &'static str) {
-    use_reveal_after(handle, pane, 0);
-}
-
-/// Like [`use_reveal`], for a lesson whose first `automatic_steps` are completed for the learner.
-#[hook]
-pub(crate) fn use_reveal_after(handle: &LabHandle, pane: &'static str, automatic_steps: usize) {
+pub(crate) fn use_reveal(handle: &LabHandle, pane: &'static str, automatic_steps: usize) {
     let lab = handle.model().lab();
     let done = lab.progress().map_or(0, |progress| progress.done().len());
     let shows_overview = done <= automatic_steps && lab.tally().has_no_activity();

@@ -18,7 +18,7 @@ use crate::web::{
     addresses::LabAddress,
     browser,
     deferred::{self, Chunk},
-    effects::{use_demonstration, use_reveal_after, use_wake_timer},
+    effects::{use_demonstration, use_reveal, use_wake_timer},
     elements::text_element,
     lesson::{
         demonstration_status, lesson_pane, notes, sandbox_pane, step_banner, step_status,
@@ -73,7 +73,7 @@ pub fn Workspace(props: &WorkspaceProps) -> Html {
     use_typed_hint(&handle);
 
     let pane = use_selected_pane(address, props.in_task_editor, &handle);
-    use_reveal_after(&handle, pane.class(), automatic_steps);
+    use_reveal(&handle, pane.class(), automatic_steps);
     let show_pane = {
         let pane = pane.setter();
         Callback::from(move |selected: Pane| pane.set(selected))

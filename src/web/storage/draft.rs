@@ -132,23 +132,3 @@ impl DraftId {
         fallback_store::remove(&self.key("start"));
     }
 }
-
-/// Returns a sandbox's selected draft and starting point, or `None` if either is unavailable.
-pub fn read_draft(address: LabAddress) -> Option<(Draft, TaskStart)> {
-    DraftId::selected(address).read()
-}
-
-/// Saves the text and goals of a sandbox's selected draft.
-pub fn save_draft(address: LabAddress, draft: &Draft) {
-    DraftId::selected(address).save(draft);
-}
-
-/// Saves the starting point of a sandbox's selected draft.
-pub fn save_task_start(address: LabAddress, start: &TaskStart) {
-    DraftId::selected(address).save_start(start);
-}
-
-/// Removes a sandbox's selected draft along with its starting point.
-pub fn remove_draft(address: LabAddress) {
-    DraftId::selected(address).remove();
-}

@@ -57,7 +57,7 @@ pub use custom_lessons::{
     shared_exam_minutes,
 };
 pub(crate) use draft::DraftId;
-pub use draft::{TaskStart, read_draft, remove_draft, save_draft, save_task_start};
+pub use draft::TaskStart;
 pub use exam_session::ExamSession;
 pub use export::{EXPORT_WARNING, export_everything, lab_file, with_attempts};
 pub use fallback_store::in_memory;

@@ -20,7 +20,6 @@ use super::{
     keys::PROGRESS_KEY,
     recovery::set_aside_unreadable,
 };
-use crate::web::addresses::LabAddress;
 
 /// The learner's progress in every lesson and drill, keyed by ID.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -222,7 +221,7 @@ fn try_read_progress() -> Result<SavedProgress, String> {
 ///
 /// Fails if storage is blocked or full, or if the stored record is unreadable and there's no room
 /// for a recovery copy. The progress is then kept in memory.
-pub fn save_progress(_address: LabAddress, lab: &Lab) -> Result<(), StorageError> {
+pub fn save_progress(lab: &Lab) -> Result<(), StorageError> {
     update(&|book| book.add_lab(lab))
 }
 

@@ -185,8 +185,7 @@ impl Saver {
 
     fn write_progress(&mut self) {
         if self.may_record() {
-            self.progress_error =
-                save_progress(self.handle.address(), self.handle.model().lab()).err();
+            self.progress_error = save_progress(self.handle.model().lab()).err();
         }
     }
 

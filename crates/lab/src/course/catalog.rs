@@ -108,12 +108,6 @@ impl Entry {
             .is_some_and(|placement| placement.kind == kind)
     }
 
-    /// Returns `true` if the lesson is about key management. Only key management lessons use the
-    /// `active-cluster` preset, so this checks the preset.
-    pub fn is_about_keys(&self) -> bool {
-        self.world == "active-cluster"
-    }
-
     /// Returns `true` for a repair drill. Unlike a generated drill, a repair drill is a built-in
     /// lesson that presents the same problem every time.
     pub fn is_repair_drill(&self) -> bool {
