@@ -20,6 +20,6 @@ pub use self::{
     common::{common_errors, common_questions},
     diagnosis::{Diagnosis, diagnose},
     errors::{Cause, ErrorEntry, UNTESTED_ADVICE, Wording, errors},
-    search::{Match, QUERY_BYTES_MAX, find_matches, search, search_among},
+    search::{Match, QUERY_BYTES_MAX, find_matches, search},
     why::{Explainer, WHY_IS_A_HINT, no_explanation, why},
 };

@@ -39,13 +39,9 @@ pub enum Terminal {
 }
 
 impl Entry {
-    /// Returns the sentence that introduces the entry, if it needs one. Code is in backticks.
-    pub fn instruction(&self) -> Option<String> {
-        self.instruction_with(&Values::new())
-    }
-
-    /// Like [`Entry::instruction`], but doesn't mention a default that the reader has replaced.
-    pub fn instruction_with(&self, values: &Values) -> Option<String> {
+    /// Returns the sentence that introduces the entry, if it needs one. Code is in backticks. The
+    /// sentence doesn't mention a default that `values` replaces.
+    pub fn instruction(&self, values: &Values) -> Option<String> {
         match self {
             Self::Variables(variables) => Some(introduce(variables, values)),
             Self::Command(_) => None,
@@ -71,16 +67,11 @@ impl Entry {
         }
     }
 
-    /// Returns the text for the entry's code block. In a command, a runbook variable that's written
-    /// as `${NAME:-default}` is replaced by its default.
+    /// Returns the text for the entry's code block, with the reader's values. A missing or unsafe
+    /// value keeps its placeholder, or the default that's written as `${NAME:-default}`.
     ///
     /// Returns `None` for answers, a switch of terminals, and variables that all have defaults.
-    pub fn code(&self, flavour: Flavour) -> Option<String> {
-        self.code_with(&Values::new(), flavour)
-    }
-
-    /// Like [`Entry::code`], with the reader's values. An unsafe value keeps its placeholder.
-    pub fn code_with(&self, values: &Values, flavour: Flavour) -> Option<String> {
+    pub fn code(&self, values: &Values, flavour: Flavour) -> Option<String> {
         if let Self::Variables(variables) = self {
             let assign = |variable: &&Variable| {
                 values

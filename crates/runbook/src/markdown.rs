@@ -10,19 +10,10 @@ use super::{
 const BLANK_LINE: &str = "______________________________";
 
 impl Runbook {
-    /// Returns the runbook as Markdown, with task list items for the sign-off boxes.
-    pub fn to_markdown(&self) -> String {
-        self.to_markdown_with(&Values::new(), &|_| false)
-    }
-
-    /// Like [`Runbook::to_markdown`], with the reader's values and check marks. `is_checked`
-    /// receives the ID of a step or a prerequisite.
-    pub fn to_markdown_with(&self, values: &Values, is_checked: &dyn Fn(&str) -> bool) -> String {
-        self.to_markdown_with_changes(values, is_checked, &|_| false)
-    }
-
-    /// Like [`Runbook::to_markdown_with`], and flags the steps that need another look.
-    pub fn to_markdown_with_changes(
+    /// Returns the runbook as Markdown, with the reader's values and a task list item for each
+    /// check box. `is_checked` receives the ID of a step or a prerequisite, and `has_changed` picks
+    /// the steps that need another look.
+    pub fn to_markdown(
         &self,
         values: &Values,
         is_checked: &dyn Fn(&str) -> bool,
@@ -68,7 +59,7 @@ impl Runbook {
             }
         }
         blocks.extend([format!("## {RESUME_TITLE}"), RESUME_INTRODUCTION.to_owned()]);
-        let assignments = self.resume_block().code_with(values, self.flavour);
+        let assignments = self.resume_block().code(values, self.flavour);
         blocks.extend(assignments.as_deref().map(code));
         blocks.extend(self.resume_instructions());
         blocks.push("## Sign-off".to_owned());
@@ -87,8 +78,8 @@ fn step_blocks(step: &RunbookStep, values: &Values, flavour: Flavour) -> Vec<Str
     blocks.extend(step.text.clone());
     blocks.extend(step.secrets.iter().map(|secret| secret.instruction()));
     for entry in &step.entries {
-        blocks.extend(entry.instruction_with(values));
-        blocks.extend(entry.code_with(values, flavour).as_deref().map(code));
+        blocks.extend(entry.instruction(values));
+        blocks.extend(entry.code(values, flavour).as_deref().map(code));
     }
     blocks.extend(
         step.pass_condition()

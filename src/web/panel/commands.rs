@@ -74,7 +74,7 @@ fn search(available: &[&'static Command], query: &str, selected: &str) -> Vec<&'
         Body::Command(found) => available.iter().copied().find(|it| it.id == found.id),
         _ => None,
     };
-    let articles = dojo_reference::search_among(query, &|article| command(article).is_some());
+    let articles = dojo_reference::search(query, &|article| command(article).is_some());
     let mut found: Vec<_> = articles.into_iter().filter_map(command).collect();
     if let Some(best) = found.chunks_mut(CLOSE_MATCHES).next() {
         best.sort_by_key(|it| it.tool != selected);

@@ -62,19 +62,14 @@ impl Match {
     }
 }
 
-/// Returns the entries that match `text`, best first. An entry's ID or link puts it at the top.
-/// Text that's longer than [`QUERY_BYTES_MAX`] matches nothing.
-pub fn search(text: &str) -> Vec<&'static Article> {
-    search_among(text, &|_| true)
-}
-
-/// Like [`search`], but considers only the entries that `is_wanted` accepts.
-pub fn search_among(text: &str, is_wanted: &dyn Fn(&Article) -> bool) -> Vec<&'static Article> {
+/// Returns the entries that `is_wanted` accepts and that match `text`, best first. An entry's ID or
+/// link puts it at the top. Text that's longer than [`QUERY_BYTES_MAX`] matches nothing.
+pub fn search(text: &str, is_wanted: &dyn Fn(&Article) -> bool) -> Vec<&'static Article> {
     let matches = matches_among(text, is_wanted);
     matches.iter().map(Match::article).collect()
 }
 
-/// Like [`search`], but also says which entries are only similar to `text`.
+/// [Searches](search) every entry, and also says which results are only similar to `text`.
 pub fn find_matches(text: &str) -> Vec<Match> {
     matches_among(text, &|_| true)
 }

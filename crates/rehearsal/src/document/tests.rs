@@ -134,11 +134,8 @@ fn only_the_closest_distribution_runs() {
 #[test]
 fn our_own_documents_are_read_completely() {
     for runbook in dojo_test_lab::runbook::all_runbooks() {
-        assert!(
-            unread(&parse(&runbook.to_markdown())).is_empty(),
-            "{}",
-            runbook.id
-        );
+        let markdown = runbook.to_markdown(&dojo_runbook::Values::new(), &|_| false, &|_| false);
+        assert!(unread(&parse(&markdown)).is_empty(), "{}", runbook.id);
     }
     let page = include_str!("../../../../docs/reference/activation-page.md");
     assert_eq!(unread(&parse(page)), [0; 0]);

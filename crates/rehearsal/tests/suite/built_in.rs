@@ -2,10 +2,10 @@
 
 use dojo_lab::run_blocking;
 use dojo_rehearsal::{Action, Rehearsal, Report, Status, Verdict};
-use dojo_runbook::Runbook;
+use dojo_runbook::{Runbook, Values};
 use dojo_test_lab::{
     effort,
-    runbook::{PASSWORDS, VALUES, all_runbooks, starting_point},
+    runbook::{PASSWORDS, VALUES, all_runbooks, starting_point, unmarked_markdown},
 };
 use dojo_world::Preset;
 
@@ -26,7 +26,7 @@ fn every_downloaded_runbook_succeeds() {
         let (terminal, values) = starting_point(&runbook.id);
         let world = terminal.lab.world();
         let mut rehearsal = open(
-            &runbook.to_markdown(),
+            &unmarked_markdown(&runbook, &Values::new()),
             world.clone(),
             &[&PASSWORDS[..], &VALUES].concat(),
         );
@@ -61,7 +61,7 @@ fn every_downloaded_runbook_succeeds() {
         run_all(&mut rehearsal);
         for step in Report::of(&rehearsal).steps {
             let code = rehearsal.steps()[step.number - 1].code.trim();
-            let has_commands = !code.is_empty() && Some(code) != runbook.iam_policy();
+            let has_commands = !code.is_empty() && Some(code) != runbook.iam_policy;
             if has_commands && step.status != Status::Ran {
                 problems.push(format!("{}: {step:?}", runbook.id));
             }
@@ -80,7 +80,7 @@ fn every_downloaded_runbook_succeeds() {
 fn no_downloaded_runbook_is_blamed_without_any_choices() {
     let mut problems = Vec::new();
     for runbook in effort::quick_sample(all_runbooks(), 2) {
-        let mut rehearsal = infer(&runbook.to_markdown());
+        let mut rehearsal = infer(&unmarked_markdown(&runbook, &Values::new()));
         let (_, own) = starting_point(&runbook.id);
         let own = own.iter().map(|(name, value)| (&**name, &**value));
         let known = PASSWORDS
@@ -115,7 +115,7 @@ fn no_downloaded_runbook_is_blamed_without_any_choices() {
 #[test]
 fn a_check_that_prints_the_wrong_result_fails() {
     let (terminal, _) = starting_point("tear-down");
-    let markdown = Runbook::find("tear-down").unwrap().to_markdown();
+    let markdown = unmarked_markdown(&Runbook::find("tear-down").unwrap(), &Values::new());
     let mut rehearsal = open(
         &markdown,
         terminal.lab.world().clone(),

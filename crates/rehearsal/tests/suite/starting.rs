@@ -3,7 +3,8 @@
 use dojo_rehearsal::{
     Choices, Correction, Kind, Place, Plan, Rehearsal, Report, SAMPLE, Status, Verdict,
 };
-use dojo_test_lab::runbook::{PASSWORDS, VALUES, all_runbooks};
+use dojo_runbook::Values;
+use dojo_test_lab::runbook::{PASSWORDS, VALUES, all_runbooks, unmarked_markdown};
 use dojo_world::Preset;
 
 use crate::{block, finish, rehearse, set, statuses, transcript};
@@ -273,7 +274,7 @@ fn the_other_assumptions_apply_to_a_chosen_preset() {
 fn the_built_in_setup_runbooks_need_no_preset() {
     for runbook in all_runbooks() {
         if runbook.id.starts_with("activate") || runbook.id == "build-a-cluster" {
-            let mut rehearsal = infer(&runbook.to_markdown());
+            let mut rehearsal = infer(&unmarked_markdown(&runbook, &Values::new()));
             for (name, value) in PASSWORDS.iter().chain(&VALUES) {
                 set(&mut rehearsal, name, value);
             }

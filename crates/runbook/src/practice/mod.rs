@@ -169,7 +169,7 @@ pub fn resume_code(runbook: &Runbook, lab: &Lab) -> Option<String> {
 }
 
 fn code(entry: &Entry, runbook: &Runbook, values: &Values, lab: &Lab) -> Option<String> {
-    let code = entry.code_with(values, runbook.flavour)?;
+    let code = entry.code(values, runbook.flavour)?;
     Some(match (entry, Surprise::of(lab)) {
         (Entry::Variables(_), Some(surprise)) => surprise.miswrite(code),
         _ => code,
@@ -254,7 +254,7 @@ fn turn(runbook: &Runbook, step: &RunbookStep, lab: &Lab, values: &Values) -> Tu
                 Some("Set the values from your notes:".into())
             }
             Entry::Variables(_) => Some("Set the values, which are filled in for this lab:".into()),
-            _ => entry.instruction_with(values),
+            _ => entry.instruction(values),
         };
         entries.push(entry.clone());
         prompts.push(Prompt {

@@ -10,7 +10,7 @@ use dojo_runbook::{Entry, Runbook, RunbookStep, Terminal};
 use crate::support::{
     native::NativeEnv,
     pty::PtyTerminal,
-    runbook::{Reader, Terminals},
+    runbook::{Reader, Terminals, unmarked_markdown},
 };
 
 /// The steps that need SSH, root's files, a download, or an HSM port.
@@ -80,7 +80,7 @@ fn reconnect(
     native: &Rc<NativeEnv>,
 ) {
     reader.terminals = Bash::start(native);
-    let markdown = runbook.to_markdown_with(&reader.values, &|_| false);
+    let markdown = unmarked_markdown(&runbook, &reader.values);
     let (_, section) = markdown.split_once("## Resume in a new shell").unwrap();
     reader.type_lines(section.split("\n```\n").nth(1).unwrap());
     for earlier in runbook.steps_to_repeat(step) {
@@ -117,7 +117,7 @@ fn follow(id: &str, region: &str, mode: &str, native: &Rc<NativeEnv>) {
     reader.terminals.0.session.exp_eof().unwrap();
 
     // What the reader typed is exactly what the downloaded file has in its code blocks.
-    let mut markdown = runbook.to_markdown_with(&reader.values, &|_| false);
+    let mut markdown = unmarked_markdown(&runbook, &reader.values);
     if let Some(policy) = runbook.iam_policy {
         markdown = markdown.replace(&format!("{policy}\n```"), "");
     }
@@ -126,7 +126,7 @@ fn follow(id: &str, region: &str, mode: &str, native: &Rc<NativeEnv>) {
         .steps()
         .flat_map(|step| &step.entries)
         .chain([&resume_block])
-        .filter_map(|entry| entry.code_with(&reader.values, Flavour::Linux));
+        .filter_map(|entry| entry.code(&reader.values, Flavour::Linux));
     assert!(typed.eq(markdown.split("\n```\n").skip(1).step_by(2)));
 }
 

@@ -133,11 +133,12 @@ fn actions(sheet: &Sheet) -> Html {
     };
     let sheet = sheet.clone();
     let on_download = Callback::from(move |_| {
-        let markdown = sheet.runbook.to_markdown_with_changes(
-            sheet.values(),
-            &|key| sheet.is_checked(key),
-            &|step| sheet.needs_another_look(step),
-        );
+        let markdown =
+            sheet
+                .runbook
+                .to_markdown(sheet.values(), &|key| sheet.is_checked(key), &|step| {
+                    sheet.needs_another_look(step)
+                });
         browser::download(&file_name, &markdown);
     });
     let buttons = vec![

@@ -59,7 +59,7 @@ impl Sheet {
     }
 
     pub fn code(&self, entry: &Entry) -> Option<String> {
-        entry.code_with(self.values(), self.runbook.flavour)
+        entry.code(self.values(), self.runbook.flavour)
     }
 
     pub fn update(&self, change: impl FnOnce(&mut Draft)) {

@@ -99,7 +99,7 @@ pub(crate) fn outcomes(step: &RunbookStep) -> Html {
 fn entry_html(entry: &Entry, sheet: &Sheet) -> Html {
     html! {
         <>
-            { entry.instruction_with(sheet.values()).as_deref().map(paragraph) }
+            { entry.instruction(sheet.values()).as_deref().map(paragraph) }
             if let Entry::Variables(variables) = entry {
                 <div class="runbook-fields no-print">
                     { for variables.iter().map(|variable| sheet.field(variable)) }

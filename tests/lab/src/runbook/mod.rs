@@ -6,7 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub use self::start::{all_runbooks, starting_point};
 use dojo_machine::Flavour;
-use dojo_runbook::{Entry, RunbookStep, Terminal, Values};
+use dojo_runbook::{Entry, Runbook, RunbookStep, Terminal, Values};
+
+/// Returns the file that a reader downloads before checking any box.
+pub fn unmarked_markdown(runbook: &Runbook, values: &Values) -> String {
+    runbook.to_markdown(values, &|_| false, &|_| false)
+}
 
 /// What the reader enters for each password placeholder. Lessons that start with an active cluster
 /// already have the admins' and the test user's passwords.
@@ -144,7 +149,7 @@ impl<T: Terminals> Reader<T> {
         let values = Values::from([("KEY_OWNER".into(), name.into())]);
         for entry in &mut step.entries {
             if matches!(entry, Entry::Command(_)) {
-                let code = entry.code_with(&values, self.flavour).unwrap();
+                let code = entry.code(&values, self.flavour).unwrap();
                 *entry = Entry::Command(code.replace("crypto-user", role));
             }
         }
@@ -188,9 +193,7 @@ impl<T: Terminals> Reader<T> {
             }
             Entry::Command(_) | Entry::Poll(_) => {}
         }
-        let mut code = entry
-            .code_with(&self.values, self.flavour)
-            .unwrap_or_default();
+        let mut code = entry.code(&self.values, self.flavour).unwrap_or_default();
         if let Some(rest) = code.strip_prefix("login --username ") {
             rest.split(' ').next().unwrap().clone_into(&mut self.user);
             if self.mfa_users.contains(self.user.as_str()) {

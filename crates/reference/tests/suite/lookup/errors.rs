@@ -89,7 +89,12 @@ fn every_wording_finds_its_entry() {
             let text = placeholder.replace_all(&text, "x7f3a");
             // A few words and a file name could come from any program.
             let is_generic = text.split(' ').count() <= 4 && text.ends_with("x7f3a");
-            if !is_generic && !search(&text).iter().take(5).any(|it| it.id == error.id) {
+            if !is_generic
+                && !search(&text, &|_| true)
+                    .iter()
+                    .take(5)
+                    .any(|it| it.id == error.id)
+            {
                 missed.push(format!("{}: {text}", error.id));
             }
         }

@@ -1,7 +1,7 @@
 //! Tests searching with questions, and how certain the results claim to be.
 
 use dojo_lab::course;
-use dojo_reference::{Article, Match, answers, find_matches, matching_sentences, search_among};
+use dojo_reference::{Article, Match, answers, find_matches, matching_sentences, search};
 
 use super::search::{assert_found, top_three};
 
@@ -128,7 +128,7 @@ fn is_found_by_its_first_step(id: &str) -> bool {
     let lesson = course::built_in(id).unwrap();
     let query = format!("how do I {}?", lesson.steps[0].title);
     let path = Article::find(&format!("lesson/{id}")).unwrap().path();
-    !search_among(&query, &|it: &Article| it.path() == path).is_empty()
+    !search(&query, &|it: &Article| it.path() == path).is_empty()
 }
 
 #[test]

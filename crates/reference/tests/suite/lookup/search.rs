@@ -5,7 +5,7 @@ use dojo_reference::{Article, QUERY_BYTES_MAX, articles, errors, search};
 use crate::support::effort;
 
 pub(super) fn top_three(query: &str) -> Vec<String> {
-    search(query)
+    search(query, &|_| true)
         .into_iter()
         .take(3)
         .map(Article::path)
@@ -56,7 +56,7 @@ fn everyday_words_find_their_entry() {
 fn every_entry_has_a_link_of_its_own() {
     for article in effort::quick_sample(articles(), 40) {
         let link = format!("#/reference/{}", article.path());
-        assert!(std::ptr::eq(search(&link)[0], article), "{link}");
+        assert!(std::ptr::eq(search(&link, &|_| true)[0], article), "{link}");
     }
     for error in effort::quick_sample(errors(), 20) {
         assert_eq!(top_three(&error.id)[0], format!("error/{}", error.id));
@@ -68,7 +68,7 @@ fn unrelated_errors_match_nothing() {
     let matched: Vec<_> = include_str!("../../../../../tests/searches/unrelated.txt")
         .lines()
         .chain(["", " \n", "the", "'_’", "éÉ_İ\u{202e}\0 密码"])
-        .filter(|query| !search(query).is_empty())
+        .filter(|query| !search(query, &|_| true).is_empty())
         .map(|query| format!("{query}: {:?}", top_three(query)))
         .collect();
     assert!(matched.is_empty(), "{}", matched.join("\n"));
@@ -85,5 +85,5 @@ fn an_error_is_found_at_the_end_of_the_longest_log() {
     }
     log += "loginHSM failed: HSM Error: This user doesn't exist";
     assert_eq!(top_three(&log)[0], "error/user-missing");
-    assert!(search(&log.repeat(2)).is_empty());
+    assert!(search(&log.repeat(2), &|_| true).is_empty());
 }

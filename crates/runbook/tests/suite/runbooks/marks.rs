@@ -110,8 +110,7 @@ fn a_mark_without_a_fingerprint_approves_the_steps_first_release() {
 #[test]
 fn a_download_keeps_the_mark_and_flags_the_changed_step() {
     let runbook = Runbook::find("tear-down").unwrap();
-    let markdown =
-        runbook.to_markdown_with_changes(&Values::new(), &|_| true, &|step| step.number == 1);
+    let markdown = runbook.to_markdown(&Values::new(), &|_| true, &|step| step.number == 1);
     assert!(markdown.contains("- [x] Done\n\n> **Needs another look.**"));
     assert_eq!(markdown.matches("Needs another look").count(), 1);
 }

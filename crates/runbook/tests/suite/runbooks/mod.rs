@@ -17,7 +17,7 @@ use dojo_base::console::Effect;
 use dojo_cluster::cloud::Fault;
 use dojo_lab::{Driver, FIRST_TERMINAL, Lab, TerminalId, staging};
 use dojo_lesson::{Change, ReviewCheck, ReviewStatus, WorldChange};
-use dojo_runbook::{Runbook, RunbookStep};
+use dojo_runbook::{Runbook, RunbookStep, Values};
 use dojo_world::review::{self, Review};
 
 use self::mistakes::{MISTAKES, Mistake};
@@ -168,7 +168,7 @@ fn follow(runbook: &Runbook) -> Lab {
         let mut commands = step
             .entries
             .iter()
-            .filter_map(|entry| entry.code(runbook.flavour));
+            .filter_map(|entry| entry.code(&Values::new(), runbook.flavour));
         if commands.any(|command| command.contains("aws ")) {
             // A check must not pass just because AWS didn't answer.
             cases.push((index, Mistake::Typo("aws ", "false ")));

@@ -3,7 +3,7 @@
 use dojo_runbook::{Runbook, RunbookStep, Values};
 
 use super::{BUILD, all_runbooks, learner::Learner};
-use crate::support::{assert_contains, effort};
+use crate::support::{assert_contains, effort, runbook::unmarked_markdown};
 
 #[test]
 fn every_runbook_can_be_finished_with_a_new_shell_for_each_step() {
@@ -23,7 +23,7 @@ fn every_runbook_can_be_finished_with_a_new_shell_for_each_step() {
 
 #[test]
 fn the_markdown_says_which_steps_to_repeat() {
-    let markdown = Runbook::find("activate-linux").unwrap().to_markdown();
+    let markdown = unmarked_markdown(&Runbook::find("activate-linux").unwrap(), &Values::new());
     for sentence in [
         "To continue at any step from 5 through 7, first repeat step 4.",
         "To continue at step 8, first repeat steps 4 and 7.",
@@ -36,9 +36,7 @@ fn the_markdown_says_which_steps_to_repeat() {
 #[test]
 fn the_resume_block_has_the_values_so_far_and_placeholders_for_the_rest() {
     let values = Values::from([("AWS_REGION".into(), "eu-west-1".into())]);
-    let markdown = Runbook::find(BUILD)
-        .unwrap()
-        .to_markdown_with(&values, &|_| false);
+    let markdown = unmarked_markdown(&Runbook::find(BUILD).unwrap(), &values);
     let (_, section) = markdown.split_once("## Resume in a new shell").unwrap();
     assert_contains(section, "export AWS_REGION='eu-west-1'\n");
     assert_contains(section, "CLUSTER_ID=\"<production cluster's ID>\"\n");

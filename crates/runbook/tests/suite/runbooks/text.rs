@@ -9,7 +9,7 @@ use dojo_runbook::{Runbook, Secret, Terminal, Values};
 use sha2::{Digest, Sha256};
 
 use super::{BUILD, all_runbooks, learner::Learner, new_reader};
-use crate::support::assert_contains;
+use crate::support::{assert_contains, runbook::unmarked_markdown};
 
 #[test]
 fn only_the_documented_procedures_have_runbooks() {
@@ -51,7 +51,7 @@ fn checks_state_their_conditions_and_destructive_steps_follow_their_safeguards()
             let code: Vec<_> = step
                 .entries
                 .iter()
-                .filter_map(|entry| entry.code(runbook.flavour))
+                .filter_map(|entry| entry.code(&Values::new(), runbook.flavour))
                 .collect();
             let code = code.join("\n");
             if code.is_empty() {
@@ -86,7 +86,7 @@ fn runbooks_contain_no_passwords_or_made_up_ids() {
     )
     .unwrap();
     for runbook in all_runbooks() {
-        let markdown = runbook.to_markdown();
+        let markdown = unmarked_markdown(&runbook, &Values::new());
         assert_eq!(made_up.find(&markdown), None, "{}", runbook.id);
         for variable in runbook.variables() {
             assert!(!variable.name.contains("PASS") && !variable.name.contains("PIN"));
@@ -105,7 +105,7 @@ fn no_step_needs_two_peoples_passwords() {
                 let mut code = step
                     .entries
                     .iter()
-                    .filter_map(|it| it.code(runbook.flavour));
+                    .filter_map(|it| it.code(&Values::new(), runbook.flavour));
                 assert!(code.any(|code| code.starts_with("login ")), "{}", step.id);
             }
         }
@@ -116,9 +116,7 @@ fn no_step_needs_two_peoples_passwords() {
 fn the_admins_name_is_a_value() {
     let login = |name: &str| {
         let values = Values::from([("ADMIN_NAME".into(), name.into())]);
-        let markdown = Runbook::find("tear-down")
-            .unwrap()
-            .to_markdown_with(&values, &|_| false);
+        let markdown = unmarked_markdown(&Runbook::find("tear-down").unwrap(), &values);
         let mut lines = markdown.lines();
         lines
             .find(|line| line.ends_with("--role admin"))
@@ -134,7 +132,7 @@ fn the_admins_name_is_a_value() {
         );
     }
     for runbook in all_runbooks() {
-        let markdown = runbook.to_markdown();
+        let markdown = unmarked_markdown(&runbook, &Values::new());
         assert!(
             !markdown.contains(":-"),
             "{} has a default that isn't declared",
@@ -148,7 +146,7 @@ fn a_default_disappears_once_the_reader_has_a_value() {
     let values = Values::from([("SECOND_ADMIN_NAME".into(), "maya".into())]);
     for id in ["activate-linux", "activate-cloudhsm-cli-windows", BUILD] {
         let runbook = Runbook::find(id).unwrap();
-        let markdown = runbook.to_markdown_with(&values, &|_| false);
+        let markdown = unmarked_markdown(&runbook, &values);
         assert_eq!(markdown.matches(" maya ").count(), 2, "{id}");
         assert!(!markdown.contains("deputy"), "{id}");
     }
@@ -159,7 +157,7 @@ fn the_second_admins_name_has_to_be_new_and_valid() {
     let runbook = Runbook::find(BUILD).unwrap();
     for name in ["admin", "Restore_Test", "j.doe", &"x".repeat(32)] {
         let values = Values::from([("SECOND_ADMIN_NAME".into(), name.into())]);
-        let markdown = runbook.to_markdown_with(&values, &|_| false);
+        let markdown = unmarked_markdown(&runbook, &values);
         assert_contains(&markdown, "user create --username <SECOND_ADMIN_NAME> ");
     }
 }
@@ -188,7 +186,7 @@ fn a_label_can_be_anything_that_cloudhsm_cli_accepts() {
         assert_eq!(reader.perform(step).err(), None, "{label}");
     }
     let values = Values::from([("KEY_LABEL".into(), longest + "x")]);
-    let markdown = runbook.to_markdown_with(&values, &|_| false);
+    let markdown = unmarked_markdown(&runbook, &values);
     assert_contains(&markdown, "attr.label=<KEY_LABEL>");
 }
 
@@ -204,12 +202,15 @@ fn actions_in(text: &str) -> BTreeSet<String> {
 fn the_iam_policy_allows_every_aws_command_in_the_build_runbook() {
     let runbook = Runbook::find(BUILD).unwrap();
     let policy = runbook.iam_policy.unwrap();
-    assert_contains(&runbook.to_markdown(), &format!("```json\n{policy}\n```"));
+    assert_contains(
+        &unmarked_markdown(&runbook, &Values::new()),
+        &format!("```json\n{policy}\n```"),
+    );
     dojo_base::saved::parse(policy).unwrap();
 
     let entries = runbook.steps().flat_map(|step| &step.entries);
     let code: Vec<_> = entries
-        .filter_map(|entry| entry.code(runbook.flavour))
+        .filter_map(|entry| entry.code(&Values::new(), runbook.flavour))
         .collect();
     let used = actions_in(&code.join("\n"));
     assert!(used.contains("ec2:describesubnets"));
@@ -223,7 +224,7 @@ fn a_remedy_names_any_action_that_the_runbooks_own_commands_do_not_need() {
     for runbook in all_runbooks() {
         let entries = runbook.steps().flat_map(|step| &step.entries);
         let code: Vec<_> = entries
-            .filter_map(|entry| entry.code(runbook.flavour))
+            .filter_map(|entry| entry.code(&Values::new(), runbook.flavour))
             .collect();
         let allowed = actions_in(&code.join("\n"));
         for step in runbook.steps() {
@@ -275,7 +276,7 @@ fn runbook_text_has_no_markup_but_backticks() {
 fn markdown_has_the_warnings_values_and_check_marks() {
     let runbook = Runbook::find("activate-linux").unwrap();
     let values = Values::from([("CLIENT_IP".into(), "192.0.2.7".into())]);
-    let markdown = runbook.to_markdown_with(&values, &|key| key == "connect");
+    let markdown = runbook.to_markdown(&values, &|key| key == "connect", &|_| false);
     for expected in [
         "# Runbook: Activate a cluster with CMU from Linux\n",
         "> Version 4. This runbook was tested on HSM Dojo's simulator, not on AWS.",
@@ -296,11 +297,7 @@ fn markdown_has_the_warnings_values_and_check_marks() {
         runbook.steps().count() - 1
     );
     let windows = Runbook::find("activate-cloudhsm-cli-windows").unwrap();
-    assert!(
-        windows
-            .to_markdown()
-            .contains("Command Prompt, not PowerShell")
-    );
+    assert!(unmarked_markdown(&windows, &Values::new()).contains("Command Prompt, not PowerShell"));
 }
 
 #[test]
@@ -333,7 +330,7 @@ fn values_stay_text() {
 #[test]
 fn a_changed_runbook_gets_a_new_version() {
     let line = |runbook: &Runbook| {
-        let digest = Sha256::digest(runbook.to_markdown());
+        let digest = Sha256::digest(unmarked_markdown(&runbook, &Values::new()));
         format!(
             "{} {} {}\n",
             runbook.id,
