@@ -412,7 +412,7 @@ mod tests {
     #[test]
     fn parses_short_and_long_der_lengths() {
         let is_valid =
-            |header: &[u8], length: usize| is_der_sequence(&[header, &vec![0; length]].concat());
+            |header: &[u8], length: usize| der::is_sequence(&[header, &vec![0; length]].concat());
         assert!(is_valid(&[0x30, 0x7f], 0x7f));
         assert!(is_valid(&[0x30, 0x81, 0x80], 0x80));
         assert!(is_valid(&[0x30, 0x82, 1, 2], 0x102));
