@@ -144,7 +144,7 @@ fn describe(
     certificate: &CertificateInfo,
     check: ReviewCheck,
 ) -> (LinkState, String) {
-    let state = if review::run_on(check, world, cluster).is_problem() {
+    let state = if review::run(check, world, cluster).is_problem() {
         LinkState::AtRisk
     } else {
         LinkState::Ready

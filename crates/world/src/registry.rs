@@ -138,7 +138,7 @@ pub(super) fn identity_pem(name: &str) -> Option<&'static str> {
 }
 
 fn run_review(check: ReviewCheck, world: &World, cluster: &Cluster) -> ReviewStatus {
-    crate::review::run_on(check, world, cluster).status
+    crate::review::run(check, world, cluster).status
 }
 
 pub(super) fn code(id: &str) -> Option<&'static ProgramCode> {

@@ -1,4 +1,10 @@
-//! Substring assertions that print the full text when they fail.
+//! Substring assertions that print the full text when they fail, and the review's findings.
+
+use dojo_lesson::ReviewCheck;
+use dojo_world::{
+    World,
+    review::{self, Finding},
+};
 
 #[track_caller]
 pub fn assert_contains(text: &str, expected: &str) {
@@ -20,4 +26,9 @@ pub fn assert_occurrences(text: &str, pattern: &str, count: usize) {
         count,
         "occurrences of {pattern:?} in:\n{text}"
     );
+}
+
+/// Runs one readiness check on the current cluster.
+pub fn review_check(check: ReviewCheck, world: &World) -> Finding {
+    review::run(check, world, world.cluster.current())
 }

@@ -5,7 +5,7 @@ use dojo_base::{
     crypto::x509::{Kind, Task, TaskOutput},
 };
 use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_world::review;
+use dojo_test_support::review_check;
 
 use crate::support::aws_shell::{CA_CONFIG, INITIALIZE, Shell, both_eras, create_chain_and_sign};
 
@@ -179,10 +179,10 @@ fn review_checks_each_ca_before_and_after_initialization() {
         for line in ["rm ca.crt", "cat issuing.crt root.crt > ca.crt", INITIALIZE] {
             shell.ok(line);
             let world = shell.0.lab.world();
-            let lifetime = review::run(ReviewCheck::CaLifetime, world);
+            let lifetime = review_check(ReviewCheck::CaLifetime, world);
             assert_eq!(lifetime.status, ReviewStatus::MustFix, "{name} {line}");
             assert!(lifetime.title.contains(name), "{name} {line}");
-            assert!(review::run(ReviewCheck::CaKey, world).risk.contains(key));
+            assert!(review_check(ReviewCheck::CaKey, world).risk.contains(key));
             let [ca, ..] = dojo_view::trust_chain(world, world.cluster.current());
             assert!(ca.status.contains("30 days"), "{name} {line}");
         }

@@ -2,7 +2,8 @@
 
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_machine::Flavour;
-use dojo_world::{Preset, keys, review};
+use dojo_test_support::review_check;
+use dojo_world::{Preset, keys};
 
 use crate::support::{Terminal, assert_contains, aws_shell::Shell};
 
@@ -148,7 +149,7 @@ fn each_module_needs_its_own_client_certificate_and_the_review_says_so() {
     }
     assert_eq!(sign(&mut shell, "", ENGINE).1, 0);
     assert_contains(&sign(&mut shell, "", PROVIDER).0, "HSM is disconnected");
-    let finding = review::run(ReviewCheck::ClientsConnect, shell.0.lab.world());
+    let finding = review_check(ReviewCheck::ClientsConnect, shell.0.lab.world());
     assert_eq!(finding.status, ReviewStatus::MustFix);
     assert_contains(&finding.risk, "the OpenSSL provider");
 

@@ -7,7 +7,7 @@ use std::{
 };
 
 use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_world::review;
+use dojo_test_support::review_check;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
@@ -194,7 +194,7 @@ fn review_does_not_pass_a_network_that_it_never_saw() {
     let cluster = json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets });
     call(&server.url, "CreateCluster", &cluster);
     for check in [ReviewCheck::PrivateSubnets, ReviewCheck::SecurityGroups] {
-        let finding = review::run(check, &native.world());
+        let finding = review_check(check, &native.world());
         assert_eq!(finding.status, ReviewStatus::NotApplicable, "{finding:?}");
     }
 }

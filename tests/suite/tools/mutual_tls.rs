@@ -2,7 +2,8 @@
 //! certificates (`docs/reference/cloudhsm-cli-keys.md` §4.14, 6, 7.1 and 8).
 
 use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_world::{Preset, review};
+use dojo_test_support::review_check;
+use dojo_world::Preset;
 
 use crate::support::{
     aws_shell::Shell,
@@ -108,7 +109,7 @@ fn enforcement_requires_a_trusted_certificate_and_its_key() {
             .unwrap()
             .contains("An Admin must be logged in to set policy on an HSM")
     );
-    let reviewed = |shell: &Shell| review::run(ReviewCheck::MutualTls, shell.0.lab.world()).status;
+    let reviewed = |shell: &Shell| review_check(ReviewCheck::MutualTls, shell.0.lab.world()).status;
     assert_eq!(reviewed(&shell), ReviewStatus::Warning);
     shell.run_in_second_terminal(&[&enforce_as("admin:co12345")]);
     assert_eq!(reviewed(&shell), ReviewStatus::Passed);

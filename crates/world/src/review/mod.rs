@@ -155,7 +155,7 @@ impl Review {
     pub fn of_cluster(world: &World, cluster: &Cluster) -> Self {
         let mut findings: Vec<_> = <ReviewCheck as VariantArray>::VARIANTS
             .iter()
-            .map(|&check| (check, run_on(check, world, cluster)))
+            .map(|&check| (check, run(check, world, cluster)))
             .collect();
         findings.sort_by_key(|(_, finding)| finding.status);
         let has_blind_spot = findings.iter().any(|(check, finding)| {
@@ -267,13 +267,8 @@ pub const fn check_label(check: ReviewCheck) -> &'static str {
     }
 }
 
-/// Runs one check on the current cluster in `world`.
-pub fn run(check: ReviewCheck, world: &World) -> Finding {
-    run_on(check, world, world.cluster.current())
-}
-
 /// Runs one check on `cluster`, which must be one of the clusters in `world`.
-pub fn run_on(check: ReviewCheck, world: &World, cluster: &Cluster) -> Finding {
+pub fn run(check: ReviewCheck, world: &World, cluster: &Cluster) -> Finding {
     let finding = examine(check, world, cluster);
     debug_assert!(!check.only_warns() || finding.status != ReviewStatus::MustFix);
     if finding.status == ReviewStatus::Passed

@@ -3,9 +3,10 @@
 use dojo_cluster::cloud::Fault;
 use dojo_lab::Input;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_test_lab::review_check;
 use dojo_world::{
     NodeChange, Preset,
-    review::{self, Finding, Review},
+    review::{Finding, Review},
 };
 
 use crate::support::{Terminal, assert_contains};
@@ -13,7 +14,7 @@ use crate::support::{Terminal, assert_contains};
 const CONFIGURE: &str = "sudo /opt/cloudhsm/bin/configure-cli";
 
 fn finding(terminal: &Terminal) -> Finding {
-    review::run(ReviewCheck::SurvivesFailure, terminal.lab.world())
+    review_check(ReviewCheck::SurvivesFailure, terminal.lab.world())
 }
 
 /// Builds a cluster with an HSM in zone `a` and in each of `zones`. The client lists all of them,

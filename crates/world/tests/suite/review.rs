@@ -3,6 +3,7 @@
 use dojo_base::{clock::LabTime, saved};
 use dojo_cluster::{cloud::Fault, hsm::UserType};
 use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_test_lab::review_check;
 use dojo_view::LinkState;
 use dojo_world::{
     Preset, World,
@@ -16,7 +17,7 @@ use crate::{
 };
 
 fn finding(terminal: &Terminal, check: ReviewCheck) -> Finding {
-    review::run(check, terminal.lab.world())
+    review_check(check, terminal.lab.world())
 }
 
 fn status(terminal: &Terminal, check: ReviewCheck) -> ReviewStatus {
@@ -161,7 +162,7 @@ fn unreadable_trust_anchor_is_a_warning() {
         .cluster
         .current_mut()
         .trust("-----BEGIN CERTIFICATE-----\nMAMCAQA=\n-----END CERTIFICATE-----\n");
-    let finding = review::run(ReviewCheck::CaLifetime, &world);
+    let finding = review_check(ReviewCheck::CaLifetime, &world);
     assert_eq!(finding.title, "The review couldn't read the CA certificate");
     assert_eq!(finding.status, ReviewStatus::Warning);
 }
@@ -403,14 +404,14 @@ fn users_that_differ_between_hsms_are_named() {
 fn key_that_is_missing_from_an_hsm_is_a_warning() {
     let mut world = Terminal::sandbox(Preset::Keys).lab.world().clone();
     assert_eq!(
-        review::run(ReviewCheck::KeysInSync, &world).status,
+        review_check(ReviewCheck::KeysInSync, &world).status,
         ReviewStatus::Passed
     );
 
     world.cluster.current_mut().update_hsm("10.0.2.10", |hsm| {
         hsm.remove_keys(|key| key.label == "webhook");
     });
-    let finding = review::run(ReviewCheck::KeysInSync, &world);
+    let finding = review_check(ReviewCheck::KeysInSync, &world);
     assert_eq!(finding.status, ReviewStatus::Warning);
     assert!(finding.risk.ends_with("This affects `webhook`."));
 }
@@ -426,7 +427,7 @@ fn key_that_is_shared_on_only_one_hsm_is_a_warning() {
         hsm.remove_keys(|other| other.handle == key.handle);
         hsm.put_key(&key);
     });
-    let finding = review::run(ReviewCheck::KeysInSync, &world);
+    let finding = review_check(ReviewCheck::KeysInSync, &world);
     assert_eq!(finding.title, "Some keys differ between HSMs");
 }
 
@@ -437,7 +438,7 @@ fn unreachable_hsm_does_not_count_as_a_second_zone() {
         .cluster
         .current_mut()
         .set_fault("10.0.2.10", Fault::Unreachable);
-    let finding = review::run(ReviewCheck::TwoZones, &world);
+    let finding = review_check(ReviewCheck::TwoZones, &world);
     assert_eq!(finding.status, ReviewStatus::MustFix);
     assert_eq!(finding.fix, "Replace the HSM at `10.0.2.10`.");
 }
@@ -559,7 +560,7 @@ fn every_certificate_in_the_chain_and_its_key_are_checked() {
         .current_mut()
         .trust(str::from_utf8(chain).unwrap());
 
-    let lifetime = review::run(ReviewCheck::CaLifetime, &world);
+    let lifetime = review_check(ReviewCheck::CaLifetime, &world);
     assert_eq!(
         lifetime.title,
         "The CA certificate for Root expires in 30 days"
@@ -567,7 +568,7 @@ fn every_certificate_in_the_chain_and_its_key_are_checked() {
     assert_eq!(lifetime.status, ReviewStatus::MustFix);
     assert!(lifetime.fix.contains("Non-extractable keys can't move"));
     assert!(
-        review::run(ReviewCheck::CaKey, &world)
+        review_check(ReviewCheck::CaKey, &world)
             .risk
             .contains("b.key")
     );
@@ -583,7 +584,7 @@ fn real_files_are_judged_by_the_real_clock_and_are_not_searched() {
         (ReviewCheck::CertificateLifetime, ReviewStatus::MustFix),
         (ReviewCheck::CaKey, ReviewStatus::NotApplicable),
     ] {
-        assert_eq!(review::run(check, &world).status, expected, "{check}");
+        assert_eq!(review_check(check, &world).status, expected, "{check}");
     }
 }
 
@@ -681,7 +682,7 @@ fn cluster_that_will_reject_operations_does_not_pass_the_failure_test() {
         .cluster
         .current_mut()
         .set_fault(&address, Fault::parse("fails 99 user-exists").unwrap());
-    let finding = review::run(ReviewCheck::SurvivesFailure, &world);
+    let finding = review_check(ReviewCheck::SurvivesFailure, &world);
     assert_eq!(finding.status, ReviewStatus::NotApplicable, "{finding:?}");
 }
 
@@ -702,7 +703,7 @@ fn missed_change_in_an_older_saved_world_still_counts() {
         world.unsupported = saved::read(log).unwrap();
         for _ in 0..2 {
             assert_eq!(
-                review::run(ReviewCheck::PrivateSubnets, &world).status,
+                review_check(ReviewCheck::PrivateSubnets, &world).status,
                 expected,
                 "{log}"
             );
@@ -851,7 +852,7 @@ fn user_who_is_locked_out_of_one_hsm_is_a_warning() {
             hsm.set_login_failures(UserType::Cu, "alice", failures)
         });
         assert_eq!(
-            review::run(ReviewCheck::LockedUsers, &world).status,
+            review_check(ReviewCheck::LockedUsers, &world).status,
             expected
         );
     }

@@ -8,7 +8,8 @@ use dojo_cluster::{
 };
 use dojo_lesson::{DamageKind, ReviewCheck, ReviewStatus};
 use dojo_machine::{Flavour, MachineId};
-use dojo_world::{ClientPaths, World, damage::Comparison, review};
+use dojo_test_support::review_check;
+use dojo_world::{ClientPaths, World, damage::Comparison};
 use strum::VariantArray;
 
 use super::{
@@ -125,7 +126,7 @@ fn break_client_config(_: &World, world: &mut World) -> Option<Done> {
 }
 
 fn must_fix(check: ReviewCheck, world: &World) -> bool {
-    review::run(check, world).status == ReviewStatus::MustFix
+    review_check(check, world).status == ReviewStatus::MustFix
 }
 
 /// Returns each attempt that ends with `harm` in place, and the harm's subject.

@@ -18,7 +18,8 @@ use dojo_cluster::cloud::Fault;
 use dojo_lab::{Driver, FIRST_TERMINAL, Lab, TerminalId, staging};
 use dojo_lesson::{Change, ReviewCheck, ReviewStatus, WorldChange};
 use dojo_runbook::{Runbook, RunbookStep, Values};
-use dojo_world::review::{self, Review};
+use dojo_test_lab::review_check;
+use dojo_world::review::Review;
 
 use self::mistakes::{MISTAKES, Mistake};
 use crate::support::runbook::{Reader, Terminals, all_runbooks, starting_point};
@@ -201,21 +202,21 @@ fn build_runbook_ends_with_a_cluster_that_survives_a_failure() {
 #[test]
 fn mutual_tls_runbook_ends_with_enforcement_on() {
     let lab = follow(&Runbook::find("mutual-tls").unwrap());
-    let finding = review::run(ReviewCheck::MutualTls, lab.world());
+    let finding = review_check(ReviewCheck::MutualTls, lab.world());
     assert_eq!(finding.status, ReviewStatus::Passed);
 }
 
 #[test]
 fn upgrade_runbook_leaves_a_working_client() {
     let lab = follow(&Runbook::find("upgrade-client").unwrap());
-    let finding = review::run(ReviewCheck::SurvivesFailure, lab.world());
+    let finding = review_check(ReviewCheck::SurvivesFailure, lab.world());
     assert_eq!(finding.status, ReviewStatus::Passed);
 }
 
 #[test]
 fn pause_runbook_brings_the_cluster_back() {
     let lab = follow(&Runbook::find("pause-cluster").unwrap());
-    let finding = review::run(ReviewCheck::SurvivesFailure, lab.world());
+    let finding = review_check(ReviewCheck::SurvivesFailure, lab.world());
     assert_eq!(finding.status, ReviewStatus::Passed);
 }
 
@@ -246,7 +247,7 @@ fn other_runbooks_do_their_jobs() {
         .filter(|runbook| !tested_above.contains(&runbook.id.as_str()))
     {
         let lab = follow(runbook);
-        let status = |check| review::run(check, lab.world()).status;
+        let status = |check| review_check(check, lab.world()).status;
         match runbook.id.as_str() {
             "tear-down" => assert_eq!(status(ReviewCheck::Activated), ReviewStatus::MustFix),
             "back-up-and-restore" => {
