@@ -151,7 +151,7 @@ thread_local! {
 }
 
 /// Returns `true` if `chunk` has loaded.
-pub fn is_loaded(chunk: Chunk) -> bool {
+pub(crate) fn is_loaded(chunk: Chunk) -> bool {
     match chunk {
         Chunk::Shell(Flavour::Linux) => HAS_LINUX.get(),
         Chunk::Shell(Flavour::Windows) => HAS_WINDOWS.get(),

@@ -13,7 +13,7 @@ use super::{
 };
 
 /// Escapes bidirectional formatting characters so that `text` is safe in an attribute or text node.
-pub fn safe_text(text: &str) -> AttrValue {
+pub(crate) fn safe_text(text: &str) -> AttrValue {
     escape_bidi(text).into_owned().into()
 }
 
@@ -30,22 +30,22 @@ pub(crate) fn literal(tag: &'static str, class: &str, text: &str) -> Html {
 }
 
 /// Gives `element` the Yew key that identifies it among its siblings.
-pub fn keyed(key: &str, element: Html) -> Html {
+pub(crate) fn keyed(key: &str, element: Html) -> Html {
     VList::with_children(vec![element], Some(key.into())).into()
 }
 
 /// Renders a text node, escaped with [`safe_text`].
-pub fn text_node(text: &str) -> Html {
+pub(crate) fn text_node(text: &str) -> Html {
     safe_text(text).into()
 }
 
 /// Renders a `tag` element that contains only text.
-pub fn text_element(tag: &'static str, class: &str, text: &str) -> Html {
+pub(crate) fn text_element(tag: &'static str, class: &str, text: &str) -> Html {
     group(tag, class, vec![text_node(text)])
 }
 
 /// Renders text that marks code with backticks, such as a review finding.
-pub fn marked_up(text: &str) -> Html {
+pub(crate) fn marked_up(text: &str) -> Html {
     let is_code = [false, true].into_iter().cycle();
     text.split('`')
         .zip(is_code)
@@ -81,12 +81,16 @@ pub fn button(label: &str, onclick: Callback<MouseEvent>) -> Html {
 }
 
 /// Renders a highlighted button for the action that the learner most likely wants.
-pub fn primary_button(label: &'static str, onclick: Callback<MouseEvent>) -> Html {
+pub(crate) fn primary_button(label: &'static str, onclick: Callback<MouseEvent>) -> Html {
     html! { <Button {label} variant={Variant::Primary} {onclick} /> }
 }
 
 /// Renders a small, understated button. If `name` is set, screen readers use it instead of `label`.
-pub fn quiet_button(label: &str, name: Option<String>, onclick: Callback<MouseEvent>) -> Html {
+pub(crate) fn quiet_button(
+    label: &str,
+    name: Option<String>,
+    onclick: Callback<MouseEvent>,
+) -> Html {
     let name = name.map(AttrValue::from);
     html! { <Button label={label.to_owned()} {name} variant={Variant::Quiet} {onclick} /> }
 }
@@ -97,12 +101,12 @@ pub fn link(url: &str, label: &str) -> Html {
 }
 
 /// Renders a link that looks like a button.
-pub fn link_button(variant: Variant, url: &str, label: &str) -> Html {
+pub(crate) fn link_button(variant: Variant, url: &str, label: &str) -> Html {
     html! { <Button label={label.to_owned()} {variant} href={url.to_owned()} /> }
 }
 
 /// Renders the link above a page's title that leads back to its parent page.
-pub fn back_link(href: impl Into<AttrValue>, label: &'static str) -> Html {
+pub(crate) fn back_link(href: impl Into<AttrValue>, label: &'static str) -> Html {
     let href = href.into();
     html! { <a class="back-link no-print" {href}>{ Icon::ArrowLeft.render() }{ label }</a> }
 }
@@ -127,12 +131,12 @@ pub fn select(name: &str, options: Vec<(String, String, bool)>, onchange: Callba
 }
 
 /// Renders a toggle button, which reports its state with `aria-pressed`.
-pub fn toggle(label: &str, pressed: bool, onclick: Callback<MouseEvent>) -> Html {
+pub(crate) fn toggle(label: &str, pressed: bool, onclick: Callback<MouseEvent>) -> Html {
     html! { <Button label={label.to_owned()} {pressed} {onclick} /> }
 }
 
 /// Formats a `bool` as the value of an ARIA attribute.
-pub const fn bool_attribute(value: bool) -> &'static str {
+pub(crate) const fn bool_attribute(value: bool) -> &'static str {
     if value { "true" } else { "false" }
 }
 
@@ -147,7 +151,7 @@ pub fn page(class: &str, children: Vec<Html>) -> Html {
 }
 
 /// Renders a page's title and the sentence or two that introduce it.
-pub fn page_header(title: &str, lead: &str) -> Html {
+pub(crate) fn page_header(title: &str, lead: &str) -> Html {
     html! {
         <header class="page-header">
             <h1>{ safe_text(title) }</h1>
@@ -163,7 +167,7 @@ pub fn status(feedback: Option<Feedback>) -> Html {
 
 /// Renders a labeled, single-line text input. The input keeps its own value and passes each edit to
 /// `on_change`.
-pub fn text_field(label: &str, initial_value: &str, on_change: Callback<String>) -> Html {
+pub(crate) fn text_field(label: &str, initial_value: &str, on_change: Callback<String>) -> Html {
     let oninput = move |event: InputEvent| on_change.emit(browser::event_value(&event));
     let input = html! {
         <input
@@ -182,7 +186,7 @@ pub fn text_field(label: &str, initial_value: &str, on_change: Callback<String>)
 }
 
 /// Renders a bulleted list of plain text items.
-pub fn bullet_list(items: impl IntoIterator<Item = String>) -> Html {
+pub(crate) fn bullet_list(items: impl IntoIterator<Item = String>) -> Html {
     let items = items
         .into_iter()
         .map(|item| text_element("li", "", &item))
@@ -191,7 +195,7 @@ pub fn bullet_list(items: impl IntoIterator<Item = String>) -> Html {
 }
 
 /// Renders `(name, value)` pairs as a description list, skipping pairs with an empty value.
-pub fn description_list(entries: &[(&str, String)]) -> Html {
+pub(crate) fn description_list(entries: &[(&str, String)]) -> Html {
     let rows = entries
         .iter()
         .filter(|(_, value)| !value.is_empty())

@@ -43,7 +43,7 @@ enum Status {
 
 /// When to start downloading a chunk.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Urgency {
+pub(crate) enum Urgency {
     /// Start right away.
     Now,
     /// Give the first screen's own requests a head start.
@@ -78,7 +78,7 @@ pub fn fetch(chunk: Chunk, on_done: Box<dyn FnOnce()>) {
 ///
 /// That chunk contains the less common pages and programs. A lab that starts from saved state also
 /// needs it, because the lab could have been saved while any program was running.
-pub fn needs_rest_chunk(route: &Route) -> bool {
+pub(crate) fn needs_rest_chunk(route: &Route) -> bool {
     match route {
         Route::Lab(LabAddress::Custom { .. }) => true,
         Route::Lab(address) => address.exam().is_some() || storage::has_saved_state(*address),
@@ -89,7 +89,11 @@ pub fn needs_rest_chunk(route: &Route) -> bool {
 
 /// Returns the chunk that has to load before the page for `route` can open, if any. Pass the result
 /// of `needs_rest_chunk(route)` as `needs_rest`.
-pub fn blocking_chunk(route: &Route, needs_rest: bool, lesson: Option<&Lesson>) -> Option<Chunk> {
+pub(crate) fn blocking_chunk(
+    route: &Route,
+    needs_rest: bool,
+    lesson: Option<&Lesson>,
+) -> Option<Chunk> {
     let chunk = match (route, lesson) {
         (Route::TaskEditor(_) | Route::Instructors(_) | Route::Rehearse | Route::Guide(_), _) => {
             Chunk::Teaching
@@ -106,7 +110,7 @@ pub fn blocking_chunk(route: &Route, needs_rest: bool, lesson: Option<&Lesson>) 
 }
 
 /// Returns the next chunk to download once the page for `route` is open, if any are left.
-pub fn background_chunk(route: &Route) -> Option<Chunk> {
+pub(crate) fn background_chunk(route: &Route) -> Option<Chunk> {
     let flavour = if let Route::Lab(address) = route {
         address.start(0).flavour
     } else {
@@ -123,7 +127,7 @@ pub fn background_chunk(route: &Route) -> Option<Chunk> {
 /// the browser busy while the page first appears. On a phone, a lesson opens with its terminal
 /// hidden, so it waits the same way once it has the shell.
 #[hook]
-pub fn use_urgency(route: &Route, is_waiting: bool, has_lesson: bool) -> Urgency {
+pub(crate) fn use_urgency(route: &Route, is_waiting: bool, has_lesson: bool) -> Urgency {
     let is_active = use_is_active();
     let is_idle_on_phone =
         !is_active && background_chunk(route) == Some(Chunk::Tools) && !browser::is_wide();
@@ -162,7 +166,7 @@ fn use_is_active() -> bool {
 ///
 /// A failed download is retried.
 #[hook]
-pub fn use_chunk(chunk: Option<Chunk>, urgency: Urgency) -> Option<Html> {
+pub(crate) fn use_chunk(chunk: Option<Chunk>, urgency: Urgency) -> Option<Html> {
     // Setting this state re-renders the calling component, which then requests the next chunk.
     let last_attempt = use_state(|| None);
     let status = match *last_attempt {

@@ -18,7 +18,7 @@ const SECTIONS: [(&str, &str); 5] = [
 ];
 
 /// Renders the logo, the links to the sections, and the Settings button with its dialog.
-pub fn masthead(route: &Route, settings_dialog: Html) -> Html {
+pub(super) fn masthead(route: &Route, settings_dialog: Html) -> Html {
     let current = section(route);
     let links = SECTIONS.map(|(href, label)| {
         let is_current = current == Some(href);

@@ -45,7 +45,7 @@ pub mod state;
 pub mod storage;
 pub mod teaching;
 pub mod terminal;
-pub mod ui;
+pub(crate) mod ui;
 
 /// Installs the crash page, connects to the learning platform if there is one, and mounts the app
 /// in the `#app` element.

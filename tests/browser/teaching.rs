@@ -23,7 +23,7 @@ const EXAM: &str = "input[value=activate-linux-unaided]";
 /// The first learner's grade for the lesson that [`EXAM`] belongs to.
 const CELL: &str = ".course-grades tbody td:nth-of-type(2)";
 
-pub fn certificates() -> Certificates {
+pub(crate) fn certificates() -> Certificates {
     Certificates::new(include_str!("../../static/assets.pem").to_owned()).unwrap()
 }
 

@@ -10,7 +10,7 @@ use crate::{files::Files, tools::Tools};
 
 /// A `Content-Encoding` that the build includes.
 #[derive(Clone, Copy, Debug)]
-pub enum Encoding {
+pub(crate) enum Encoding {
     Brotli,
     Gzip,
 }
@@ -18,7 +18,7 @@ pub enum Encoding {
 impl Encoding {
     const ALL: [Self; 2] = [Self::Brotli, Self::Gzip];
 
-    pub fn suffix(self) -> &'static str {
+    pub(crate) fn suffix(self) -> &'static str {
         match self {
             Self::Brotli => ".br",
             Self::Gzip => ".gz",
@@ -27,14 +27,14 @@ impl Encoding {
 }
 
 /// Returns the name of the file that `name` is a compressed copy of.
-pub fn original_of(name: &str) -> Option<&str> {
+pub(crate) fn original_of(name: &str) -> Option<&str> {
     Encoding::ALL
         .into_iter()
         .find_map(|encoding| name.strip_suffix(encoding.suffix()))
 }
 
 /// Adds a copy of each file in each encoding. PNG images are already compressed.
-pub fn add(app: &mut Files, tools: &impl Tools) -> Result<()> {
+pub(crate) fn add(app: &mut Files, tools: &impl Tools) -> Result<()> {
     let mut copies = Vec::new();
     for (name, content) in app.iter().filter(|(name, _)| !name.ends_with(".png")) {
         for encoding in Encoding::ALL {
@@ -52,7 +52,7 @@ pub fn add(app: &mut Files, tools: &impl Tools) -> Result<()> {
 
 /// Deletes the copies of files that have been edited or removed, so that a server can't send them.
 /// The gzip copy stands in for both, since they're written together.
-pub fn remove_stale(dist: &Path) -> Result<()> {
+pub(crate) fn remove_stale(dist: &Path) -> Result<()> {
     let app = Files::read(dist)?;
     let is_current = |name: &str| -> Result<bool> {
         let mut content = Vec::new();

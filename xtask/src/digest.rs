@@ -4,23 +4,23 @@
 use base64::prelude::{BASE64_STANDARD, Engine};
 use sha2::{Digest, Sha256};
 
-pub fn base64(content: impl AsRef<[u8]>) -> String {
+pub(crate) fn base64(content: impl AsRef<[u8]>) -> String {
     BASE64_STANDARD.encode(Sha256::digest(content))
 }
 
 /// Returns a Subresource Integrity value.
-pub fn integrity(content: impl AsRef<[u8]>) -> String {
+pub(crate) fn integrity(content: impl AsRef<[u8]>) -> String {
     format!("sha256-{}", base64(content))
 }
 
 /// Returns the Content Security Policy source that allows an inline script or style.
-pub fn csp_source(content: &str) -> String {
+pub(crate) fn csp_source(content: &str) -> String {
     format!("'{}'", integrity(content))
 }
 
 /// Returns 16 hex digits for a file name. The caching rules in `docs/hosting.md` and
 /// `docs/nginx.conf` depend on this format.
-pub fn short(content: &[u8]) -> String {
+pub(crate) fn short(content: &[u8]) -> String {
     Sha256::digest(content)[..8]
         .iter()
         .map(|byte| format!("{byte:02x}"))

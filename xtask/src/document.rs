@@ -5,25 +5,25 @@ use regex_lite::Regex;
 
 /// A text file whose searches and edits fail if nothing matches. That way, a change in a code
 /// generator's output breaks the build instead of the app.
-pub struct Document {
+pub(crate) struct Document {
     name: String,
     text: String,
 }
 
 impl Document {
-    pub fn new(name: &str, text: &str) -> Self {
+    pub(crate) fn new(name: &str, text: &str) -> Self {
         Self {
             name: name.to_owned(),
             text: text.to_owned(),
         }
     }
 
-    pub fn text(&self) -> &str {
+    pub(crate) fn text(&self) -> &str {
         &self.text
     }
 
     /// Returns the first capture group of the only match for `pattern`.
-    pub fn find(&self, pattern: &str) -> Result<String> {
+    pub(crate) fn find(&self, pattern: &str) -> Result<String> {
         let mut matches = self.find_all(pattern)?;
         ensure!(
             matches.len() == 1,
@@ -34,7 +34,7 @@ impl Document {
     }
 
     /// Returns the first capture group of each match for `pattern`. The result is never empty.
-    pub fn find_all(&self, pattern: &str) -> Result<Vec<String>> {
+    pub(crate) fn find_all(&self, pattern: &str) -> Result<Vec<String>> {
         let matches: Vec<_> = Regex::new(pattern)?
             .captures_iter(&self.text)
             .map(|captures| captures[1].to_owned())
@@ -48,7 +48,7 @@ impl Document {
     }
 
     /// Replaces `old`, which must appear exactly once.
-    pub fn replace(&mut self, old: &str, new: &str) -> Result<()> {
+    pub(crate) fn replace(&mut self, old: &str, new: &str) -> Result<()> {
         ensure!(
             self.text.matches(old).count() <= 1,
             "{} contains `{old}` more than once",
@@ -58,7 +58,7 @@ impl Document {
     }
 
     /// Replaces `old`, which must appear at least once.
-    pub fn replace_all(&mut self, old: &str, new: &str) -> Result<()> {
+    pub(crate) fn replace_all(&mut self, old: &str, new: &str) -> Result<()> {
         ensure!(
             self.text.contains(old),
             "{} doesn't contain `{old}`",

@@ -12,11 +12,11 @@ pub(crate) fn is_screenshot(name: &str) -> bool {
 
 /// File contents, sorted by name so that the order doesn't depend on the file system or locale.
 #[derive(Debug, Default, PartialEq)]
-pub struct Files(BTreeMap<String, Vec<u8>>);
+pub(crate) struct Files(BTreeMap<String, Vec<u8>>);
 
 impl Files {
     /// Reads everything in `directory` except hidden files, such as `.DS_Store` on macOS.
-    pub fn read(directory: &Path) -> Result<Self> {
+    pub(crate) fn read(directory: &Path) -> Result<Self> {
         let mut files = Self::default();
         for entry in fs::read_dir(directory)? {
             let entry = entry?;
@@ -31,7 +31,7 @@ impl Files {
         Ok(files)
     }
 
-    pub fn write(&self, directory: &Path) -> Result<()> {
+    pub(crate) fn write(&self, directory: &Path) -> Result<()> {
         fs::create_dir_all(directory)?;
         for (name, content) in self.iter() {
             fs::write(directory.join(name), content)?;
@@ -39,41 +39,41 @@ impl Files {
         Ok(())
     }
 
-    pub fn iter(&self) -> impl Iterator<Item = (&str, &[u8])> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&str, &[u8])> {
         self.0
             .iter()
             .map(|(name, content)| (name.as_str(), content.as_slice()))
     }
 
-    pub fn names_ending_with(&self, suffix: &str) -> impl Iterator<Item = &str> {
+    pub(crate) fn names_ending_with(&self, suffix: &str) -> impl Iterator<Item = &str> {
         self.0
             .keys()
             .map(String::as_str)
             .filter(move |name| name.ends_with(suffix))
     }
 
-    pub fn get(&self, name: &str) -> Result<&[u8]> {
+    pub(crate) fn get(&self, name: &str) -> Result<&[u8]> {
         self.0
             .get(name)
             .map(Vec::as_slice)
             .with_context(|| format!("{name} is missing"))
     }
 
-    pub fn text(&self, name: &str) -> Result<&str> {
+    pub(crate) fn text(&self, name: &str) -> Result<&str> {
         str::from_utf8(self.get(name)?).with_context(|| format!("{name} isn't UTF-8"))
     }
 
-    pub fn insert(&mut self, name: &str, content: impl Into<Vec<u8>>) {
+    pub(crate) fn insert(&mut self, name: &str, content: impl Into<Vec<u8>>) {
         self.0.insert(name.to_owned(), content.into());
     }
 
-    pub fn remove(&mut self, name: &str) -> Result<Vec<u8>> {
+    pub(crate) fn remove(&mut self, name: &str) -> Result<Vec<u8>> {
         self.0
             .remove(name)
             .with_context(|| format!("{name} is missing"))
     }
 
-    pub fn remove_if(&mut self, matches: impl Fn(&str) -> bool) {
+    pub(crate) fn remove_if(&mut self, matches: impl Fn(&str) -> bool) {
         self.0.retain(|name, _| !matches(name));
     }
 }

@@ -8,14 +8,14 @@ use tempfile::TempDir;
 
 use crate::files::Files;
 
-pub fn replace_file(path: &Path, content: &str) -> Result<()> {
+pub(crate) fn replace_file(path: &Path, content: &str) -> Result<()> {
     let staging = staging_directory(path)?;
     let new = staging.path().join("new");
     fs::write(&new, content)?;
     Ok(fs::rename(new, path)?)
 }
 
-pub fn replace_directory(path: &Path, files: &Files) -> Result<()> {
+pub(crate) fn replace_directory(path: &Path, files: &Files) -> Result<()> {
     let staging = staging_directory(path)?;
     let new = staging.path().join("new");
     files.write(&new)?;

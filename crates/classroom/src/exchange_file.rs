@@ -16,7 +16,7 @@ const FILE_STEM_MAX: usize = 40;
 /// # Errors
 /// Returns a message for the user if the text isn't JSON, is another kind of file, or uses a newer
 /// format.
-pub fn parse_json(text: &str, kind: &str, format: u32) -> Result<Value, String> {
+pub(crate) fn parse_json(text: &str, kind: &str, format: u32) -> Result<Value, String> {
     let tree = saved::parse(text).map_err(|error| match error {
         Error::NotJson(why) if text.trim_start().starts_with('{') => {
             format!("the file is truncated or corrupted ({why})")

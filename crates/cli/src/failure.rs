@@ -52,7 +52,7 @@ impl From<StoreError> for Failure {
 
 impl Failure {
     /// Returns the exit status, as documented in `hsm-dojo help exit-status`.
-    pub fn status(&self) -> u8 {
+    pub(crate) fn status(&self) -> u8 {
         match self {
             Self::Usage(_) => 2,
             Self::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => BROKEN_PIPE,
@@ -71,7 +71,7 @@ impl Failure {
     }
 
     /// Returns the message without the suggestion to run `--help`, for use inside another message.
-    pub fn message(&self) -> String {
+    pub(crate) fn message(&self) -> String {
         if let Self::Usage(message) = self {
             message.clone()
         } else {
@@ -80,7 +80,7 @@ impl Failure {
     }
 
     /// Returns `true` if the output pipe was closed, in which case the program exits silently.
-    pub fn is_broken_pipe(&self) -> bool {
+    pub(crate) fn is_broken_pipe(&self) -> bool {
         self.status() == BROKEN_PIPE
     }
 }

@@ -86,7 +86,7 @@ pub fn parse_user_type(name: &str) -> Option<UserType> {
 
 /// Formats the hardware details that `getHSMInfo` prints in CMU and KMU
 /// (`docs/reference/cmu.md` §9.21).
-pub fn hardware_lines(serial: &str) -> String {
+pub(crate) fn hardware_lines(serial: &str) -> String {
     let mut block = String::new();
     for (name, value) in [
         ("Label", "cavium"),

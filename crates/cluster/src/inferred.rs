@@ -649,85 +649,85 @@ messages! {
 
 /// The audit response code when an operation requires a login (`docs/reference/errors.md` §1.18).
 /// The real code hasn't been published (`docs/reference/hsm-model.md` §10.4).
-pub const NOT_LOGGED_IN_CODE: u16 = 0xd0;
+pub(crate) const NOT_LOGGED_IN_CODE: u16 = 0xd0;
 
 /// The audit response code when the user's type doesn't allow an operation
 /// (`docs/reference/errors.md` §1.19).
-pub const NOT_PERMITTED_CODE: u16 = 0xd1;
+pub(crate) const NOT_PERMITTED_CODE: u16 = 0xd1;
 
 /// The audit response code when an operation's target user is logged in
 /// (`docs/reference/errors.md` §1.17).
-pub const USER_BUSY_CODE: u16 = 0xd2;
+pub(crate) const USER_BUSY_CODE: u16 = 0xd2;
 
 /// The audit response code for invalid input. A public source confirms the message but not its code
 /// (`docs/reference/errors.md` §2).
-pub const INVALID_INPUT_CODE: u16 = 0xd3;
+pub(crate) const INVALID_INPUT_CODE: u16 = 0xd3;
 
 /// The audit response code for creating a user who already exists. A public source confirms the
 /// message but not its code (`docs/reference/errors.md` §2).
-pub const USER_EXISTS_CODE: u16 = 0xd4;
+pub(crate) const USER_EXISTS_CODE: u16 = 0xd4;
 
 /// The audit response code for the [`TOO_MANY_USERS`] error.
-pub const TOO_MANY_USERS_CODE: u16 = 0xd5;
+pub(crate) const TOO_MANY_USERS_CODE: u16 = 0xd5;
 
 /// The audit response code for a missing quorum approval. A public source confirms the message but
 /// not its code (`docs/reference/errors.md` §2).
-pub const QUORUM_MISSING_CODE: u16 = 0xd6;
+pub(crate) const QUORUM_MISSING_CODE: u16 = 0xd6;
 
 /// The audit response code for the [`USER_OWNS_KEYS`] error.
-pub const USER_OWNS_KEYS_CODE: u16 = 0xd7;
+pub(crate) const USER_OWNS_KEYS_CODE: u16 = 0xd7;
 
 /// The audit response code for the [`BAD_AUTHENTICATION_DATA`] error.
-pub const BAD_AUTHENTICATION_DATA_CODE: u16 = 0xd8;
+pub(crate) const BAD_AUTHENTICATION_DATA_CODE: u16 = 0xd8;
 
 /// The audit response code for the [`BAD_ATTRIBUTE`] error.
-pub const BAD_ATTRIBUTE_CODE: u16 = 0xd9;
+pub(crate) const BAD_ATTRIBUTE_CODE: u16 = 0xd9;
 
 /// The audit response code for the [`ATTRIBUTE_READ_ONLY`] error.
-pub const ATTRIBUTE_READ_ONLY_CODE: u16 = 0xda;
+pub(crate) const ATTRIBUTE_READ_ONLY_CODE: u16 = 0xda;
 
 /// The audit response code for the [`OBJECT_EXISTS`] error.
-pub const OBJECT_EXISTS_CODE: u16 = 0xdc;
+pub(crate) const OBJECT_EXISTS_CODE: u16 = 0xdc;
 
 /// The audit response code for the [`FOREIGN_MASKED_OBJECT`] error.
-pub const FOREIGN_MASKED_OBJECT_CODE: u16 = 0xdd;
+pub(crate) const FOREIGN_MASKED_OBJECT_CODE: u16 = 0xdd;
 
 /// The audit response code for the [`NO_CERTIFICATE`] error.
-pub const NO_CERTIFICATE_CODE: u16 = 0xde;
+pub(crate) const NO_CERTIFICATE_CODE: u16 = 0xde;
 
 /// The audit response code for the [`BAD_SIGNATURE`] error.
-pub const BAD_SIGNATURE_CODE: u16 = 0xdf;
+pub(crate) const BAD_SIGNATURE_CODE: u16 = 0xdf;
 
 /// The audit response code for the [`BAD_PUBLIC_KEY`] error.
-pub const BAD_PUBLIC_KEY_CODE: u16 = 0xe0;
+pub(crate) const BAD_PUBLIC_KEY_CODE: u16 = 0xe0;
 
 /// The audit response code for the [`TWO_FACTOR_ENABLED`] error.
-pub const TWO_FACTOR_ENABLED_CODE: u16 = 0xe1;
+pub(crate) const TWO_FACTOR_ENABLED_CODE: u16 = 0xe1;
 
 /// The audit response code for the [`BAD_SERVICE`] error.
-pub const BAD_SERVICE_CODE: u16 = 0xe2;
+pub(crate) const BAD_SERVICE_CODE: u16 = 0xe2;
 
 /// The audit response code for the [`QUORUM_NOT_ENABLED`] error.
-pub const QUORUM_NOT_ENABLED_CODE: u16 = 0xe3;
+pub(crate) const QUORUM_NOT_ENABLED_CODE: u16 = 0xe3;
 
 /// The audit response code for the [`TOO_MANY_TOKENS`] error.
-pub const TOO_MANY_TOKENS_CODE: u16 = 0xe4;
+pub(crate) const TOO_MANY_TOKENS_CODE: u16 = 0xe4;
 
 /// The audit response code for the [`NO_SUCH_TOKEN`] error.
-pub const NO_SUCH_TOKEN_CODE: u16 = 0xe5;
+pub(crate) const NO_SUCH_TOKEN_CODE: u16 = 0xe5;
 
 /// The audit response code for the [`TOO_MANY_KEYS`] error.
-pub const TOO_MANY_KEYS_CODE: u16 = 0xe6;
+pub(crate) const TOO_MANY_KEYS_CODE: u16 = 0xe6;
 
 /// The audit response code for the [`KEY_USE_DENIED`] error.
-pub const KEY_USE_DENIED_CODE: u16 = 0xe7;
+pub(crate) const KEY_USE_DENIED_CODE: u16 = 0xe7;
 
 /// The first code in a made-up range that KMU uses for errors with no published code
 /// (`docs/reference/kmu.md` §8).
-pub const KMU_FIRST_CODE: u32 = 0xf0;
+pub(crate) const KMU_FIRST_CODE: u32 = 0xf0;
 
 /// The error code that KMU prints if the client daemon has stopped (`docs/reference/kmu.md` §3).
-pub const KMU_NO_DAEMON_CODE: u32 = 0x4000_0041;
+pub(crate) const KMU_NO_DAEMON_CODE: u32 = 0x4000_0041;
 
 /// Replaces each `{key}` in `template` with its value from `values`.
 ///

@@ -9,7 +9,7 @@ use dojo_base::{
 use crate::hsm::{Attribute, AttributeValue, Class, Flag, Hsm, Key};
 
 /// The attribute number that requests every attribute at once (`OBJ_ATTR_ALL`).
-pub const ALL_ATTRIBUTES: u32 = 512;
+pub(crate) const ALL_ATTRIBUTES: u32 = 512;
 
 /// The attributes in `listAttributes` order, as `(name, number, attribute)`. Names omit the
 /// `OBJ_ATTR_` prefix. The third element is `None` for an [`Attribute`] that isn't simulated.
@@ -47,7 +47,7 @@ const ATTRIBUTES: [(&str, u32, Option<Attribute>); 29] = [
 
 /// The attribute numbers in the order that `getAttribute` uses for [`ALL_ATTRIBUTES`]. KMU's page
 /// form uses only the first 20 entries.
-pub const ATTRIBUTE_ORDER: [u32; 26] = [
+pub(crate) const ATTRIBUTE_ORDER: [u32; 26] = [
     0, 256, 1, 2, 260, 261, 262, 263, 264, 266, 355, 259, 354, 3, 258, 353, 371, 288, 289, 290,
     134, 528, 370, 268, 357, 356,
 ];
@@ -61,7 +61,7 @@ const fn flag(flag: Flag) -> Option<Attribute> {
 }
 
 /// Looks up an attribute by number. Returns `None` if it's unknown or isn't simulated.
-pub fn attribute(number: u32) -> Option<Attribute> {
+pub(crate) fn attribute(number: u32) -> Option<Attribute> {
     find_attribute(number).map(|(_, attribute)| attribute)
 }
 
@@ -73,7 +73,7 @@ fn find_attribute(number: u32) -> Option<(&'static str, Attribute)> {
 }
 
 /// Formats the `listAttributes` line for each attribute whose number satisfies `is_listed`.
-pub fn attribute_lines(is_listed: impl Fn(u32) -> bool) -> String {
+pub(crate) fn attribute_lines(is_listed: impl Fn(u32) -> bool) -> String {
     let mut lines = String::new();
     for (name, number, _) in ATTRIBUTES {
         if is_listed(number) {
@@ -84,7 +84,7 @@ pub fn attribute_lines(is_listed: impl Fn(u32) -> bool) -> String {
 }
 
 /// Returns the value of `OBJ_ATTR_CLASS` for a key class.
-pub const fn class_number(class: Class) -> u32 {
+pub(crate) const fn class_number(class: Class) -> u32 {
     match class {
         Class::Public => 2,
         Class::Private => 3,
@@ -93,7 +93,7 @@ pub const fn class_number(class: Class) -> u32 {
 }
 
 /// Returns the value of `OBJ_ATTR_KEY_TYPE` for an algorithm, as defined by PKCS #11.
-pub const fn type_number(algorithm: Algorithm) -> u32 {
+pub(crate) const fn type_number(algorithm: Algorithm) -> u32 {
     match algorithm {
         Algorithm::Rsa => 0,
         Algorithm::Ec(_) => 3,
@@ -109,7 +109,7 @@ pub const fn type_number(algorithm: Algorithm) -> u32 {
 ///
 /// Booleans, classes, and key types are padded to eight hex digits if `numbers` has a single entry,
 /// or to two digits otherwise.
-pub fn attribute_values(key: &Key, numbers: &[u32]) -> Vec<(String, String)> {
+pub(crate) fn attribute_values(key: &Key, numbers: &[u32]) -> Vec<(String, String)> {
     // The width includes the `0x` prefix.
     let width = if numbers.len() > 1 { 4 } else { 10 };
     numbers
@@ -158,7 +158,7 @@ const fn curve_number(curve: Curve) -> usize {
 }
 
 /// Formats the `getKeyInfo` lines that show a key's owner, shared users, and quorum.
-pub fn key_info_lines(key: &Key, hsm: &Hsm) -> String {
+pub(crate) fn key_info_lines(key: &Key, hsm: &Hsm) -> String {
     let mut text = format!("        Owned by user {}\n", hsm.owner_id(key));
 
     let shared = hsm.shared_ids(key);

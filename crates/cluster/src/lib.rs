@@ -23,7 +23,7 @@ pub mod cmu;
 pub mod hsm;
 pub mod hsm_text;
 pub mod inferred;
-pub mod key_text;
+mod key_text;
 pub mod kmu;
 mod migrate;
 pub mod secret;

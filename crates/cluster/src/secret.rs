@@ -155,7 +155,7 @@ impl Secret {
 
     /// Returns `true` if the password has only printable characters and no whitespace
     /// (`docs/reference/cmu.md` §7.4).
-    pub fn is_printable(&self) -> bool {
+    pub(crate) fn is_printable(&self) -> bool {
         self.printable
     }
 

@@ -53,7 +53,7 @@ pub(super) enum PublicKey {
 impl PrivateKey {
     /// Creates an EC key with `seed` as its private scalar. A 48-byte seed selects P-384, and any
     /// other length selects P-256.
-    pub fn new_ec(seed: &[u8]) -> Result<Self, JobError> {
+    pub(crate) fn new_ec(seed: &[u8]) -> Result<Self, JobError> {
         let key = match seed.len() {
             48 => p384::ecdsa::SigningKey::from_slice(seed).map(Self::P384),
             _ => p256::ecdsa::SigningKey::from_slice(seed).map(Self::P256),
@@ -62,7 +62,7 @@ impl PrivateKey {
     }
 
     /// Signs `bytes` without hashing them. Only RSA keys use `padding`.
-    pub fn sign(&self, padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, JobError> {
+    pub(crate) fn sign(&self, padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, JobError> {
         let signature = match self {
             Self::Rsa(key) => return key.sign(padding, bytes).map_err(|_| JobError::TooLong),
             Self::P256(key) => key
@@ -81,7 +81,7 @@ impl PrivateKey {
     ///
     /// Fails if the file isn't a supported key, or if the key is encrypted and `passphrase` is
     /// missing or wrong.
-    pub fn read(file: &[u8], passphrase: Option<&str>) -> Result<Self, JobError> {
+    pub(crate) fn read(file: &[u8], passphrase: Option<&str>) -> Result<Self, JobError> {
         let Some(block) = pem_blocks(file)
             .into_iter()
             .find(|block| block.tag().ends_with("PRIVATE KEY"))
@@ -125,7 +125,7 @@ impl PrivateKey {
     }
 
     /// Encodes the key, or its public half, as a file in the given format.
-    pub fn write(&self, form: &KeyFormat) -> Result<Vec<u8>, JobError> {
+    pub(crate) fn write(&self, form: &KeyFormat) -> Result<Vec<u8>, JobError> {
         match form {
             KeyFormat::Traditional { pem, encryption } => {
                 let (tag, der) = self.to_traditional()?;
@@ -147,7 +147,7 @@ impl PrivateKey {
         }
     }
 
-    pub fn public(&self) -> PublicKey {
+    pub(crate) fn public(&self) -> PublicKey {
         match self {
             Self::Rsa(key) => PublicKey::Rsa(key.to_public_key()),
             Self::P256(key) => PublicKey::P256(*key.verifying_key()),
@@ -190,7 +190,7 @@ impl PrivateKey {
 
 impl PublicKey {
     /// Parses a PEM or DER public key, in `SubjectPublicKeyInfo` or PKCS #1 format.
-    pub fn read(file: &[u8]) -> Result<Self, JobError> {
+    pub(crate) fn read(file: &[u8]) -> Result<Self, JobError> {
         let block = pem_blocks(file)
             .into_iter()
             .find(|block| block.tag().ends_with("PUBLIC KEY"));
@@ -211,7 +211,12 @@ impl PublicKey {
 
     /// Verifies `signature` over `bytes` without hashing them first. EC keys ignore `padding`. RSA
     /// keys reject every signature if `padding` is `None`.
-    pub fn verifies(&self, padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> bool {
+    pub(crate) fn verifies(
+        &self,
+        padding: Option<Pkcs1v15Sign>,
+        bytes: &[u8],
+        signature: &[u8],
+    ) -> bool {
         match self {
             Self::Rsa(key) => {
                 padding.is_some_and(|padding| key.verify(padding, bytes, signature).is_ok())
@@ -224,7 +229,7 @@ impl PublicKey {
     }
 
     /// Encodes the key as a `SubjectPublicKeyInfo`, in PEM if `pem` is set and in DER otherwise.
-    pub fn write(&self, pem: bool) -> Result<Vec<u8>, JobError> {
+    pub(crate) fn write(&self, pem: bool) -> Result<Vec<u8>, JobError> {
         let der = match self {
             Self::Rsa(key) => key.to_public_key_der(),
             Self::P256(key) => key.to_public_key_der(),
@@ -234,7 +239,7 @@ impl PublicKey {
             .map_err(|_| JobError::NotAKey)
     }
 
-    pub fn kind(&self) -> KeyKind {
+    pub(crate) fn kind(&self) -> KeyKind {
         match self {
             Self::Rsa(key) => KeyKind::Rsa(key.n().as_ref().bit_width_vartime()),
             Self::P256(_) => KeyKind::P256,
@@ -243,7 +248,7 @@ impl PublicKey {
     }
 
     /// Returns the big-endian RSA modulus, or an empty vector for an EC key.
-    pub fn modulus(&self) -> Vec<u8> {
+    pub(crate) fn modulus(&self) -> Vec<u8> {
         match self {
             Self::Rsa(key) => key.n().as_ref().to_be_bytes_trimmed_vartime().into_vec(),
             Self::P256(_) | Self::P384(_) => Vec::new(),
@@ -251,7 +256,7 @@ impl PublicKey {
     }
 
     /// Returns the RSA public exponent, or 0 for an EC key.
-    pub fn exponent(&self) -> u64 {
+    pub(crate) fn exponent(&self) -> u64 {
         let Self::Rsa(key) = self else { return 0 };
         key.e()
             .to_be_bytes_trimmed_vartime()

@@ -123,7 +123,7 @@ pub(super) fn describe_unsupported(name: &str) -> String {
 
 impl SignatureAlgorithm {
     /// Parses an algorithm identifier. Returns `None` if the algorithm isn't simulated.
-    pub fn read(identifier: &AlgorithmIdentifierOwned) -> Option<Self> {
+    pub(crate) fn read(identifier: &AlgorithmIdentifierOwned) -> Option<Self> {
         let oid = identifier.oid.to_string();
         if oid == PSS_OID {
             return Self::read_pss(identifier.parameters.as_ref()?);
@@ -152,7 +152,7 @@ impl SignatureAlgorithm {
 
     /// Returns the algorithm identifier for a new certificate. Returns `None` for RSA-PSS, because
     /// the simulator can verify RSA-PSS certificate signatures but not create them.
-    pub fn identifier(self) -> Option<AlgorithmIdentifierOwned> {
+    pub(crate) fn identifier(self) -> Option<AlgorithmIdentifierOwned> {
         let (_, oid, _) = ALGORITHMS
             .iter()
             .find(|(.., algorithm)| *algorithm == Some(self))?;
@@ -163,7 +163,7 @@ impl SignatureAlgorithm {
         })
     }
 
-    pub fn digest(self, bytes: &[u8]) -> Vec<u8> {
+    pub(crate) fn digest(self, bytes: &[u8]) -> Vec<u8> {
         match self.digest_bits {
             384 => Sha384::digest(bytes).to_vec(),
             512 => Sha512::digest(bytes).to_vec(),
@@ -173,7 +173,7 @@ impl SignatureAlgorithm {
 
     /// Returns `true` if `signature` is valid for `digest`. Returns `false` if it isn't, or if
     /// `key` is the wrong type for this algorithm.
-    pub fn verifies(self, key: &PublicKey, digest: &[u8], signature: &[u8]) -> bool {
+    pub(crate) fn verifies(self, key: &PublicKey, digest: &[u8], signature: &[u8]) -> bool {
         match (self.scheme, key) {
             (Scheme::RsaPss { salt_bytes }, PublicKey::Rsa(key))
                 if usize::from(salt_bytes) < key.size() =>

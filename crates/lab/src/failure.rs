@@ -44,16 +44,16 @@ pub(super) struct FailureLog {
 }
 
 impl FailureLog {
-    pub fn start_command(&mut self) {
+    pub(crate) fn start_command(&mut self) {
         self.commands += 1;
         self.is_explained = false;
     }
 
-    pub fn forget(&mut self) {
+    pub(crate) fn forget(&mut self) {
         self.last = None;
     }
 
-    pub fn observe(&mut self, effects: &[Effect]) {
+    pub(crate) fn observe(&mut self, effects: &[Effect]) {
         self.is_explained |= self.is_current()
             && effects.iter().any(|effect| {
                 matches!(

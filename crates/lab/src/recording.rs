@@ -139,7 +139,7 @@ const NO_OP: RecordedInput = RecordedInput::WaitUntil(LabTime::from_micros(0));
 impl Attempt {
     /// The maximum number of inputs in one attempt, including repeats. A typical lesson needs a few
     /// hundred.
-    pub const INPUTS_MAX: usize = 20_000;
+    pub(crate) const INPUTS_MAX: usize = 20_000;
 
     /// The approximate size limit for one attempt's saved inputs, in bytes. Attempts share about
     /// 5 MB of browser storage with everything else that the web app saves.

@@ -144,7 +144,7 @@ pub(super) struct State {
 
 impl State {
     /// Replaces the world. Audit events already in `world` aren't attributed to the learner.
-    pub fn set_world(&mut self, world: World) {
+    pub(crate) fn set_world(&mut self, world: World) {
         self.world = world;
         if let Some(progress) = &mut self.progress {
             progress.mark_audit_read(&Scene::new(&self.world, None));
@@ -152,14 +152,14 @@ impl State {
     }
 
     /// Returns the context for evaluating lesson goals: the world and the session in terminal `id`.
-    pub fn scene(&self, id: TerminalId) -> Scene<'_> {
+    pub(crate) fn scene(&self, id: TerminalId) -> Scene<'_> {
         Scene::new(&self.world, self.sessions.get(&id))
     }
 
     /// Returns the effect that tells the front end what a terminal is waiting for, such as a line
     /// of input or a timer. Returns `None` if there's no such terminal, or if it's waiting for
     /// something that the front end can't supply.
-    pub fn waiting_effect(&self, id: TerminalId) -> Option<Effect> {
+    pub(crate) fn waiting_effect(&self, id: TerminalId) -> Option<Effect> {
         match self.sessions.get(&id)?.waiting(&self.world)? {
             Waiting::Line(prompt) => Some(Effect::Prompt(prompt)),
             Waiting::Time(due) => Some(Effect::WakeAt(due)),
@@ -182,7 +182,7 @@ impl State {
     }
 
     /// Completes any file requests that were pending when the state was saved.
-    pub fn serve_files(&mut self) {
+    pub(crate) fn serve_files(&mut self) {
         for session in self.sessions.values_mut() {
             session.serve_files(&mut self.world);
         }
@@ -190,7 +190,7 @@ impl State {
 
     /// Checks the invariants of a loaded state: the first terminal exists, every terminal ID is
     /// below [`TERMINAL_LIMIT`], and every terminal is waiting for the front end.
-    pub fn is_valid(&self) -> bool {
+    pub(crate) fn is_valid(&self) -> bool {
         let is_usable =
             |id: &TerminalId| *id < TERMINAL_LIMIT && self.waiting_effect(*id).is_some();
         self.sessions.contains_key(&FIRST_TERMINAL) && self.sessions.keys().all(is_usable)
@@ -198,7 +198,7 @@ impl State {
 
     /// Opens every terminal that exists in `other` but not in `self`, so that undo never closes a
     /// terminal. Each gets a fresh shell, because its old programs depend on the world in `other`.
-    pub fn reopen_terminals(&mut self, other: &Self) {
+    pub(crate) fn reopen_terminals(&mut self, other: &Self) {
         for (id, session) in &other.sessions {
             if let Some(reopened) = session.reopened(&self.world) {
                 self.sessions.entry(*id).or_insert(reopened);

@@ -34,7 +34,7 @@ pub(super) struct Snapshot {
 impl Snapshot {
     /// Returns `true` if this snapshot belongs to the current attempt, so restoring it won't undo
     /// or redo a reset.
-    pub fn is_same_attempt(&self) -> bool {
+    pub(crate) fn is_same_attempt(&self) -> bool {
         self.tally.is_none()
     }
 }
@@ -76,32 +76,32 @@ impl UndoHistory {
         }
     }
 
-    pub fn next_undo(&self) -> Option<&Snapshot> {
+    pub(crate) fn next_undo(&self) -> Option<&Snapshot> {
         self.undo.last()
     }
 
-    pub fn next_redo(&self) -> Option<&Snapshot> {
+    pub(crate) fn next_redo(&self) -> Option<&Snapshot> {
         self.redo.last()
     }
 
     /// Iterates over the current attempt's undo snapshots, newest first.
-    pub fn undoable(&self) -> impl Iterator<Item = &Snapshot> {
+    pub(crate) fn undoable(&self) -> impl Iterator<Item = &Snapshot> {
         self.undo
             .iter()
             .rev()
             .take_while(|snapshot| snapshot.is_same_attempt())
     }
 
-    pub fn snapshots(&self) -> impl Iterator<Item = &Snapshot> {
+    pub(crate) fn snapshots(&self) -> impl Iterator<Item = &Snapshot> {
         self.undo.iter().chain(&self.redo)
     }
 
-    pub fn snapshots_mut(&mut self) -> impl Iterator<Item = &mut Snapshot> {
+    pub(crate) fn snapshots_mut(&mut self) -> impl Iterator<Item = &mut Snapshot> {
         self.undo.iter_mut().chain(&mut self.redo)
     }
 
     /// Returns a copy with only the top `steps_max` snapshots of each stack.
-    pub fn truncated(&self, steps_max: usize) -> Self {
+    pub(crate) fn truncated(&self, steps_max: usize) -> Self {
         let top = |stack: &[Snapshot]| stack[stack.len().saturating_sub(steps_max)..].to_vec();
         Self {
             undo: top(&self.undo),
@@ -111,7 +111,7 @@ impl UndoHistory {
     }
 
     /// Assigns new numbers to all snapshots, starting at `last_number + 1`.
-    pub fn renumber(&mut self, last_number: u64) {
+    pub(crate) fn renumber(&mut self, last_number: u64) {
         self.last_number = last_number;
         for snapshot in self.undo.iter_mut().chain(&mut self.redo) {
             self.last_number += 1;
@@ -119,7 +119,7 @@ impl UndoHistory {
         }
     }
 
-    pub fn last_number(&self) -> u64 {
+    pub(crate) fn last_number(&self) -> u64 {
         self.last_number
     }
 }

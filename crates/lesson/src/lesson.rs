@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// What the ID of a lesson's unaided version adds to the guided lesson's ID.
-pub const UNAIDED_SUFFIX: &str = "-unaided";
+pub(crate) const UNAIDED_SUFFIX: &str = "-unaided";
 
 /// A compiled lesson, ready to run.
 ///

@@ -32,9 +32,10 @@ pub use document::{Block, Document, Inline, plain_sentence};
 pub use events::{EVENTS, EventKind, EventPattern, Stream, check_event};
 pub use facts::{FACTS, Fact, FactKind, FactSource, Quantifier};
 pub use goal::Goal;
+pub(crate) use lesson::UNAIDED_SUFFIX;
 pub use lesson::{
     Change, Checkpoint, ConditionalText, DrillScoring, Lesson, LessonCredential, Note, Situation,
-    Step, UNAIDED_SUFFIX, UserState, WorldChange,
+    Step, UserState, WorldChange,
 };
 pub use migrate::IndexedEvents;
 pub use question::{Question, QuestionKind, QuestionOption};

@@ -121,7 +121,7 @@ pub enum Milestone {
 impl Milestone {
     /// Returns the Markdown message that the learner sees until this milestone is reached.
     #[expect(clippy::too_many_lines, reason = "one arm for each milestone")]
-    pub const fn unmet_message(self) -> &'static str {
+    pub(crate) const fn unmet_message(self) -> &'static str {
         match self {
             Self::Cluster => "Your AWS account doesn't have a cluster.",
             Self::Waiting => "No cluster operation is in progress.",

@@ -57,7 +57,7 @@ pub use support::{options, wording::linux_error};
 pub use system::{
     archive::archive,
     flavour::Flavour,
-    machine::{LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRESS},
+    machine::{Machine, MachineId},
     packages::Package,
     services::{Daemon, Service},
 };

@@ -33,7 +33,7 @@ impl From<Metadata> for Version {
 
 impl FileStamp {
     /// Returns `None` if the file can't be read.
-    pub fn new(path: &Path) -> Option<Self> {
+    pub(crate) fn new(path: &Path) -> Option<Self> {
         let file = File::open(path).ok()?;
         Some(Self {
             version: file.metadata().ok()?.into(),
@@ -41,7 +41,7 @@ impl FileStamp {
         })
     }
 
-    pub fn is_current(&self, path: &Path) -> bool {
+    pub(crate) fn is_current(&self, path: &Path) -> bool {
         fs::metadata(path).is_ok_and(|metadata| self.version == metadata.into())
     }
 }

@@ -26,7 +26,7 @@ pub(super) struct LogFile {
 
 impl LogFile {
     /// A log that's configured to be in `/opt/cloudhsm/run` goes in `run_directory` instead.
-    pub fn new(logging: Logging, run_directory: &Path) -> Self {
+    pub(crate) fn new(logging: Logging, run_directory: &Path) -> Self {
         let path = logging
             .file
             .as_deref()
@@ -37,13 +37,13 @@ impl LogFile {
         Self { path, logging }
     }
 
-    pub fn includes(&self, level: Level) -> bool {
+    pub(crate) fn includes(&self, level: Level) -> bool {
         level <= self.logging.level
     }
 
     /// Appends `entries` in a single write, so that threads and processes don't interleave them. If
     /// the file can't be written, they go to standard error instead.
-    pub fn write(&self, entries: &[Entry]) {
+    pub(crate) fn write(&self, entries: &[Entry]) {
         let elapsed = UNIX_EPOCH.elapsed().unwrap_or_default();
         let now = LabTime::from_unix_seconds(elapsed.as_secs())
             .plus_micros(elapsed.subsec_micros().into());

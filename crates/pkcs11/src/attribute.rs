@@ -276,7 +276,7 @@ impl Attribute {
 pub(crate) struct Template<'a>(&'a [Attribute]);
 
 impl<'a> Template<'a> {
-    pub fn new(attributes: &'a [Attribute]) -> Result<Self> {
+    pub(crate) fn new(attributes: &'a [Attribute]) -> Result<Self> {
         let template = Self(attributes);
         for Attribute { kind, value } in attributes {
             if value.shape() != kind.shape() {
@@ -293,17 +293,17 @@ impl<'a> Template<'a> {
         Ok(template)
     }
 
-    pub fn attributes(self) -> &'a [Attribute] {
+    pub(crate) fn attributes(self) -> &'a [Attribute] {
         self.0
     }
 
-    pub fn get(self, kind: AttributeType) -> Option<&'a Value> {
+    pub(crate) fn get(self, kind: AttributeType) -> Option<&'a Value> {
         let attribute = self.0.iter().find(|attribute| attribute.kind == kind)?;
         Some(&attribute.value)
     }
 
     /// Returns a mandatory numeric attribute.
-    pub fn number(self, kind: AttributeType) -> Result<u64> {
+    pub(crate) fn number(self, kind: AttributeType) -> Result<u64> {
         match self.get(kind) {
             Some(Value::Number(number)) => Ok(*number),
             _ => Err(missing(kind)),
@@ -311,12 +311,12 @@ impl<'a> Template<'a> {
     }
 
     /// Returns a mandatory size. One that doesn't fit in a `usize` is too large to be valid anyway.
-    pub fn size(self, kind: AttributeType) -> Result<usize> {
+    pub(crate) fn size(self, kind: AttributeType) -> Result<usize> {
         Ok(self.number(kind)?.try_into().unwrap_or(usize::MAX))
     }
 
     /// Returns a mandatory byte string.
-    pub fn bytes(self, kind: AttributeType) -> Result<&'a [u8]> {
+    pub(crate) fn bytes(self, kind: AttributeType) -> Result<&'a [u8]> {
         match self.get(kind) {
             Some(Value::Bytes(bytes)) => Ok(bytes),
             _ => Err(missing(kind)),

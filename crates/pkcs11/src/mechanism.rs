@@ -74,7 +74,7 @@ pub mod flags {
     /// `CKF_HW`
     pub const HARDWARE: u64 = 0x1;
     /// `CKF_ENCRYPT` and `CKF_DECRYPT`
-    pub const CIPHER: u64 = 0x100 | 0x200;
+    pub(crate) const CIPHER: u64 = 0x100 | 0x200;
     /// `CKF_SIGN`
     pub const SIGN: u64 = 0x800;
     /// `CKF_VERIFY`

@@ -38,7 +38,7 @@ pub(crate) struct User {
 }
 
 impl User {
-    pub fn login<'a>(&'a self, no_factors: &'a SecondFactors) -> Login<'a> {
+    pub(crate) fn login<'a>(&'a self, no_factors: &'a SecondFactors) -> Login<'a> {
         Login {
             user_type: UserType::Cu,
             name: &self.name,
@@ -50,7 +50,7 @@ impl User {
 
 impl Slot {
     /// Finds the cluster through the configured `connections`, and connects to all of its HSMs.
-    pub fn connect(
+    pub(crate) fn connect(
         connections: Connections,
         options: Options,
         trust_anchor: Vec<u8>,
@@ -75,7 +75,7 @@ impl Slot {
 
     /// Returns a client for the slot's cluster, after catching up with any HSMs that have been
     /// added, lost, or restored.
-    pub fn client<'a>(&'a mut self, mut context: Context<'a>) -> Result<ClusterClient<'a>> {
+    pub(crate) fn client<'a>(&'a mut self, mut context: Context<'a>) -> Result<ClusterClient<'a>> {
         context.network.select_id(&self.cluster_id);
         if context.network.cluster().id() != self.cluster_id {
             return Err(Code::DEVICE_ERROR.because(format!(
@@ -106,25 +106,25 @@ impl Slot {
     }
 
     /// Returns a client without reconnecting, for ending sessions.
-    pub fn client_as_is<'a>(&'a mut self, mut context: Context<'a>) -> ClusterClient<'a> {
+    pub(crate) fn client_as_is<'a>(&'a mut self, mut context: Context<'a>) -> ClusterClient<'a> {
         context.network.select_id(&self.cluster_id);
         new_client(&mut self.connections, self.options, context)
     }
 
     /// Records a login or logout, which gives every HSM another chance to accept the client.
-    pub fn set_user(&mut self, user: Option<User>) {
+    pub(crate) fn set_user(&mut self, user: Option<User>) {
         self.user = user;
         self.skipped.clear();
     }
 
-    pub fn cluster<'c>(&self, clusters: &'c Clusters) -> Option<&'c Cluster> {
+    pub(crate) fn cluster<'c>(&self, clusters: &'c Clusters) -> Option<&'c Cluster> {
         clusters
             .all()
             .find(|cluster| cluster.id() == self.cluster_id)
     }
 
     /// See [`Token::is_steady`](crate::Token::is_steady).
-    pub fn is_steady(&self, clusters: &Clusters) -> bool {
+    pub(crate) fn is_steady(&self, clusters: &Clusters) -> bool {
         self.cluster(clusters).is_some_and(|cluster| {
             self.has_current_connections(cluster)
                 && !cluster

@@ -29,18 +29,18 @@ pub(crate) struct Invocation {
 
 impl Invocation {
     /// Returns the program's name without its directory or `.exe`.
-    pub fn program(&self) -> &str {
+    pub(crate) fn program(&self) -> &str {
         self.words
             .first()
             .map_or("", |path| file_name(path).trim_end_matches(".exe"))
     }
 
-    pub fn arguments(&self) -> &[String] {
+    pub(crate) fn arguments(&self) -> &[String] {
         self.words.get(1..).unwrap_or_default()
     }
 
     /// Returns the words other than names and passwords, which could be spelled like anything.
-    pub fn keywords(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn keywords(&self) -> impl Iterator<Item = &str> {
         let program = self.program();
         let is_sdk_3 = program.contains(char::is_uppercase) || program == "key_mgmt_util";
         let is_positional = USER_COMMANDS.contains(&program) && self.option("-s").is_none();
@@ -60,22 +60,22 @@ impl Invocation {
     }
 
     /// Returns `true` if `word` is one of the [keywords](Self::keywords).
-    pub fn has(&self, word: &str) -> bool {
+    pub(crate) fn has(&self, word: &str) -> bool {
         self.keywords().any(|other| other == word)
     }
 
-    pub fn has_any(&self, words: &[&str]) -> bool {
+    pub(crate) fn has_any(&self, words: &[&str]) -> bool {
         self.keywords().any(|word| words.contains(&word))
     }
 
     /// Returns `true` if `second` directly follows `first`, as a subcommand does.
-    pub fn has_pair(&self, first: &str, second: &str) -> bool {
+    pub(crate) fn has_pair(&self, first: &str, second: &str) -> bool {
         self.words.windows(2).any(|pair| pair == [first, second]) && self.has(first)
     }
 
     /// Returns the records of the CloudHSM CLI commands and groups that this names and that
     /// `is_wanted` accepts. The command needn't be valid or simulated.
-    pub fn cli_commands(
+    pub(crate) fn cli_commands(
         &self,
         is_wanted: impl Fn(&CliCommand) -> bool,
     ) -> impl Iterator<Item = &'static CliCommand> {
@@ -94,28 +94,28 @@ impl Invocation {
         })
     }
 
-    pub fn is_cli(&self, command: &CliCommand) -> bool {
+    pub(crate) fn is_cli(&self, command: &CliCommand) -> bool {
         self.cli_commands(|it| it == command).next().is_some()
     }
 
     /// Returns `true` for a CloudHSM CLI command that affects one of `parts`.
-    pub fn affects(&self, parts: &[Affects]) -> bool {
+    pub(crate) fn affects(&self, parts: &[Affects]) -> bool {
         let is_wanted = |it: &CliCommand| it.affects.is_some_and(|part| parts.contains(&part));
         self.cli_commands(is_wanted).next().is_some()
     }
 
     /// Returns `true` if any keyword contains `part`, which must be in lowercase.
-    pub fn mentions(&self, part: &str) -> bool {
+    pub(crate) fn mentions(&self, part: &str) -> bool {
         self.keywords()
             .any(|word| word.to_lowercase().contains(part))
     }
 
-    pub fn is_api(&self, operation: &str) -> bool {
+    pub(crate) fn is_api(&self, operation: &str) -> bool {
         self.program() == "aws" && self.is_cloudhsm() && self.has(operation) && !self.has("help")
     }
 
     /// Returns the HSM tool that this starts.
-    pub fn started_tool(&self) -> Option<Tool> {
+    pub(crate) fn started_tool(&self) -> Option<Tool> {
         match self.program() {
             "cloudhsm-cli" => Some(Tool::Cli),
             "cloudhsm_mgmt_util" => Some(Tool::Cmu),
@@ -124,12 +124,12 @@ impl Invocation {
         }
     }
 
-    pub fn is_launcher(&self) -> bool {
+    pub(crate) fn is_launcher(&self) -> bool {
         LAUNCHERS.contains(&self.program())
     }
 
     /// Returns `true` if the lab does something with the arguments.
-    pub fn is_simulated(&self) -> bool {
+    pub(crate) fn is_simulated(&self) -> bool {
         let services = [
             "ec2",
             "kms",
@@ -153,7 +153,7 @@ impl Invocation {
     }
 
     /// Returns the labels of the existing keys that this selects, each with the option before it.
-    pub fn selected_labels(&self) -> impl Iterator<Item = (&str, &str)> {
+    pub(crate) fn selected_labels(&self) -> impl Iterator<Item = (&str, &str)> {
         let takes_label = self.program() == "pkcs11-tool" && !self.creates_key();
         let mut option = "";
         self.words.iter().filter_map(move |word| {
@@ -167,7 +167,7 @@ impl Invocation {
         })
     }
 
-    pub fn creates_key(&self) -> bool {
+    pub(crate) fn creates_key(&self) -> bool {
         // These match SDK 3 commands, `pkcs11-tool`, and misspelled CloudHSM CLI commands.
         let starts = [
             "generate-sym",
@@ -190,7 +190,7 @@ impl Invocation {
     }
 
     /// Returns `true` if the program is a path, a variable, or an interpreter, so it could do anything.
-    pub fn is_script(&self) -> bool {
+    pub(crate) fn is_script(&self) -> bool {
         let interpreters = [
             "bash",
             "sh",
@@ -210,12 +210,12 @@ impl Invocation {
     }
 
     /// Returns the value in `NAME VALUE` or `NAME=VALUE`.
-    pub fn option(&self, name: &str) -> Option<&str> {
+    pub(crate) fn option(&self, name: &str) -> Option<&str> {
         option_values(&self.words, |other| other == name).next()
     }
 
     /// Returns the HSM user that this logs in as or changes.
-    pub fn username(&self) -> Option<&str> {
+    pub(crate) fn username(&self) -> Option<&str> {
         self.option("--username").or_else(|| {
             let mut words = self.words.iter();
             let index = words.position(|word| USER_COMMANDS.contains(&word.as_str()))?;
@@ -225,7 +225,7 @@ impl Invocation {
     }
 
     /// Returns the CloudHSM engine or provider, if this is an `openssl` command that loads one.
-    pub fn openssl_module(&self) -> Option<Component> {
+    pub(crate) fn openssl_module(&self) -> Option<Component> {
         if self.program() != "openssl" {
             None
         } else if self.has_pair("-provider", "cloudhsm") {
@@ -237,7 +237,7 @@ impl Invocation {
     }
 
     /// Returns `true` for the CloudHSM API, the HSM tools, and their configuration tools.
-    pub fn is_cloudhsm(&self) -> bool {
+    pub(crate) fn is_cloudhsm(&self) -> bool {
         let program = self.program();
         let path = self
             .words

@@ -132,18 +132,6 @@ impl Rehearsal {
         }
     }
 
-    /// Starts over in another world, keeping the corrections and values. Nothing is assumed.
-    pub fn restart_in(&mut self, world: World) {
-        self.rewind(0);
-        let setup = Setup::given(world, &self.document);
-        *self = Self::with_setup(
-            self.plan.clone(),
-            Rc::clone(&self.document),
-            setup,
-            Rc::clone(&self.launch),
-        );
-    }
-
     /// Starts over with other choices, keeping the corrections and values.
     ///
     /// # Errors

@@ -63,7 +63,7 @@ enum Role {
 pub(crate) struct Secrets(BTreeMap<usize, BTreeMap<String, Role>>);
 
 impl Secrets {
-    pub fn add(&mut self, secret: &str) {
+    pub(crate) fn add(&mut self, secret: &str) {
         self.insert(secret, Role::Password);
     }
 
@@ -81,7 +81,7 @@ impl Secrets {
     }
 
     /// Adds the passwords among the arguments and variables of a command that ran.
-    pub fn add_used(&mut self, call: &Invocation) {
+    pub(crate) fn add_used(&mut self, call: &Invocation) {
         for (text, role) in roles(call) {
             self.insert(text, role);
         }
@@ -89,7 +89,7 @@ impl Secrets {
 
     /// Adds the passwords that are written in `text`. That covers commands that never run, and
     /// passwords whose spelling the shell changes, such as by removing backslashes.
-    pub fn add_written(&mut self, text: &str) {
+    pub(crate) fn add_written(&mut self, text: &str) {
         let flat = text.replace("\\\n", " ").replace(r"\n", "\n");
         let unparsed = flat.lines().map(|line| {
             let words = line.split_whitespace();
@@ -110,7 +110,7 @@ impl Secrets {
         }
     }
 
-    pub fn mask(&self, text: &str) -> String {
+    pub(crate) fn mask(&self, text: &str) -> String {
         let mut masked = String::with_capacity(text.len());
         let mut rest = text;
         while let Some(first) = rest.chars().next() {

@@ -31,7 +31,7 @@ pub(super) struct LockFile {
 
 impl LockFile {
     /// Locks the file at `path`, creating it if needed. Returns `None` if it's already locked.
-    pub fn try_acquire(path: &Path) -> io::Result<Option<Self>> {
+    pub(crate) fn try_acquire(path: &Path) -> io::Result<Option<Self>> {
         loop {
             let lock = Self::open(path)?;
             match lock.file.try_lock() {
@@ -44,7 +44,7 @@ impl LockFile {
     }
 
     /// Locks the file at `path`, creating it if needed. Blocks until the lock is available.
-    pub fn acquire(path: &Path) -> io::Result<Self> {
+    pub(crate) fn acquire(path: &Path) -> io::Result<Self> {
         loop {
             let lock = Self::open(path)?;
             lock.file.lock()?;
@@ -96,7 +96,7 @@ impl LockFile {
     }
 
     /// Deletes the lock file. The lock itself is held until `self` is dropped.
-    pub fn remove(&self) {
+    pub(crate) fn remove(&self) {
         let _ = fs::remove_file(&self.path);
     }
 }

@@ -25,7 +25,7 @@ pub fn absolute(path: &Path) -> PathBuf {
 }
 
 /// Returns `true` if both paths refer to the same file, which doesn't have to exist.
-pub fn is_same_file(a: &Path, b: &Path) -> bool {
+pub(crate) fn is_same_file(a: &Path, b: &Path) -> bool {
     let resolve = |path| fs::canonicalize(path).unwrap_or_else(|_| absolute(path));
     resolve(a) == resolve(b)
 }
@@ -35,7 +35,7 @@ pub fn is_same_file(a: &Path, b: &Path) -> bool {
 /// The path is relative if both files are somewhere inside `project`, so that a copy of the project
 /// is independent of the original. Otherwise, or if `project` is the root directory, the path is
 /// absolute. `project` must be a canonical path.
-pub fn portable_path(from: &Path, to: &Path, project: &Path) -> PathBuf {
+pub(crate) fn portable_path(from: &Path, to: &Path, project: &Path) -> PathBuf {
     let from = absolute(from);
     let to = absolute(to);
     let both_in_project =
@@ -69,7 +69,7 @@ pub fn replace_atomically(
 
 /// Copies the permissions from `source` to `file`, along with the owner and group if the current
 /// user is allowed to set them.
-pub fn copy_ownership(file: &File, source: &Metadata) -> io::Result<()> {
+pub(crate) fn copy_ownership(file: &File, source: &Metadata) -> io::Result<()> {
     // Only root can change the owner, but other users can still pick one of their own groups.
     if fchown(file, Some(source.uid()), Some(source.gid())).is_err() {
         let _ = fchown(file, None, Some(source.gid()));

@@ -52,7 +52,7 @@ use crate::{
 
 /// The maximum size of a state file, in bytes. It applies to both reading and saving, so anything
 /// that's saved can be opened again.
-pub const BYTES_MAX: u64 = 1 << 30;
+pub(crate) const BYTES_MAX: u64 = 1 << 30;
 /// The first bytes of every state file. A large file without this prefix is rejected before the
 /// rest of it is read.
 const SIGNATURE: &[u8] = b"{\"program\":\"hsm-dojo\"";
@@ -91,7 +91,7 @@ pub struct FileLock<'a> {
 ///
 /// Each process takes the lowest free slot, so identical runs get identical client IDs.
 #[derive(Debug)]
-pub struct ProcessSlot {
+pub(crate) struct ProcessSlot {
     /// The client ID that owns this process's HSM sessions.
     pub client: Client,
     lock: LockFile,
@@ -571,7 +571,7 @@ impl FileLock<'_> {
     }
 
     /// Marks the state file as in use by this process until the returned slot is dropped.
-    pub fn register_process(&self) -> Result<ProcessSlot, FileError> {
+    pub(crate) fn register_process(&self) -> Result<ProcessSlot, FileError> {
         for client in (FIRST_PROCESS_CLIENT..Client::ELSEWHERE.0).map(Client) {
             let lock = LockFile::try_acquire(&self.file.slot_path(client)).map_err(|error| {
                 self.file

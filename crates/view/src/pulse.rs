@@ -96,7 +96,7 @@ fn latest_event(old: &Hsm, new: &Hsm) -> Option<(bool, &'static str)> {
 const DENIED: &str = "request denied";
 
 /// Returns the label for an HSM's most recent audit event, or an empty string if it has none.
-pub fn last_event_label(hsm: &Hsm) -> &'static str {
+pub(crate) fn last_event_label(hsm: &Hsm) -> &'static str {
     hsm.audit_log().last().map_or("", event_label)
 }
 

@@ -431,14 +431,14 @@ mod saved_pages {
 
     use super::{Block, Page, pages_of};
 
-    pub fn serialize<S: Serializer>(
+    pub(super) fn serialize<S: Serializer>(
         pages: &Rc<Vec<Rc<Page>>>,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(pages.iter().flat_map(|page| page.iter()))
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<Rc<Vec<Rc<Page>>>, D::Error> {
         Vec::<Rc<Block>>::deserialize(deserializer).map(|blocks| pages_of(&blocks))

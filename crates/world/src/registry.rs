@@ -162,7 +162,7 @@ mod lookup {
         ]
     }
 
-    pub fn code(id: &str) -> Option<&'static ProgramCode> {
+    pub(super) fn code(id: &str) -> Option<&'static ProgramCode> {
         ProgramCode::find(&groups(), id)
     }
 

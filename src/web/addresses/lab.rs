@@ -78,7 +78,7 @@ impl LabAddress {
     ///
     /// Returns `None` if the parameter is invalid or is applied to an ungraded lab. An invalid value
     /// isn't ignored, because that would open the exam as a regular exercise, with hints.
-    pub fn with_query(self, query: &str) -> Option<Self> {
+    pub(crate) fn with_query(self, query: &str) -> Option<Self> {
         let Some(rest) = query.split('&').find_map(|pair| pair.strip_prefix("exam")) else {
             return Some(self);
         };
@@ -136,7 +136,7 @@ impl LabAddress {
 
     /// Returns the address of the lab created from `start`. Returns `None` if this version of the
     /// app can't open that lab, for example because the lesson is unknown.
-    pub fn from_start(start: &Start) -> Option<Self> {
+    pub(crate) fn from_start(start: &Start) -> Option<Self> {
         let address = match start.lesson.as_deref() {
             Some(id) => Self::lesson(id)?.with_exam(start.exam),
             None => Self::Sandbox {
@@ -186,7 +186,7 @@ impl LabAddress {
     }
 
     /// Returns the URL fragment of the task editor for the sandbox with this lab's preset.
-    pub fn task_editor_hash(self) -> String {
+    pub(crate) fn task_editor_hash(self) -> String {
         let Start {
             preset, flavour, ..
         } = self.start(0);
@@ -225,7 +225,7 @@ impl LabAddress {
 
     /// Returns `true` if the lab can be saved in the browser. Only the sandbox with the `big`
     /// preset can't be, because it's too large for browser storage.
-    pub fn is_storable(self) -> bool {
+    pub(crate) fn is_storable(self) -> bool {
         !matches!(
             self,
             Self::Sandbox {
@@ -237,7 +237,7 @@ impl LabAddress {
 
     /// Returns `true` if a lab created from `start` belongs at this address, ignoring the seed and
     /// clock settings.
-    pub fn matches_start(self, start: &Start) -> bool {
+    pub(crate) fn matches_start(self, start: &Start) -> bool {
         let mut expected = Start {
             fixed_clock: start.fixed_clock,
             begins: start.begins,
@@ -252,11 +252,11 @@ impl LabAddress {
 }
 
 /// Returns the URL fragment that opens the lesson with this ID.
-pub fn lesson_hash(id: &str) -> String {
+pub(crate) fn lesson_hash(id: &str) -> String {
     "#/lesson/".to_owned() + id
 }
 
 /// Returns the URL fragment of the learner's result page for the lesson with this ID.
-pub fn result_hash(id: &str) -> String {
+pub(crate) fn result_hash(id: &str) -> String {
     "#/result/".to_owned() + id
 }

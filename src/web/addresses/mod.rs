@@ -8,11 +8,10 @@ mod lab;
 mod route;
 
 pub(crate) use help::guide_hash;
-pub use lab::{LabAddress, lesson_hash, result_hash};
-pub use route::{
-    GLOSSARY, HOME, INSTRUCTORS, InstructorPage, PRACTICE, Route, SANDBOX, TASKS, WORKSHEET,
-    course_hash, runbook_hash, use_route,
-};
+pub use lab::LabAddress;
+pub(crate) use lab::{lesson_hash, result_hash};
 pub(crate) use route::{
-    REFERENCE, REHEARSE, RUNBOOKS, course_summary_hash, practice_hash, reference_hash,
+    GLOSSARY, INSTRUCTORS, REFERENCE, REHEARSE, RUNBOOKS, TASKS, WORKSHEET, course_hash,
+    course_summary_hash, practice_hash, reference_hash, runbook_hash, use_route,
 };
+pub use route::{HOME, InstructorPage, PRACTICE, Route, SANDBOX};

@@ -17,16 +17,16 @@ pub const PRACTICE: &str = "#/practice";
 pub const SANDBOX: &str = "#/sandbox";
 
 /// The URL fragment of the password worksheet.
-pub const WORKSHEET: &str = "#/worksheet";
+pub(crate) const WORKSHEET: &str = "#/worksheet";
 
 /// The URL fragment of the glossary.
-pub const GLOSSARY: &str = "#/glossary";
+pub(crate) const GLOSSARY: &str = "#/glossary";
 
 /// The URL fragment of the learner's list of tasks and custom lessons.
-pub const TASKS: &str = "#/tasks";
+pub(crate) const TASKS: &str = "#/tasks";
 
 /// The URL fragment of the overview page for instructors.
-pub const INSTRUCTORS: &str = "#/instructors";
+pub(crate) const INSTRUCTORS: &str = "#/instructors";
 
 pub(crate) const RUNBOOKS: &str = "#/runbooks";
 pub(crate) const REHEARSE: &str = "#/rehearse";
@@ -38,7 +38,7 @@ pub(crate) fn reference_hash(path: &str) -> String {
 }
 
 /// Returns the URL fragment of a course's page.
-pub fn course_hash(course: &Course) -> String {
+pub(crate) fn course_hash(course: &Course) -> String {
     format!("#/course/{}", course.id)
 }
 
@@ -48,7 +48,7 @@ pub(crate) fn course_summary_hash(course: &Course) -> String {
 }
 
 /// Returns the URL fragment of the runbook for the built-in lesson or course with this ID.
-pub fn runbook_hash(id: &str) -> String {
+pub(crate) fn runbook_hash(id: &str) -> String {
     format!("#/runbook/{id}")
 }
 
@@ -226,7 +226,7 @@ fn percent_decode(text: &str) -> String {
 
 /// Returns the current route and re-renders the component whenever the route changes.
 #[hook]
-pub fn use_route() -> Route {
+pub(crate) fn use_route() -> Route {
     let route = use_state_eq(|| Route::parse(&browser::hash()));
     let setter = route.setter();
     use_effect_with((), move |()| {

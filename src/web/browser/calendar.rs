@@ -15,7 +15,7 @@ pub fn now_millis() -> u64 {
 
 /// Formats an ISO 8601 timestamp as `YYYY-MM-DD HH:MM` in the local time zone. Text that isn't a
 /// timestamp is returned unchanged.
-pub fn local_time(time: &str) -> String {
+pub(crate) fn local_time(time: &str) -> String {
     let date = Date::new(&time.into());
     if date.get_time().is_nan() {
         return time.to_owned();

@@ -13,14 +13,14 @@ pub fn print() {
 }
 
 /// Opens the `<dialog>` with this ID as a modal. Does nothing if it's already open.
-pub fn open_dialog(id: &str) {
+pub(crate) fn open_dialog(id: &str) {
     if let Some(dialog) = element_as::<HtmlDialogElement>(id) {
         _ = dialog.show_modal();
     }
 }
 
 /// Returns `true` if the `<dialog>` with this ID is open.
-pub fn is_showing_dialog(id: &str) -> bool {
+pub(crate) fn is_showing_dialog(id: &str) -> bool {
     element_as::<HtmlDialogElement>(id).is_some_and(|dialog| dialog.open())
 }
 

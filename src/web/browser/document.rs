@@ -24,7 +24,7 @@ pub fn element(id: &str) -> Option<Element> {
 }
 
 /// Looks up an element by its ID. Returns `None` if it doesn't exist or isn't a `T`.
-pub fn element_as<T: JsCast>(id: &str) -> Option<T> {
+pub(crate) fn element_as<T: JsCast>(id: &str) -> Option<T> {
     element(id)?.dyn_into().ok()
 }
 
@@ -53,17 +53,17 @@ pub(crate) fn focus_first(selector: &str) -> bool {
 }
 
 /// Returns the element ID of a terminal's input field.
-pub fn terminal_input_id(terminal: TerminalId) -> String {
+pub(crate) fn terminal_input_id(terminal: TerminalId) -> String {
     format!("terminal-{terminal}-input")
 }
 
 /// Focuses a terminal's input field, scrolling it into view if necessary.
-pub fn focus_terminal(terminal: TerminalId) {
+pub(crate) fn focus_terminal(terminal: TerminalId) {
     focus(&terminal_input_id(terminal));
 }
 
 /// Focuses a terminal's input field without scrolling.
-pub fn focus_terminal_without_scrolling(terminal: TerminalId) {
+pub(crate) fn focus_terminal_without_scrolling(terminal: TerminalId) {
     if let Some(input) = element_as::<HtmlElement>(&terminal_input_id(terminal)) {
         let options = FocusOptions::new();
         options.set_prevent_scroll(true);
@@ -86,7 +86,7 @@ pub fn focus_is_within(id: &str) -> bool {
 }
 
 /// Returns `true` if an `<input>`, `<textarea>`, or `<select>` has focus.
-pub fn is_field_focused() -> bool {
+pub(crate) fn is_field_focused() -> bool {
     let active = document().and_then(|document| document.active_element());
     active.is_some_and(|element| {
         matches!(element.tag_name().as_str(), "INPUT" | "TEXTAREA" | "SELECT")
@@ -94,13 +94,13 @@ pub fn is_field_focused() -> bool {
 }
 
 /// Returns `true` if any `<dialog>` is open.
-pub fn is_dialog_open() -> bool {
+pub(crate) fn is_dialog_open() -> bool {
     let dialog = document().and_then(|document| document.query_selector("dialog[open]").ok());
     dialog.is_some_and(|dialog| dialog.is_some())
 }
 
 /// Scrolls the element with this ID into view. Returns `false` if it doesn't exist or is hidden.
-pub fn scroll_into_view(id: &str) -> bool {
+pub(crate) fn scroll_into_view(id: &str) -> bool {
     let Some(element) = element_as::<HtmlElement>(id) else {
         return false;
     };
@@ -112,7 +112,7 @@ pub fn scroll_into_view(id: &str) -> bool {
 }
 
 /// Scrolls just far enough to show the first element that matches `selector`, if there is one.
-pub fn reveal(selector: &str) {
+pub(crate) fn reveal(selector: &str) {
     if let Some(element) = document().and_then(|document| document.query_selector(selector).ok()?) {
         let options = ScrollIntoViewOptions::new();
         options.set_block(ScrollLogicalPosition::Nearest);
@@ -121,7 +121,7 @@ pub fn reveal(selector: &str) {
 }
 
 /// Returns the URL of the page's favicon.
-pub fn icon_url() -> Option<String> {
+pub(crate) fn icon_url() -> Option<String> {
     document()?
         .query_selector("link[rel=icon]")
         .ok()??
@@ -129,7 +129,7 @@ pub fn icon_url() -> Option<String> {
 }
 
 /// Returns a script's URL from the HTML page's `data-<purpose>` attribute, such as `data-worker`.
-pub fn script_url(purpose: &str) -> Option<String> {
+pub(crate) fn script_url(purpose: &str) -> Option<String> {
     let attribute = "data-".to_owned() + purpose;
     document()?
         .query_selector(&format!("[{attribute}]"))
@@ -138,7 +138,7 @@ pub fn script_url(purpose: &str) -> Option<String> {
 }
 
 /// Sets the browser tab's title.
-pub fn set_title(title: &str) {
+pub(crate) fn set_title(title: &str) {
     if let Some(document) = document() {
         document.set_title(title);
     }
@@ -161,7 +161,7 @@ pub fn root_data(name: &str) -> Option<String> {
 
 /// Appends a link to the header's navigation bar, where it stays until the page is reloaded.
 /// Returns the new node, or `None` if it couldn't be added.
-pub fn add_nav_link(text: &str, url: &str) -> Option<web_sys::Node> {
+pub(crate) fn add_nav_link(text: &str, url: &str) -> Option<web_sys::Node> {
     let link = create_element("a")?;
     link.set_text_content(Some(text));
     link.set_attribute("href", url).ok()?;
@@ -186,7 +186,7 @@ pub fn set_root_style(name: &str, value: &str) {
 }
 
 /// Returns `true` if animations are turned off, either in the app's settings or by the system.
-pub fn prefers_reduced_motion(settings: Settings) -> bool {
+pub(crate) fn prefers_reduced_motion(settings: Settings) -> bool {
     match settings.value("motion") {
         "system" => matches_media("(prefers-reduced-motion: reduce)"),
         value => value == "still",
@@ -194,7 +194,7 @@ pub fn prefers_reduced_motion(settings: Settings) -> bool {
 }
 
 /// Returns `true` if the device's main input is a touch screen.
-pub fn is_touch_screen() -> bool {
+pub(crate) fn is_touch_screen() -> bool {
     matches_media("(pointer: coarse)")
 }
 
@@ -205,7 +205,7 @@ fn matches_media(query: &str) -> bool {
 }
 
 /// Returns `true` if any text on the page is selected.
-pub fn has_selection() -> bool {
+pub(crate) fn has_selection() -> bool {
     let selection = web_sys::window()
         .and_then(|window| window.get_selection().ok())
         .flatten();
@@ -213,7 +213,7 @@ pub fn has_selection() -> bool {
 }
 
 /// Returns the selected text exactly as it appears in the DOM, or `None` if nothing is selected.
-pub fn selected_text() -> Option<String> {
+pub(crate) fn selected_text() -> Option<String> {
     let selection = web_sys::window()?.get_selection().ok()??;
     if selection.is_collapsed() {
         return None;
@@ -226,7 +226,7 @@ pub fn selected_text() -> Option<String> {
 }
 
 /// Returns the value of the form field that fired `event`, or an empty string if it has no value.
-pub fn event_value(event: &Event) -> String {
+pub(crate) fn event_value(event: &Event) -> String {
     event
         .target()
         .map_or_else(String::new, |field| field_value(&field))
@@ -241,7 +241,7 @@ pub fn field_value(field: &JsValue) -> String {
 }
 
 /// Returns `true` if the editor in the Files tab has changes that haven't been saved to the lab.
-pub fn has_unsaved_edits() -> bool {
+pub(crate) fn has_unsaved_edits() -> bool {
     let editor = document()
         .and_then(|document| {
             document
@@ -256,12 +256,12 @@ pub fn has_unsaved_edits() -> bool {
 }
 
 /// Converts all line endings to `\n`, as a `<textarea>` does with its value.
-pub fn normalize_newlines(text: &str) -> String {
+pub(crate) fn normalize_newlines(text: &str) -> String {
     text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
 /// Sets an input's value and fires an `input` event, as if the learner had typed it.
-pub fn set_input_value(input: &HtmlInputElement, text: &str) {
+pub(crate) fn set_input_value(input: &HtmlInputElement, text: &str) {
     input.set_value(text);
     if let Ok(event) = Event::new("input") {
         _ = input.dispatch_event(&event);
@@ -269,6 +269,6 @@ pub fn set_input_value(input: &HtmlInputElement, text: &str) {
 }
 
 /// Returns the value of the `<input>` with this ID, or an empty string if there's no such input.
-pub fn input_value(id: &str) -> String {
+pub(crate) fn input_value(id: &str) -> String {
     element_as::<HtmlInputElement>(id).map_or_else(String::new, |input| input.value())
 }

@@ -9,12 +9,12 @@ use web_sys::{DragEvent, Event, FileList, HtmlElement, HtmlInputElement};
 use super::promise::when_settled;
 
 /// A `blob:` URL for a generated file. Dropping it revokes the URL.
-pub type FileUrl = ObjectUrl;
+pub(crate) type FileUrl = ObjectUrl;
 
 /// Returns the files that the learner selected in the file input that fired `event`.
 ///
 /// This also clears the input, so that selecting the same files again fires another event.
-pub fn take_selected_files(event: &Event) -> Vec<web_sys::File> {
+pub(crate) fn take_selected_files(event: &Event) -> Vec<web_sys::File> {
     let Some(input) = event
         .target()
         .and_then(|input| input.dyn_into::<HtmlInputElement>().ok())
@@ -27,7 +27,7 @@ pub fn take_selected_files(event: &Event) -> Vec<web_sys::File> {
 }
 
 /// Returns the files that the learner dropped on the page.
-pub fn dropped_files(event: &DragEvent) -> Vec<web_sys::File> {
+pub(crate) fn dropped_files(event: &DragEvent) -> Vec<web_sys::File> {
     to_vec(event.data_transfer().and_then(|data| data.files()))
 }
 
@@ -44,7 +44,7 @@ fn to_vec(files: Option<FileList>) -> Vec<web_sys::File> {
 /// # Errors
 ///
 /// Returns a message for the learner if the file is unreadable, too large, or not text.
-pub async fn read_exchange_file(file: &web_sys::File) -> Result<String, String> {
+pub(crate) async fn read_exchange_file(file: &web_sys::File) -> Result<String, String> {
     dojo_base::text_file::decode_text(&read_bytes(file).await?)
 }
 
@@ -62,7 +62,7 @@ pub(crate) async fn read_bytes(file: &web_sys::File) -> Result<Vec<u8>, String> 
 }
 
 /// Reads `file` as text and calls `on_done` with the contents, or with `None` if the read fails.
-pub fn read_text(file: &File, on_done: impl FnOnce(Option<String>) + 'static) {
+pub(crate) fn read_text(file: &File, on_done: impl FnOnce(Option<String>) + 'static) {
     let blob: &web_sys::Blob = file.as_ref();
     when_settled(blob.text().unchecked_into(), |text| {
         on_done(text.ok().and_then(|text| text.as_string()));
@@ -89,6 +89,6 @@ fn click_link(url: &str, name: &str) -> Option<()> {
 }
 
 /// Creates a `blob:` URL for `text`. The URL is valid until it's dropped.
-pub fn file_url(text: &str) -> FileUrl {
+pub(crate) fn file_url(text: &str) -> FileUrl {
     FileUrl::from(Blob::new(text))
 }

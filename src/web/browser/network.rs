@@ -12,7 +12,7 @@ const TIMEOUT_MILLIS: u32 = 30_000;
 /// Fetches `file` as text and passes the result to `on_done`. The path is relative to the page URL.
 ///
 /// The error is the HTTP status code, or `None` if the request timed out or the network failed.
-pub fn fetch_text(file: &str, on_done: impl FnOnce(Result<String, Option<u16>>) + 'static) {
+pub(crate) fn fetch_text(file: &str, on_done: impl FnOnce(Result<String, Option<u16>>) + 'static) {
     let Some(window) = web_sys::window() else {
         return on_done(Err(None));
     };

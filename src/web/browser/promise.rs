@@ -5,10 +5,10 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 
 /// A promise's outcome: `Ok` if it was fulfilled, or `Err` if it was rejected.
-pub type Settled = Result<JsValue, JsValue>;
+pub(crate) type Settled = Result<JsValue, JsValue>;
 
 /// Calls `on_done` once `promise` is fulfilled or rejected.
-pub fn when_settled(promise: Promise, on_done: impl FnOnce(Settled) + 'static) {
+pub(crate) fn when_settled(promise: Promise, on_done: impl FnOnce(Settled) + 'static) {
     wait(promise, Box::new(on_done));
 }
 
@@ -19,7 +19,9 @@ fn wait(promise: Promise, on_done: Box<dyn FnOnce(Settled)>) {
 
 /// Adapts a callback-based operation to `async`. Calls `start` with a callback and resolves to the
 /// value that's eventually passed to that callback.
-pub async fn await_callback(start: impl FnOnce(Box<dyn FnOnce(Option<String>)>)) -> Option<String> {
+pub(crate) async fn await_callback(
+    start: impl FnOnce(Box<dyn FnOnce(Option<String>)>),
+) -> Option<String> {
     let mut start = Some(start);
     let promise = Promise::new(&mut |resolve, _| {
         if let Some(start) = start.take() {

@@ -8,7 +8,7 @@ use super::set_root_style;
 
 /// The minimum width of a wide window, in CSS pixels. In narrower windows, the terminal isn't
 /// focused automatically, because that would open the on-screen keyboard.
-pub const WIDE_MIN_WIDTH: f64 = 768.0;
+pub(crate) const WIDE_MIN_WIDTH: f64 = 768.0;
 
 /// Returns the time since the page was opened, in microseconds.
 pub fn micros() -> u64 {
@@ -38,7 +38,7 @@ pub fn hash() -> String {
 }
 
 /// Returns the value of the URL query parameter `name`. Ignores parameters after the `#`.
-pub fn query_parameter(name: &str) -> Option<String> {
+pub(crate) fn query_parameter(name: &str) -> Option<String> {
     let search = web_sys::window()?.location().search().ok()?;
     UrlSearchParams::new_with_str(&search).ok()?.get(name)
 }
@@ -60,7 +60,7 @@ pub fn replace(url: &str) {
 
 /// Returns the base URL for shared links: the current URL without its fragment or query string. The
 /// query string is removed because it can contain a learning platform's parameters.
-pub fn base_url() -> String {
+pub(crate) fn base_url() -> String {
     let url = web_sys::window()
         .and_then(|window| window.location().href().ok())
         .unwrap_or_default();
@@ -75,7 +75,7 @@ pub fn reload() {
 }
 
 /// Goes to the home page and reloads it, discarding everything in memory.
-pub fn restart_at_home() {
+pub(crate) fn restart_at_home() {
     navigate("");
     reload();
 }
@@ -89,7 +89,7 @@ pub fn width() -> f64 {
 }
 
 /// Installs a permanent listener that resizes the lab page to fit above an on-screen keyboard.
-pub fn fit_above_keyboard() {
+pub(crate) fn fit_above_keyboard() {
     if let Some(viewport) = web_sys::window().and_then(|window| window.visual_viewport()) {
         EventListener::new(&viewport.clone(), "resize", move |_| {
             fit_to_viewport(&viewport);
@@ -132,12 +132,12 @@ fn fit_to_viewport(viewport: &VisualViewport) {
 }
 
 /// Returns `true` if the window is wide enough to show the terminal next to the lesson.
-pub fn is_wide() -> bool {
+pub(crate) fn is_wide() -> bool {
     width() >= WIDE_MIN_WIDTH
 }
 
 /// Scrolls the window to the top, as a browser does when it loads another page.
-pub fn scroll_to_top() {
+pub(crate) fn scroll_to_top() {
     if let Some(window) = web_sys::window() {
         window.scroll_to_with_x_and_y(0.0, 0.0);
     }
@@ -146,7 +146,7 @@ pub fn scroll_to_top() {
 /// Runs `task` when the browser is idle, or after `timeout_millis` if it stays busy.
 ///
 /// Safari doesn't support idle callbacks, so there `task` runs as soon as possible.
-pub fn when_idle(timeout_millis: u32, task: impl FnOnce() + 'static) {
+pub(crate) fn when_idle(timeout_millis: u32, task: impl FnOnce() + 'static) {
     let Some(window) = web_sys::window() else {
         return;
     };

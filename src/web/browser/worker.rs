@@ -35,7 +35,7 @@ impl Worker {
     }
 
     /// Posts a message to the worker. Any reply goes to the callback passed to [`Worker::start`].
-    pub fn post_message(&self, text: &str) {
+    pub(crate) fn post_message(&self, text: &str) {
         // This only fails for values that can't be cloned, and strings are always cloneable.
         _ = self.worker.post_message(&JsValue::from_str(text));
     }

@@ -13,7 +13,7 @@ use crate::web::{
 };
 
 /// Runs `callback` once all pending state changes have been rendered.
-pub fn after_render(callback: impl FnOnce() + 'static) {
+pub(crate) fn after_render(callback: impl FnOnce() + 'static) {
     thread_local! {
         static QUEUE: Option<AppHandle<CallbackQueue>> =
             browser::create_element("div").map(|root| Renderer::with_root(root).render());
@@ -61,7 +61,7 @@ impl Component for CallbackQueue {
 /// Returns `false` for a component's first render, then `true` a moment later. Use it to keep
 /// secondary content from delaying the rest of a page.
 #[hook]
-pub fn use_has_appeared() -> bool {
+pub(crate) fn use_has_appeared() -> bool {
     let has_appeared = use_state_eq(|| false);
     let setter = has_appeared.setter();
     use_effect_with((), move |()| {
@@ -72,7 +72,7 @@ pub fn use_has_appeared() -> bool {
 }
 
 /// After the next render, focuses the first element in `ids` that exists.
-pub fn focus_after_render(ids: [&'static str; 2]) {
+pub(crate) fn focus_after_render(ids: [&'static str; 2]) {
     after_render(move || {
         if let Some(id) = ids.into_iter().find(|id| browser::element(id).is_some()) {
             browser::focus(id);
@@ -81,7 +81,10 @@ pub fn focus_after_render(ids: [&'static str; 2]) {
 }
 
 /// Wraps a click handler so that it also calls [`focus_after_render`] with `ids`.
-pub fn then_focus(onclick: Callback<MouseEvent>, ids: [&'static str; 2]) -> Callback<MouseEvent> {
+pub(crate) fn then_focus(
+    onclick: Callback<MouseEvent>,
+    ids: [&'static str; 2],
+) -> Callback<MouseEvent> {
     Callback::from(move |event| {
         onclick.emit(event);
         focus_after_render(ids);
@@ -90,7 +93,10 @@ pub fn then_focus(onclick: Callback<MouseEvent>, ids: [&'static str; 2]) -> Call
 
 /// Wraps a click handler so that it also scrolls to the element that matches `selector`, as far
 /// as it can without hiding the button.
-pub fn then_reveal(onclick: Callback<MouseEvent>, selector: &'static str) -> Callback<MouseEvent> {
+pub(crate) fn then_reveal(
+    onclick: Callback<MouseEvent>,
+    selector: &'static str,
+) -> Callback<MouseEvent> {
     Callback::from(move |event| {
         onclick.emit(event);
         after_render(move || {

@@ -57,7 +57,7 @@ impl Pace {
 
 /// Types and submits each line of a "Show me" demonstration, stopping if the learner takes over.
 #[hook]
-pub fn use_demonstration(handle: &LabHandle) {
+pub(crate) fn use_demonstration(handle: &LabHandle) {
     let current_line = handle.model().demonstration().and_then(|demonstration| {
         let line = demonstration.line.clone()?;
         Some((demonstration.terminal, demonstration.number, line))

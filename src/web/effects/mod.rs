@@ -11,12 +11,11 @@ mod jobs;
 mod reveal;
 mod waking;
 
-pub(crate) use after_render::act_and_focus;
-pub use after_render::{
-    after_render, focus_after_render, then_focus, then_reveal, use_has_appeared,
+pub(crate) use after_render::{
+    act_and_focus, after_render, focus_after_render, then_focus, then_reveal, use_has_appeared,
 };
-pub use copying::{CLIPBOARD_BLOCKED, copy_then};
-pub use demonstration::use_demonstration;
+pub(crate) use copying::{CLIPBOARD_BLOCKED, copy_then};
+pub(crate) use demonstration::use_demonstration;
 pub use jobs::jobs;
 pub(crate) use reveal::{reveal_current_step, use_reveal};
-pub use waking::{delay_speedup, use_wake_timer};
+pub(crate) use waking::{delay_speedup, use_wake_timer};

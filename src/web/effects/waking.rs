@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::web::state::{Action, LabHandle};
 
 /// Returns the factor by which simulated delays are shortened. `u64::MAX` skips them entirely.
-pub fn delay_speedup(handle: &LabHandle) -> u64 {
+pub(crate) fn delay_speedup(handle: &LabHandle) -> u64 {
     match handle.settings().value("waiting") {
         "real" => 1,
         "short" => 10,
@@ -16,7 +16,7 @@ pub fn delay_speedup(handle: &LabHandle) -> u64 {
 
 /// Schedules a timer to dispatch [`Action::Wake`] when the next sleeping program is due to wake up.
 #[hook]
-pub fn use_wake_timer(handle: &LabHandle) {
+pub(crate) fn use_wake_timer(handle: &LabHandle) {
     let handle = handle.clone();
     let model = handle.model();
     let speed = delay_speedup(&handle);

@@ -21,7 +21,7 @@ struct OpenElement<'a> {
     text: String,
 }
 
-pub fn render(guide: &Guide, placement: Placement) -> Vec<Html> {
+pub(super) fn render(guide: &Guide, placement: Placement) -> Vec<Html> {
     let mut blocks = Vec::new();
     let mut open: Vec<OpenElement> = Vec::new();
     let parser = Parser::new_ext(guide.markdown(), Options::ENABLE_TABLES);
@@ -123,7 +123,11 @@ fn close(element: OpenElement, parent: Option<&Tag>, guide: &Guide, placement: P
     group(name, "", children)
 }
 
-pub fn section_link(section: &'static GuideSection, placement: Placement, label: Html) -> Html {
+pub(crate) fn section_link(
+    section: &'static GuideSection,
+    placement: Placement,
+    label: Html,
+) -> Html {
     let href = placement.hash(section);
     // Following a link to the current URL doesn't change the route, so nothing else would scroll.
     let onclick = move |_| {

@@ -37,13 +37,13 @@ impl Placement {
 }
 
 /// Renders the guide that contains the section with this ID, scrolled to that section.
-pub fn page(section_id: &str) -> Html {
+pub(super) fn page(section_id: &str) -> Html {
     let (guide, anchor) = section_id.split_once('/').unwrap_or((section_id, ""));
     open(guide, anchor, Placement::Reference).unwrap_or_else(|| not_found(&guide_hash(section_id)))
 }
 
 /// Renders the lesson format as an instructor page, scrolled to the heading with this anchor.
-pub fn lesson_format(anchor: &str) -> Html {
+pub(crate) fn lesson_format(anchor: &str) -> Html {
     open(LESSON_FORMAT, anchor, Placement::LessonEditor).unwrap_or_default()
 }
 

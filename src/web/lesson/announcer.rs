@@ -27,7 +27,7 @@ const STEP: &str = ".step-result, .completed-early .callout-title, #current-step
 const QUESTIONS_AND_ENDING: &str = ".step-result, .lesson-summary .damage, .spoken";
 
 /// Announces changes to the lab, no matter which pane is visible. It adds nothing to the page.
-pub fn step_status(handle: &LabHandle) -> Html {
+pub(crate) fn step_status(handle: &LabHandle) -> Html {
     html! { <span hidden=true><Announcer handle={handle.clone()} /></span> }
 }
 

@@ -16,7 +16,7 @@ const CONTINUATIONS: [&str; 2] = [" \\", " ^"];
 /// Renders code with buttons to copy it or insert it at the prompt. Inserting never runs anything.
 ///
 /// A long shell command is displayed and copied with line continuations, but inserted as one line.
-pub fn code_block(handle: &LabHandle, code: &str) -> Html {
+pub(crate) fn code_block(handle: &LabHandle, code: &str) -> Html {
     let displayed = dojo_view::break_long_commands(code, handle.model().lab().start().flavour);
 
     let on_insert = {

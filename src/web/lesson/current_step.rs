@@ -19,7 +19,7 @@ use crate::web::{
 
 /// Renders the current step's instructions and hints. `connect_shortcut` goes next to the hint
 /// buttons, or on its own if no steps are left.
-pub fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
+pub(super) fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
     let Some(step) = handle.model().current_step() else {
         return connect_shortcut;
     };
@@ -129,7 +129,7 @@ fn irreversible_warning(reason: &str) -> Html {
 /// Renders a one-line summary of the current step, for layouts that hide the lesson pane.
 ///
 /// Clicking the banner emits `on_open`. Nothing is rendered in the sandbox.
-pub fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
+pub(crate) fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
     if handle.model().lab().lesson().is_none() {
         return Html::default();
     }

@@ -9,7 +9,7 @@ use crate::web::{
 };
 
 /// If "Show me" has set a user's password, tells the learner what that password is.
-pub fn demonstration_status(handle: &LabHandle) -> Html {
+pub(crate) fn demonstration_status(handle: &LabHandle) -> Html {
     let Some((user, password)) = handle.model().lab().demonstrated_password() else {
         return Html::default();
     };

@@ -43,7 +43,7 @@ pub(crate) fn use_typed_hint(handle: &LabHandle) {
 
 /// Renders the hints that the learner has revealed so far, followed by the buttons that apply to
 /// `step` ("Hint," "I'm done," "Show me," or "Skip") and then `extra_button`.
-pub fn hints(handle: &LabHandle, step: &Step, extra_button: Html) -> Html {
+pub(super) fn hints(handle: &LabHandle, step: &Step, extra_button: Html) -> Html {
     let model = handle.model();
     let ladder = model.hints();
     let available = model.applicable_hints();

@@ -22,7 +22,7 @@ use crate::web::{
 };
 
 /// Renders the lesson pane. `on_connect` handles the shortcut that connects to the client instance.
-pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()>) -> Html {
+pub(crate) fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()>) -> Html {
     let lab = handle.model().lab();
     let has_progress = lab
         .progress()

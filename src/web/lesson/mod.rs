@@ -33,22 +33,23 @@ mod undo_controls;
 mod why;
 
 pub(super) use achievement::achievement_badge;
-pub use announcer::step_status;
+pub(crate) use announcer::step_status;
 pub(super) use code_block::{CopyableCode, code_block, code_with_action};
-pub use current_step::step_banner;
-pub use demonstration::demonstration_status;
+pub(crate) use current_step::step_banner;
+pub(crate) use demonstration::demonstration_status;
 pub(super) use ending::{ending, set_answer_observer};
 pub(super) use hints::use_typed_hint;
 pub(super) use lesson_pane::header;
-pub use lesson_pane::lesson_pane;
+pub(crate) use lesson_pane::lesson_pane;
 pub(super) use more_below::MoreBelow;
 pub use notes::notes;
 pub(super) use presets::{preset_picker, system_name, system_picker};
 pub(super) use prose::{list_item, paragraph, prose};
-pub use sandbox_pane::sandbox_pane;
+pub(crate) use sandbox_pane::sandbox_pane;
 pub(super) use sandbox_pane::{preset_section, tools};
-pub(crate) use share::{Outcome as ShareOutcome, create_link};
-pub use share::{ShareForm, link_field, parse_time_limit};
+pub(crate) use share::{
+    Outcome as ShareOutcome, ShareForm, create_link, link_field, parse_time_limit,
+};
 pub(super) use step_question::ask_before;
 pub(super) use steps::{STEP_FOCUS_TARGETS, StepBody, step_list_with};
 pub(super) use summary::after_course;

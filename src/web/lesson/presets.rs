@@ -48,7 +48,7 @@ pub(crate) fn preset_picker(handle: &LabHandle, in_task_editor: bool) -> Html {
 }
 
 #[derive(PartialEq, Properties)]
-pub struct PresetPickerProps {
+pub(crate) struct PresetPickerProps {
     /// The sandbox that's open.
     pub preset: Preset,
     pub flavour: Flavour,
@@ -58,7 +58,7 @@ pub struct PresetPickerProps {
 
 /// The "Change preset" button and its dialog, which links to every preset.
 #[function_component]
-pub fn PresetPicker(props: &PresetPickerProps) -> Html {
+pub(crate) fn PresetPicker(props: &PresetPickerProps) -> Html {
     let flavour = use_state_eq(|| props.flavour);
 
     let groups = GROUPS.map(|(title, presets)| {
@@ -89,7 +89,7 @@ pub fn PresetPicker(props: &PresetPickerProps) -> Html {
 }
 
 /// Renders a choice of Linux or Windows that updates `flavour`. `id` must be unique on the page.
-pub fn system_picker(id: &'static str, flavour: &UseStateHandle<Flavour>) -> Html {
+pub(crate) fn system_picker(id: &'static str, flavour: &UseStateHandle<Flavour>) -> Html {
     let options = Flavour::ALL
         .map(|flavour| (flavour.id(), system_name(flavour)))
         .to_vec();
@@ -98,7 +98,7 @@ pub fn system_picker(id: &'static str, flavour: &UseStateHandle<Flavour>) -> Htm
     html! { <Segmented {id} name="Operating system" {options} value={flavour.id()} {on_change} /> }
 }
 
-pub const fn system_name(flavour: Flavour) -> &'static str {
+pub(crate) const fn system_name(flavour: Flavour) -> &'static str {
     match flavour {
         Flavour::Linux => "Linux",
         Flavour::Windows => "Windows",

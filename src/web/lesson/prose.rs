@@ -15,7 +15,7 @@ use crate::web::{
 const UNBROKEN_WORD_MAX: usize = 32;
 
 /// Renders `document` after filling in its placeholders with values from the lab.
-pub fn lesson_prose(handle: &LabHandle, document: &Document) -> Html {
+pub(crate) fn lesson_prose(handle: &LabHandle, document: &Document) -> Html {
     let filled = handle
         .model()
         .lab()
@@ -26,7 +26,7 @@ pub fn lesson_prose(handle: &LabHandle, document: &Document) -> Html {
 /// Renders a document's text and code blocks without filling in placeholders.
 ///
 /// The first mention of each glossary term is marked, once the glossary has loaded.
-pub fn prose(handle: &LabHandle, document: &Document) -> Html {
+pub(crate) fn prose(handle: &LabHandle, document: &Document) -> Html {
     prose_around(handle, document, Html::default(), &Document::default())
 }
 
@@ -101,15 +101,15 @@ pub(super) fn inline_html(inlines: &[Inline]) -> Html {
     inlines.iter().map(render_inline).collect()
 }
 
-pub fn paragraph(inlines: &[Inline]) -> Html {
+pub(crate) fn paragraph(inlines: &[Inline]) -> Html {
     group("p", "", inlines.iter().map(render_inline).collect())
 }
 
-pub fn list_item(inlines: &[Inline]) -> Html {
+pub(crate) fn list_item(inlines: &[Inline]) -> Html {
     group("li", "", inlines.iter().map(render_inline).collect())
 }
 
-pub fn render_inline(inline: &Inline) -> Html {
+pub(crate) fn render_inline(inline: &Inline) -> Html {
     match inline {
         Inline::Text(text) => text_node(text),
         Inline::Code(code) => inline_code(code),

@@ -17,7 +17,7 @@ use crate::web::{
 const SDK_NOTE: &str = "A real client instance has the tools from only one Client SDK version.";
 
 /// Renders the sandbox pane, which takes the lesson pane's place when the lab has no lesson.
-pub fn sandbox_pane(handle: &LabHandle) -> Html {
+pub(crate) fn sandbox_pane(handle: &LabHandle) -> Html {
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Sandbox">
             <div class="lesson-header">
@@ -41,7 +41,7 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
 
 /// Describes the sandbox's preset, with a button to choose another. If `in_task_editor` is
 /// `true`, the other preset opens in the task editor too.
-pub fn preset_section(handle: &LabHandle, in_task_editor: bool) -> Html {
+pub(crate) fn preset_section(handle: &LabHandle, in_task_editor: bool) -> Html {
     let Start {
         preset, flavour, ..
     } = *handle.model().lab().start();
@@ -81,7 +81,7 @@ fn credentials(preset: Preset) -> Html {
 }
 
 /// Renders the command that starts each tool.
-pub fn tools(handle: &LabHandle) -> Html {
+pub(crate) fn tools(handle: &LabHandle) -> Html {
     let lab = handle.model().lab();
     let flavour = lab.start().flavour;
     let mut tools = dojo_view::installed_tools(lab.world());

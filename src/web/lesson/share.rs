@@ -18,7 +18,7 @@ const PREVIEW_HELP: &str = "A preview runs as practice, without a timer. Use you
 
 /// Properties for [`ShareForm`], which shares a task or custom lesson as a file or a link.
 #[derive(Clone, PartialEq, Properties)]
-pub struct ShareFormProps {
+pub(crate) struct ShareFormProps {
     /// Builds the task or lesson to share, or returns an error message for the instructor.
     pub build: Callback<(), Result<Rc<CustomLesson>, String>>,
     /// A number that changes whenever the task or lesson is edited. The form uses it to clear an
@@ -50,7 +50,7 @@ impl From<Feedback> for Outcome {
 
 /// A form with an optional exam time limit, and buttons to download, link to, or preview a task.
 #[function_component]
-pub fn ShareForm(props: &ShareFormProps) -> Html {
+pub(crate) fn ShareForm(props: &ShareFormProps) -> Html {
     let minutes = use_state_eq(|| props.initial_minutes.clone());
     let outcome = use_state_eq(Outcome::default);
     let set_outcome = outcome.setter();
@@ -106,7 +106,7 @@ fn build_handout(
 }
 
 /// Renders `link` in a read-only field with a button that copies it.
-pub fn link_field(link: &str) -> Html {
+pub(crate) fn link_field(link: &str) -> Html {
     html! { <LinkField key={link} link={link.to_owned()} /> }
 }
 
@@ -151,7 +151,7 @@ fn LinkField(LinkFieldProps { link }: &LinkFieldProps) -> Html {
 /// # Errors
 ///
 /// Returns a message for the instructor if `text` isn't a number within [`EXAM_MINUTES`].
-pub fn parse_time_limit(text: &str) -> Result<Option<u32>, String> {
+pub(crate) fn parse_time_limit(text: &str) -> Result<Option<u32>, String> {
     let text = text.trim();
     if text.is_empty() {
         return Ok(None);

@@ -13,11 +13,11 @@ use crate::web::{
 };
 
 /// The ID of the step list's heading, which "All steps" scrolls to.
-pub const STEP_LIST_ID: &str = "all-steps";
+pub(crate) const STEP_LIST_ID: &str = "all-steps";
 
 /// The IDs of the elements to focus after the current step changes: the new step's title, or the
 /// summary's if no steps are left.
-pub const STEP_FOCUS_TARGETS: [&str; 2] = ["current-step-title", "lesson-result-title"];
+pub(crate) const STEP_FOCUS_TARGETS: [&str; 2] = ["current-step-title", "lesson-result-title"];
 
 /// Renders a step's instructions for the list.
 #[derive(Clone, Copy)]
@@ -34,7 +34,7 @@ impl PartialEq for StepBody {
     }
 }
 
-pub fn step_list(handle: &LabHandle) -> Html {
+pub(crate) fn step_list(handle: &LabHandle) -> Html {
     let body = StepBody {
         render: |handle, step| {
             html! { <>{ step_instructions(handle, step) }{ explanation(handle, step) }</> }
@@ -58,7 +58,7 @@ pub(crate) fn step_list_with(handle: &LabHandle, body: StepBody) -> Html {
 }
 
 /// Confirms the step that the learner just completed, and explains its output.
-pub fn last_step_result(handle: &LabHandle) -> Html {
+pub(crate) fn last_step_result(handle: &LabHandle) -> Html {
     let lab = handle.model().lab();
     // The summary already confirms the last step, and a step that took no commands, such as an
     // automatic connection, needs no confirmation.
@@ -89,7 +89,7 @@ pub(super) fn step_result(handle: &LabHandle, step: &Step) -> Html {
 
 /// Renders the instructions for steps that were completed ahead of time, which the learner would
 /// otherwise miss.
-pub fn steps_completed_early(handle: &LabHandle) -> Html {
+pub(super) fn steps_completed_early(handle: &LabHandle) -> Html {
     let steps = handle.model().lab().steps_completed_early();
     steps
         .into_iter()

@@ -15,7 +15,7 @@ type Piece = (Inline, Option<&'static Term>);
 
 /// Renders the contents of a paragraph or list item. Terms in `seen` aren't marked, and newly
 /// marked terms are added to it.
-pub fn with_terms(inlines: &[Inline], seen: &mut Vec<&'static Term>) -> Html {
+pub(crate) fn with_terms(inlines: &[Inline], seen: &mut Vec<&'static Term>) -> Html {
     let mut pieces = Vec::new();
     for inline in inlines {
         let (text, style): (_, fn(String) -> Inline) = match inline {

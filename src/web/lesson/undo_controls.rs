@@ -12,7 +12,7 @@ use crate::web::{
 /// The maximum number of commands that the history lists in each direction (undo and redo).
 const MAX_HISTORY_ITEMS: usize = 30;
 
-pub fn undo_controls(handle: &LabHandle) -> Html {
+pub(crate) fn undo_controls(handle: &LabHandle) -> Html {
     let lab = handle.model().lab();
     let undo_tooltip = lab
         .undo_labels()

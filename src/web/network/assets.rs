@@ -18,7 +18,7 @@ const MAX_DELAY_MS: u32 = 60_000;
 
 /// Fetches the HSM certificates in the background and passes them to `on_loaded`. Retries until the
 /// download succeeds.
-pub fn fetch_certificates(on_loaded: impl FnOnce(Rc<Certificates>) + 'static) {
+pub(crate) fn fetch_certificates(on_loaded: impl FnOnce(Rc<Certificates>) + 'static) {
     fetch_after(INITIAL_DELAY_MS, on_loaded);
 }
 

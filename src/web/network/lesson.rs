@@ -31,7 +31,7 @@ static INCLUDED: OnceLock<&[(&str, &str)]> = OnceLock::new();
 
 /// Registers lessons that are compiled into this build and don't need to be fetched. Each entry is
 /// a file name and its contents.
-pub fn include_lessons(files: &'static [(&'static str, &'static str)]) {
+pub(crate) fn include_lessons(files: &'static [(&'static str, &'static str)]) {
     _ = INCLUDED.set(files);
 }
 
@@ -41,7 +41,7 @@ fn included_text(file: &str) -> Option<&'static str> {
 }
 
 /// Returns the contents of an exercise's lesson file, or `None` if the download fails.
-pub async fn fetch_lesson_text(exercise: Exercise) -> Option<String> {
+pub(crate) async fn fetch_lesson_text(exercise: Exercise) -> Option<String> {
     let file = exercise.entry.file;
     if let Some(text) = included_text(file) {
         return Some(text.to_owned());
@@ -125,7 +125,7 @@ impl Loader {
 ///
 /// Until the lesson has loaded, returns the loading or error page to render instead.
 #[hook]
-pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
+pub(crate) fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
     let exercise = match route {
         Route::Lab(LabAddress::Lesson { exercise, .. })
         | Route::Result(LabAddress::Lesson { exercise, .. }) => Some(*exercise),

@@ -9,6 +9,6 @@ mod assets;
 mod lesson;
 mod offline;
 
-pub use assets::fetch_certificates;
-pub use lesson::{fetch_lesson_text, include_lessons, use_lesson};
-pub use offline::{notification_area, use_offline};
+pub(crate) use assets::fetch_certificates;
+pub(crate) use lesson::{fetch_lesson_text, include_lessons, use_lesson};
+pub(crate) use offline::{notification_area, use_offline};

@@ -32,7 +32,7 @@ const SIGNATURE: &str = "// hsm-dojo";
 
 /// The service worker status to show in a toast.
 #[derive(Clone, PartialEq)]
-pub enum OfflineStatus {
+pub(crate) enum OfflineStatus {
     /// There's nothing to report, or the last message was dismissed.
     Idle,
     /// The app has just been cached and now works offline.
@@ -45,7 +45,7 @@ pub enum OfflineStatus {
 
 /// Starts the service worker shortly after `is_app_loaded` becomes `true`, and returns its status.
 #[hook]
-pub fn use_offline(is_app_loaded: bool) -> UseStateHandle<OfflineStatus> {
+pub(crate) fn use_offline(is_app_loaded: bool) -> UseStateHandle<OfflineStatus> {
     let status = use_state(|| OfflineStatus::Idle);
 
     let set_status = status.setter();
@@ -74,7 +74,7 @@ pub fn use_offline(is_app_loaded: bool) -> UseStateHandle<OfflineStatus> {
 ///
 /// `feedback` is a message about something the learner just did, and it takes priority over
 /// `status` until it's dismissed. An update isn't offered while the learner is in a lesson.
-pub fn notification_area(
+pub(crate) fn notification_area(
     status: &UseStateHandle<OfflineStatus>,
     feedback: &UseStateHandle<Option<Feedback>>,
     in_lesson: bool,

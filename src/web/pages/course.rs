@@ -19,14 +19,14 @@ use crate::web::{
 
 /// Properties for [`CoursePage`].
 #[derive(PartialEq, Properties)]
-pub struct CoursePageProps {
+pub(crate) struct CoursePageProps {
     /// The course to show.
     pub course: &'static Course,
 }
 
 /// A course's page. It reads the learner's progress once, when it's first rendered.
 #[function_component]
-pub fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
+pub(crate) fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
     let progress = use_memo((), |()| storage::read_progress().0);
     let system = use_state_eq(|| learning::preferred_system(&progress));
     let lessons = course.lessons();
@@ -79,7 +79,7 @@ pub fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
 }
 
 /// Renders a course's card for the home page.
-pub fn course_card(course: &Course, progress: &SavedProgress) -> Html {
+pub(crate) fn course_card(course: &Course, progress: &SavedProgress) -> Html {
     let status = if learning::completed_count(course, progress) == course.lessons().len() {
         html! { <Badge label="Completed" tone={Tone::Success} /> }
     } else if learning::next_in_course(course, progress, Flavour::Linux).is_some() {

@@ -48,7 +48,7 @@ const NUMBER_HELP: &str = "Each drill generates a different broken cluster. The 
 const INVALID_NUMBER: &str = "That isn't a valid drill number, so you'll get a random drill.";
 
 #[derive(PartialEq, Properties)]
-pub struct DrillsProps {
+pub(crate) struct DrillsProps {
     pub progress: Rc<SavedProgress>,
 }
 
@@ -57,7 +57,7 @@ pub struct DrillsProps {
 /// The drills are random unless the learner enters a drill number. Random drills get short numbers
 /// so that they're easy to share.
 #[function_component]
-pub fn Drills(DrillsProps { progress }: &DrillsProps) -> Html {
+pub(crate) fn Drills(DrillsProps { progress }: &DrillsProps) -> Html {
     // Memoize the seed so that the link to a random drill doesn't change between renders.
     let seed = use_memo((), |()| browser::seed());
     let number_text = use_state_eq(String::new);

@@ -50,7 +50,7 @@ const RETAKE_WARNING: &str = "This exercise has already been taken as an exam in
     the result but doesn't replace the first one.";
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct ExamPageProps {
+pub(crate) struct ExamPageProps {
     pub address: LabAddress,
     /// The exam's total time limit, in minutes.
     pub minutes: u32,
@@ -60,7 +60,7 @@ pub struct ExamPageProps {
 }
 
 #[function_component]
-pub fn ExamPage(props: &ExamPageProps) -> Html {
+pub(crate) fn ExamPage(props: &ExamPageProps) -> Html {
     let address = props.address;
     let minutes = props.minutes;
     let rerender = use_force_update();
@@ -95,7 +95,7 @@ pub fn ExamPage(props: &ExamPageProps) -> Html {
 /// there's no such exam, or if `address` is itself an exam in progress.
 ///
 /// Practicing the lesson or reading an earlier result would give the learner an unfair advantage.
-pub fn redirect_during_exam(address: LabAddress, page: Html) -> Html {
+pub(crate) fn redirect_during_exam(address: LabAddress, page: Html) -> Html {
     let other_exam = ExamSession::started_exams(address)
         .into_iter()
         .find(|&exam| exam != address && is_in_progress(exam));
@@ -107,7 +107,7 @@ pub fn redirect_during_exam(address: LabAddress, page: Html) -> Html {
 
 /// Returns the exam that has to be submitted before the learner can practice the task at `address`.
 /// Returns `None` if the task wasn't shared as an exam, or if the learner has taken it.
-pub fn pending_exam(address: LabAddress) -> Option<LabAddress> {
+pub(crate) fn pending_exam(address: LabAddress) -> Option<LabAddress> {
     let minutes = storage::shared_exam_minutes(address)?;
     ExamSession::started_exams(address)
         .is_empty()
@@ -116,7 +116,7 @@ pub fn pending_exam(address: LabAddress) -> Option<LabAddress> {
 
 /// Returns `page`, or redirects to the task's exam if the learner hasn't taken it yet. Until then,
 /// they can't practice the task or choose another time limit.
-pub fn redirect_to_pending_exam(address: LabAddress, page: Html) -> Html {
+pub(crate) fn redirect_to_pending_exam(address: LabAddress, page: Html) -> Html {
     match pending_exam(address) {
         Some(exam) if exam != address => html! { <RedirectToExam {exam} /> },
         _ => page,

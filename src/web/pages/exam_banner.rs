@@ -12,7 +12,7 @@ use crate::web::{
 };
 
 /// Renders a bar for each exam that's in progress, other than the one that `route` shows.
-pub fn exam_banners(route: &Route) -> Html {
+pub(crate) fn exam_banners(route: &Route) -> Html {
     ExamSession::in_progress()
         .into_iter()
         .filter(|exam| *route != Route::Lab(*exam))

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::web::addresses;
 
-pub fn footer(help: HelpTopic) -> Html {
+pub(super) fn footer(help: HelpTopic) -> Html {
     html! {
         <footer class="page-footer">
             <p>

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::web::elements::{marked_up, page, page_header};
 
-pub fn glossary() -> Html {
+pub(super) fn glossary() -> Html {
     let entries = GLOSSARY.iter().map(|term| {
         html! { <div><dt>{ term.name }</dt><dd>{ marked_up(term.definition) }</dd></div> }
     });

@@ -55,7 +55,7 @@ const SESSIONS: [[(&str, &str); 8]; 2] = [
 ];
 
 #[derive(PartialEq, Properties)]
-pub struct HeroProps {
+pub(crate) struct HeroProps {
     /// A returning learner's "Continue" card. It replaces the sample session, and its button
     /// becomes the page's primary action.
     pub continue_card: Option<Html>,
@@ -63,7 +63,7 @@ pub struct HeroProps {
 }
 
 #[function_component]
-pub fn Hero(
+pub(crate) fn Hero(
     HeroProps {
         continue_card,
         progress,

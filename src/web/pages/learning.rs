@@ -6,13 +6,13 @@ use dojo_machine::Flavour;
 use crate::web::storage::SavedProgress;
 
 /// Returns `true` if the learner has completed some of a lesson's steps but not the lesson.
-pub fn is_in_progress(lesson: &Entry, progress: &SavedProgress) -> bool {
+pub(super) fn is_in_progress(lesson: &Entry, progress: &SavedProgress) -> bool {
     let record = progress.lesson(lesson.id);
     !record.complete && !record.done.is_empty()
 }
 
 /// Returns the learner's best result in any version of `lesson`.
-pub fn achievement(lesson: CourseLesson, progress: &SavedProgress) -> Option<Achievement> {
+pub(super) fn achievement(lesson: CourseLesson, progress: &SavedProgress) -> Option<Achievement> {
     lesson
         .versions()
         .filter_map(|version| version_achievement(version, progress))
@@ -20,7 +20,7 @@ pub fn achievement(lesson: CourseLesson, progress: &SavedProgress) -> Option<Ach
 }
 
 /// Returns the learner's best result on one operating system, guided or unaided.
-pub fn version_achievement(
+pub(crate) fn version_achievement(
     lesson: &'static Entry,
     progress: &SavedProgress,
 ) -> Option<Achievement> {
@@ -31,12 +31,12 @@ pub fn version_achievement(
 }
 
 /// Returns `true` if the learner has reached the end of `lesson`, even by watching.
-pub fn is_finished(lesson: CourseLesson, progress: &SavedProgress) -> bool {
+pub(crate) fn is_finished(lesson: CourseLesson, progress: &SavedProgress) -> bool {
     achievement(lesson, progress).is_some()
 }
 
 /// Counts the course's completed lessons, which don't include the ones that were only watched.
-pub fn completed_count(course: &Course, progress: &SavedProgress) -> usize {
+pub(crate) fn completed_count(course: &Course, progress: &SavedProgress) -> usize {
     let lessons = course.lessons().into_iter();
     lessons
         .filter(|lesson| achievement(*lesson, progress) >= Some(Achievement::Completed))
@@ -44,7 +44,7 @@ pub fn completed_count(course: &Course, progress: &SavedProgress) -> usize {
 }
 
 /// Returns the version of `lesson` for `system`. Some lessons are only for Linux.
-pub fn version(lesson: CourseLesson, system: Flavour) -> &'static Entry {
+pub(super) fn version(lesson: CourseLesson, system: Flavour) -> &'static Entry {
     lesson
         .windows
         .filter(|_| system == Flavour::Windows)
@@ -52,7 +52,7 @@ pub fn version(lesson: CourseLesson, system: Flavour) -> &'static Entry {
 }
 
 /// Returns Windows if the learner has worked on more Windows lessons than their Linux versions.
-pub fn preferred_system(progress: &SavedProgress) -> Flavour {
+pub(crate) fn preferred_system(progress: &SavedProgress) -> Flavour {
     let is_started = |lesson: &&Entry| !progress.lesson(lesson.id).done.is_empty();
     let (linux, windows): (Vec<_>, Vec<_>) = course::COURSES
         .iter()
@@ -72,7 +72,7 @@ pub fn preferred_system(progress: &SavedProgress) -> Flavour {
 /// In order of preference, this picks a lesson that's in progress, the lesson after the last
 /// completed one, or a lesson that the learner skipped. `system` selects the version of a lesson
 /// that the learner hasn't started.
-pub fn next_in_course(
+pub(crate) fn next_in_course(
     course: &Course,
     progress: &SavedProgress,
     system: Flavour,
@@ -119,7 +119,7 @@ pub(super) fn just_finished(progress: &SavedProgress) -> Option<&'static Course>
 ///
 /// An unfinished lesson comes first. Otherwise, this continues the course in which the learner most
 /// recently completed a lesson.
-pub fn lesson_to_continue(progress: &SavedProgress) -> Option<&'static Entry> {
+pub(crate) fn lesson_to_continue(progress: &SavedProgress) -> Option<&'static Entry> {
     let recent_courses = progress
         .results()
         .filter_map(|(id, _)| Course::of(course::Exercise::find(id)?.entry));

@@ -35,19 +35,19 @@ mod workspace;
 
 use std::rc::Rc;
 
-pub use course::CoursePage;
+pub(crate) use course::CoursePage;
 use dojo_lab::course::Course;
 use dojo_lesson::Lesson;
-pub use exam_banner::exam_banners;
+pub(crate) use exam_banner::exam_banners;
 pub use home::Home;
-pub use not_found::not_found;
+pub(crate) use not_found::not_found;
 pub use practice::Practice;
 pub(crate) use reference::{
     guide_list::guide_list,
     scenarios::{ScenarioSearch, search_scenarios},
 };
-pub use result_details::{outcome_badge, result_details, verdict_badge};
-pub use workspace::Workspace;
+pub(crate) use result_details::{outcome_badge, result_details, verdict_badge};
+pub(crate) use workspace::Workspace;
 use yew::prelude::*;
 
 use super::{
@@ -58,7 +58,7 @@ use super::{
 /// Renders a learner page that isn't in the first download. Other routes render nothing.
 ///
 /// `lesson` is the built-in lesson that the route refers to, if any.
-pub fn deferred_page(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
+pub(crate) fn deferred_page(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
     match route {
         Route::Worksheet(cluster) => worksheet::worksheet(cluster),
         Route::CourseSummary(course) => course_summary::course_summary(course),
@@ -100,7 +100,7 @@ fn hide_during_exam(runbook: &str, page: Html) -> Html {
 /// Wraps a lab's `workspace` in the exam page if `address` has a time limit.
 ///
 /// If the address refers to a task that this browser doesn't have, an error page is shown instead.
-pub fn wrap_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Html) -> Html {
+pub(crate) fn wrap_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Html) -> Html {
     if matches!(address, LabAddress::Sandbox { .. }) {
         return workspace;
     }

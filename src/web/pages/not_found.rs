@@ -10,7 +10,7 @@ use crate::web::{
 };
 
 /// Renders a "Page not found" message that quotes `address` and links to the home page.
-pub fn not_found(address: &str) -> Html {
+pub(crate) fn not_found(address: &str) -> Html {
     let has_time_limit = address.contains("?exam") || address.contains("&exam");
     let contents = html! {
         <EmptyState icon={Icon::Search} heading="h1" title="Page not found">

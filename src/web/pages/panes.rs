@@ -8,7 +8,7 @@ use crate::web::{
 };
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Pane {
+pub(crate) enum Pane {
     /// The lesson pane. A lab with no lesson has the sandbox pane or the task editor here.
     Lesson,
     Terminal,
@@ -17,10 +17,10 @@ pub enum Pane {
 
 impl Pane {
     /// Every pane, from left to right.
-    pub const ALL: [Self; 3] = [Self::Lesson, Self::Terminal, Self::Cluster];
+    pub(super) const ALL: [Self; 3] = [Self::Lesson, Self::Terminal, Self::Cluster];
 
     /// Returns the CSS class to apply to the lab page while this pane is selected.
-    pub const fn class(self) -> &'static str {
+    pub(super) const fn class(self) -> &'static str {
         match self {
             Self::Lesson => "show-lesson",
             Self::Terminal => "show-terminal",
@@ -29,7 +29,7 @@ impl Pane {
     }
 
     /// Returns the pane's HTML `id`, for use in ARIA attributes and for moving focus.
-    pub const fn id(self) -> &'static str {
+    pub(super) const fn id(self) -> &'static str {
         match self {
             Self::Lesson => "pane-lesson",
             Self::Terminal => "pane-terminal",
@@ -44,7 +44,7 @@ impl Pane {
 /// app inserts a command. A demonstration doesn't move focus, because that would open the keyboard
 /// on a touch screen.
 #[hook]
-pub fn use_selected_pane(
+pub(crate) fn use_selected_pane(
     address: LabAddress,
     in_task_editor: bool,
     handle: &LabHandle,
@@ -109,7 +109,7 @@ fn use_editor_focus(handle: &LabHandle, pane: UseStateSetter<Pane>) {
 
 /// Renders the buttons that switch between panes in a narrow layout. `left_label` names the first
 /// pane.
-pub fn pane_buttons(left_label: &str, selected: Pane, show_pane: &Callback<Pane>) -> Html {
+pub(crate) fn pane_buttons(left_label: &str, selected: Pane, show_pane: &Callback<Pane>) -> Html {
     let buttons = Pane::ALL.map(|pane| {
         let label = match pane {
             Pane::Lesson => left_label,

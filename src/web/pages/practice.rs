@@ -113,7 +113,7 @@ fn use_search(query: &str) -> ScenarioSearch {
 }
 
 /// Iterates over the troubleshooting scenarios, each of which has one mistake to fix.
-pub fn scenarios() -> impl Iterator<Item = &'static Entry> {
+pub(super) fn scenarios() -> impl Iterator<Item = &'static Entry> {
     course::catalog()
         .iter()
         .filter(|entry| entry.is_repair_drill())
@@ -130,7 +130,11 @@ fn matches_query(scenario: &Entry, query: &str) -> bool {
 }
 
 /// Renders a scenario's card. `heading` is the element for its title, such as `h3`.
-pub fn scenario_card(scenario: &Entry, heading: &'static str, progress: &SavedProgress) -> Html {
+pub(crate) fn scenario_card(
+    scenario: &Entry,
+    heading: &'static str,
+    progress: &SavedProgress,
+) -> Html {
     let symptom = scenario.symptom.unwrap_or_default();
     let achievement = progress.lesson(scenario.id).achievement();
     let ellipsis = symptom.starts_with(char::is_lowercase).then_some("…");

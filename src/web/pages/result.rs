@@ -42,13 +42,13 @@ const NOT_GRADED: &str = "HSM Dojo couldn't replay this attempt, so it can't gra
     requirement. You can still download the result.";
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct ResultPageProps {
+pub(crate) struct ResultPageProps {
     /// The lesson, drill, or task whose result is shown.
     pub lesson: Rc<Lesson>,
 }
 
 #[function_component]
-pub fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
+pub(crate) fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     // The versions of a lesson share their answers, so an exam in one closes every result.
     let page = html! { <Report lesson={Rc::clone(lesson)} /> };
     results::other_versions(&lesson.id)

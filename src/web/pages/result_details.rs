@@ -16,7 +16,7 @@ use crate::web::{
 const MAX_ITEMS: usize = 500;
 
 /// Renders the details of each attempt, followed by the learner's name and the exercise.
-pub fn result_details(result: &ResultFile) -> Html {
+pub(crate) fn result_details(result: &ResultFile) -> Html {
     let exercise = format!("{} ({})", result.title, result.exercise);
     let file_details = description_list(&[
         ("Name", escape(&result.name)),
@@ -86,7 +86,7 @@ fn attempt_section(
 }
 
 /// Renders a badge that says whether an attempt completed the exercise.
-pub fn verdict_badge(attempt: &AttemptEntry) -> Html {
+pub(crate) fn verdict_badge(attempt: &AttemptEntry) -> Html {
     let outcome = GradeOutcome::of(attempt);
     if outcome != GradeOutcome::Complete {
         return outcome_badge(outcome);
@@ -95,7 +95,7 @@ pub fn verdict_badge(attempt: &AttemptEntry) -> Html {
 }
 
 /// Renders a badge with a grade's overall result.
-pub fn outcome_badge(outcome: GradeOutcome) -> Html {
+pub(crate) fn outcome_badge(outcome: GradeOutcome) -> Html {
     let icon = (outcome == GradeOutcome::TimedOut).then_some(Icon::Clock);
     html! { <Badge label={outcome.label()} tone={outcome_tone(outcome)} {icon} /> }
 }

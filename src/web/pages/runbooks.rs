@@ -17,7 +17,7 @@ const LEAD: &str =
 const REHEARSE: &str = "Run a Markdown runbook or a vendor's guide against the simulator, and find \
     the steps that would fail. It stays in your browser.";
 
-pub fn runbooks() -> Html {
+pub(super) fn runbooks() -> Html {
     let ids = COURSES
         .iter()
         .map(|course| course.id)

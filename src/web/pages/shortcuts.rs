@@ -26,7 +26,7 @@ const LESSON_TARGETS: [&str; 3] = [
 /// field focuses the terminal, so the keystroke isn't lost. Space and Enter still go to the
 /// focused element.
 #[hook]
-pub fn use_shortcuts(handle: &LabHandle, pane: Pane, show_pane: &Callback<Pane>) {
+pub(crate) fn use_shortcuts(handle: &LabHandle, pane: Pane, show_pane: &Callback<Pane>) {
     let terminal = handle.terminal_id();
     let is_enabled = handle.settings().is("keys", "on");
     let show_pane = show_pane.clone();

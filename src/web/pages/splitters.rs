@@ -25,7 +25,7 @@ const SPLITTER_WIDTH: f64 = 9.0;
 
 /// Which side of the terminal a splitter is on. The discriminant is an index into [`WIDTHS`].
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Side {
+pub(super) enum Side {
     Left,
     Right,
 }
@@ -38,7 +38,7 @@ impl Side {
     }
 }
 
-pub fn splitter(handle: &LabHandle, side: Side) -> Html {
+pub(super) fn splitter(handle: &LabHandle, side: Side) -> Html {
     let (pane, label) = match side {
         Side::Left => (Pane::Lesson, "Lesson panel width"),
         Side::Right => (Pane::Cluster, "Cluster panel width"),

@@ -17,7 +17,7 @@ use crate::web::{
 
 /// Lists the tasks saved in this browser, with a button to open a task file.
 #[function_component]
-pub fn TasksPage() -> Html {
+pub(crate) fn TasksPage() -> Html {
     let message = use_state(|| None);
     let set_message = message.setter();
     let on_open = Callback::from(move |files: Vec<web_sys::File>| {
@@ -107,14 +107,14 @@ fn task_item(task: &Rc<CustomLesson>, set_message: UseStateSetter<Option<Feedbac
 }
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct TaskLinkPageProps {
+pub(crate) struct TaskLinkPageProps {
     /// The part of the URL after `#/task/`: the encoded task and an optional query string.
     pub link: String,
 }
 
 /// Saves the task encoded in a link and redirects to its lab, or explains why the link is invalid.
 #[function_component]
-pub fn TaskLinkPage(TaskLinkPageProps { link }: &TaskLinkPageProps) -> Html {
+pub(crate) fn TaskLinkPage(TaskLinkPageProps { link }: &TaskLinkPageProps) -> Html {
     let parsed = use_memo(link.clone(), |link| parse_link(link));
     use_effect_with(Rc::clone(&parsed), |parsed| {
         if let Ok(handout) = &**parsed {
@@ -147,7 +147,7 @@ fn parse_link(link: &str) -> Result<Handout, String> {
 }
 
 /// Renders the error page shown when the URL's task isn't saved in this browser.
-pub fn task_not_found() -> Html {
+pub(crate) fn task_not_found() -> Html {
     error_page(
         "Task not found in this browser",
         "This URL works only in a browser where the task has already been opened. Open the task \

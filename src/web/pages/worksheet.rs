@@ -54,7 +54,7 @@ const NOT_SAVED_NOTICE: &str = "What you enter here isn't saved, and it's cleare
     the page. If you download the worksheet, the file includes everything except the password.";
 
 /// Renders the worksheet, prefilling the Cluster field with `cluster_id` (which can be empty).
-pub fn worksheet(cluster_id: &str) -> Html {
+pub(super) fn worksheet(cluster_id: &str) -> Html {
     let fields = FIELDS.iter().map(|&(id, label, default)| {
         let value = if default == CLUSTER_FROM_URL {
             cluster_id

@@ -32,7 +32,7 @@ use crate::web::{
 
 /// Properties for [`Workspace`], the lab page's top-level component.
 #[derive(Clone, PartialEq, Properties)]
-pub struct WorkspaceProps {
+pub(crate) struct WorkspaceProps {
     /// The lab to open. Changes after the first render are ignored, so give the component a new
     /// `key` to open a different lab.
     pub address: LabAddress,
@@ -57,7 +57,7 @@ pub struct WorkspaceProps {
 
 /// The page for a lesson, task, or sandbox. It opens the lab and keeps it running and saved.
 #[function_component]
-pub fn Workspace(props: &WorkspaceProps) -> Html {
+pub(crate) fn Workspace(props: &WorkspaceProps) -> Html {
     let address = props.address;
     let (handle, record) = use_lab(
         address,

@@ -21,7 +21,7 @@ const PAGE_SIZE: usize = 200;
 const END_ID: &str = "audit-end";
 
 /// Renders the contents of the Audit log tab.
-pub fn render(handle: &LabHandle) -> Vec<Html> {
+pub(super) fn render(handle: &LabHandle) -> Vec<Html> {
     let state = handle.model().panel();
     let (rows, total) = visible_records(handle);
     let has_multiple_hsms = handle.model().lab().world().cluster.current().nodes().len() > 1;
@@ -73,7 +73,7 @@ fn column_headers(show_address: bool) -> Html {
 
 /// Keeps the newest audit record in view while the Audit log tab is open and auto-scroll is on.
 #[hook]
-pub fn use_audit_auto_scroll(handle: &LabHandle, has_appeared: bool) {
+pub(crate) fn use_audit_auto_scroll(handle: &LabHandle, has_appeared: bool) {
     let state = handle.model().panel();
     let is_enabled = has_appeared && state.tab == PanelTab::Audit && !state.audit_follow_off;
     use_effect_with(

@@ -16,7 +16,7 @@ use crate::web::{
 ///
 /// Call this only through [`deferred`](crate::web::deferred). The AWS operation table refers to the
 /// code for every operation, so a direct call would pull that code into the first download.
-pub fn render(handle: &LabHandle) -> Vec<Html> {
+pub(super) fn render(handle: &LabHandle) -> Vec<Html> {
     let lab = handle.model().lab();
     let mut tools = dojo_view::reference_tools(lab.world());
     let running = lab

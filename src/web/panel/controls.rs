@@ -11,18 +11,18 @@ use crate::web::{
 };
 
 /// Returns a click handler that applies `change` to the cluster panel's state.
-pub fn change_on_click(handle: &LabHandle, change: PanelChange) -> Callback<MouseEvent> {
+pub(crate) fn change_on_click(handle: &LabHandle, change: PanelChange) -> Callback<MouseEvent> {
     handle.on_click(Action::Panel(change))
 }
 
 /// Returns the search text for the selected tab.
-pub fn search_text(handle: &LabHandle) -> &str {
+pub(crate) fn search_text(handle: &LabHandle) -> &str {
     let state = handle.model().panel();
     state.search(state.tab)
 }
 
 /// Renders a search field that filters the selected tab.
-pub fn search_field(handle: &LabHandle, label: &'static str) -> Html {
+pub(crate) fn search_field(handle: &LabHandle, label: &'static str) -> Html {
     let value = search_text(handle).to_owned();
     let handle = handle.clone();
     let oninput = Callback::from(move |event: InputEvent| {
@@ -46,7 +46,7 @@ pub fn search_field(handle: &LabHandle, label: &'static str) -> Html {
 /// Renders a row count, such as "50 of 120 keys", and a button to show more if any rows are hidden.
 ///
 /// `noun` is singular, such as "key".
-pub fn row_count(
+pub(crate) fn row_count(
     handle: &LabHandle,
     visible: usize,
     total: usize,
@@ -71,13 +71,13 @@ pub fn row_count(
 }
 
 /// Copies `text`, then shows either `success_message` or an error in the cluster panel.
-pub fn copy_to_clipboard(handle: &LabHandle, text: &str, success_message: String) {
+pub(crate) fn copy_to_clipboard(handle: &LabHandle, text: &str, success_message: String) {
     let on_success = Action::Panel(PanelChange::Status(Feedback::success(success_message)));
     let on_failure = Action::Panel(PanelChange::Status(Feedback::error(CLIPBOARD_BLOCKED)));
     copy_then(handle, text, on_success, on_failure);
 }
 
 /// Shows an error message in the cluster panel.
-pub fn show_error(handle: &LabHandle, message: String) {
+pub(crate) fn show_error(handle: &LabHandle, message: String) {
     handle.dispatch(Action::Panel(PanelChange::Status(Feedback::error(message))));
 }

@@ -17,7 +17,7 @@ use crate::web::{
 };
 
 /// Renders the contents of the Diagram tab.
-pub fn render(handle: &LabHandle) -> Vec<Html> {
+pub(super) fn render(handle: &LabHandle) -> Vec<Html> {
     let lab = handle.model().lab();
     let pulses = handle.model().pulses();
     vec![match deferred::learner_pages() {
@@ -29,7 +29,7 @@ pub fn render(handle: &LabHandle) -> Vec<Html> {
 }
 
 #[derive(PartialEq, Properties)]
-pub struct ClusterDiagramProps {
+pub(crate) struct ClusterDiagramProps {
     pub diagram: Diagram,
     /// The backups and the cluster's other details, once the code that computes them has loaded.
     #[prop_or_default]
@@ -39,7 +39,7 @@ pub struct ClusterDiagramProps {
 
 /// The diagram of a single cluster.
 #[function_component]
-pub fn ClusterDiagram(
+pub(crate) fn ClusterDiagram(
     ClusterDiagramProps {
         diagram,
         region,

@@ -5,14 +5,14 @@ use yew::prelude::*;
 use crate::web::{elements::text_node, ui::Button};
 
 /// The element ID of the file editor's text area.
-pub const EDITOR_ID: &str = "file-text";
+pub(crate) const EDITOR_ID: &str = "file-text";
 
 /// The ID of the heading that shows the open file's path.
-pub const TITLE_ID: &str = "file-title";
+pub(crate) const TITLE_ID: &str = "file-title";
 
 /// Renders the editor's text area with `text` as its initial contents. The learner's edits are kept
 /// until `key` changes.
-pub fn text_area(
+pub(crate) fn text_area(
     key: String,
     path: &str,
     text: &str,
@@ -35,7 +35,7 @@ pub fn text_area(
 }
 
 /// Renders the open file's path as a heading that can receive focus.
-pub fn file_title(path: &str) -> Html {
+pub(crate) fn file_title(path: &str) -> Html {
     html! { <h3 id={TITLE_ID} tabindex="-1" translate="no">{ text_node(path) }</h3> }
 }
 
@@ -43,7 +43,7 @@ pub fn file_title(path: &str) -> Html {
 ///
 /// The button is keyed so that Yew doesn't reuse its element for a different button. Otherwise, a
 /// double-click could trigger two different actions.
-pub fn file_button(
+pub(crate) fn file_button(
     id: Option<&'static str>,
     label: &'static str,
     onclick: Callback<MouseEvent>,

@@ -34,7 +34,7 @@ const INTRO: &str = "Inject a fault to see how the CloudHSM tools respond. A too
 type SelectOption = (String, String, bool);
 
 /// Renders the contents of the Faults tab.
-pub fn render(handle: &LabHandle) -> Vec<Html> {
+pub(super) fn render(handle: &LabHandle) -> Vec<Html> {
     // Yew uses keys only if every sibling has one, so the HSMs get their own list. That way, a
     // removed HSM's `select` elements aren't reused for another HSM.
     let nodes = handle.model().lab().world().cluster.current().nodes();

@@ -31,7 +31,7 @@ const INTRO: &str = "In this tab, you can edit any file, regardless of who owns 
     undo your changes. Passwords that you put in a file are saved as plain text.";
 
 /// Renders the contents of the Files tab.
-pub fn render(handle: &LabHandle) -> Vec<Html> {
+pub(super) fn render(handle: &LabHandle) -> Vec<Html> {
     if let Some(editing) = handle.model().lab().editing(handle.terminal_id())
         && let Some(pages) = deferred::learner_pages()
     {

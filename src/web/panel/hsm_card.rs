@@ -18,7 +18,7 @@ const KEYHOLE_PATH: &str = "M13 20a3 3 0 1 1 5 2.2V28h-4v-5.8A3 3 0 0 1 13 20z";
 const CROSS_PATH: &str = "M11 18l10 10m0-10l-10 10";
 
 /// Renders an HSM's card. If the HSM has an event in `pulses`, the card flashes once.
-pub fn hsm_card(
+pub(crate) fn hsm_card(
     hsm: &HsmCard,
     is_detailed: bool,
     cluster: Option<&ClusterSummary>,

@@ -18,7 +18,7 @@ const PAGE_SIZE: usize = 50;
 const SEARCH_THRESHOLD: usize = 8;
 
 /// Renders the contents of the Keys tab.
-pub fn render(handle: &LabHandle) -> Vec<Html> {
+pub(super) fn render(handle: &LabHandle) -> Vec<Html> {
     let query = search_text(handle);
     let limit = PAGE_SIZE.saturating_mul(handle.model().panel().extra_pages + 1);
     let (rows, total) =

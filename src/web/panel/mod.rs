@@ -26,7 +26,7 @@ mod tabs;
 mod trust;
 mod users;
 
-pub use editor::EDITOR_ID;
+pub(crate) use editor::EDITOR_ID;
 pub use pane::cluster_panel;
 pub(super) use pane::state_badge;
 pub(super) use program_editor::program_editor;

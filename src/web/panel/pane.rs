@@ -93,7 +93,7 @@ fn ClusterPanel(ClusterPanelProps { handle, .. }: &ClusterPanelProps) -> Html {
     }
 }
 
-pub fn state_badge(state: ClusterState) -> Html {
+pub(crate) fn state_badge(state: ClusterState) -> Html {
     html! {
         <span
             class="cluster-state"

@@ -18,7 +18,7 @@ const MIN_WAIT_MILLIS: u64 = 3_000;
 
 /// Renders the bar for the pending change. The bar also runs the timer that completes the change,
 /// so it must be rendered no matter which tab is selected.
-pub fn pending_change(handle: &LabHandle) -> Html {
+pub(crate) fn pending_change(handle: &LabHandle) -> Html {
     let world = handle.model().lab().world();
     let pending = dojo_view::pending_change(world);
     let due = pending.as_ref().map(|(_, due)| *due);

@@ -21,13 +21,13 @@ const SCOPE_NOTE: &str = "These checks are based on the best practices in the AW
     Guide. They don't cover IAM, monitoring, or capacity, which this lab doesn't simulate.";
 
 /// Renders the contents of the Review tab.
-pub fn render(handle: &LabHandle) -> Vec<Html> {
+pub(super) fn render(handle: &LabHandle) -> Vec<Html> {
     vec![report(&Review::of(handle.model().lab().world()))]
 }
 
 /// Renders the review's conclusion, with a button that opens the whole review in a dialog. A cluster
 /// that isn't active yet gets one only if something is wrong that later lessons can't fix.
-pub fn summary(handle: &LabHandle) -> Html {
+pub(crate) fn summary(handle: &LabHandle) -> Html {
     let world = handle.model().lab().world();
     let review = Review::of(world);
     let mut findings = review.findings.iter().map(|(_, finding)| finding);
@@ -73,7 +73,7 @@ fn totals(review: &Review) -> Html {
     html! { <p class="row review-totals">{ for badges }</p> }
 }
 
-pub fn report(review: &Review) -> Html {
+pub(crate) fn report(review: &Review) -> Html {
     let rows = |is_wanted: fn(&Finding) -> bool| -> Vec<Html> {
         review
             .findings

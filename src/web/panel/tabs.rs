@@ -38,7 +38,7 @@ fn tab_contents(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
 }
 
 /// Renders the contents of a tab that isn't part of the first download.
-pub fn deferred_tab(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
+pub(crate) fn deferred_tab(handle: &LabHandle, tab: PanelTab) -> Vec<Html> {
     let mut contents = match tab {
         PanelTab::Users => users::render(handle),
         PanelTab::Keys => keys::render(handle),
@@ -80,7 +80,7 @@ fn available_tabs(handle: &LabHandle) -> Vec<PanelTab> {
     PanelTab::ALL.into_iter().filter(is_available).collect()
 }
 
-pub fn tab_list(handle: &LabHandle) -> Html {
+pub(crate) fn tab_list(handle: &LabHandle) -> Html {
     let available = available_tabs(handle);
     let tabs: Vec<_> = available
         .iter()
@@ -97,7 +97,7 @@ pub fn tab_list(handle: &LabHandle) -> Html {
 }
 
 /// Renders a panel for each tab. Hidden panels stay empty, which keeps rendering fast.
-pub fn tab_panels(handle: &LabHandle) -> impl Iterator<Item = Html> {
+pub(crate) fn tab_panels(handle: &LabHandle) -> impl Iterator<Item = Html> {
     available_tabs(handle)
         .into_iter()
         .map(|tab| tab_panel(handle, tab))

@@ -10,7 +10,7 @@ use crate::web::{
 };
 
 /// Renders the contents of the Trust tab.
-pub fn render(handle: &LabHandle) -> Vec<Html> {
+pub(super) fn render(handle: &LabHandle) -> Vec<Html> {
     let world = handle.model().lab().world();
     let links = dojo_view::trust_chain(world, world.cluster.current());
     let cards = links.iter().map(card).collect();

@@ -26,7 +26,7 @@ const DENSE_THRESHOLD: usize = 4;
 const LEADING_COLUMNS: usize = 2;
 
 /// Renders the contents of the Users tab.
-pub fn render(handle: &LabHandle) -> Vec<Html> {
+pub(super) fn render(handle: &LabHandle) -> Vec<Html> {
     let lab = handle.model().lab();
     let nodes = lab.world().cluster.current().nodes();
     let query = search_text(handle);

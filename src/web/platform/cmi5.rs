@@ -79,7 +79,7 @@ impl Request {
 }
 
 /// Connects to the learning platform specified in the page's query string.
-pub fn connect(on_launch: Box<dyn FnOnce(LaunchResult)>) {
+pub(super) fn connect(on_launch: Box<dyn FnOnce(LaunchResult)>) {
     match Launch::read(browser::query_parameter) {
         Some(launch) => yew::platform::spawn_local(async {
             let learner = launch.learner();

@@ -6,7 +6,7 @@ use dojo_classroom::platform::Report;
 
 /// The outcome of sending a progress [`Report`] to the learning platform.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Receipt {
+pub(super) struct Receipt {
     /// Whether the platform accepted the entire report.
     pub is_accepted: bool,
     /// The keys of the send-once items, such as interactions, that the platform received. Later
@@ -15,7 +15,7 @@ pub struct Receipt {
 }
 
 /// An open session with a learning platform.
-pub trait Connection {
+pub(super) trait Connection {
     /// Sends the learner's progress. The caller must wait for `on_done` before it sends another
     /// report, and `on_done` may run before this method returns.
     fn send(self: Rc<Self>, report: Report, on_done: Box<dyn FnOnce(Receipt)>);
@@ -33,11 +33,11 @@ pub trait Connection {
 
 /// The result of connecting to a learning platform. `Err` holds the learner's ID if the platform
 /// provided it before the failure.
-pub type LaunchResult = Result<LaunchedLesson, Option<String>>;
+pub(super) type LaunchResult = Result<LaunchedLesson, Option<String>>;
 
 /// The connection, learner details, and saved progress for a lesson that a learning platform
 /// launched.
-pub struct LaunchedLesson {
+pub(super) struct LaunchedLesson {
     pub connection: Rc<dyn Connection>,
     /// The platform's ID for the learner.
     pub learner: String,

@@ -25,7 +25,7 @@ const NEW_ATTEMPT: &str = "The learning platform started a new attempt at this l
 ///
 /// If the saved work belongs to a different learner, it's first moved to recovery copies. If
 /// there's no room for the copies, storage is disabled until the page is reloaded.
-pub fn switch_learner(learner: &str) {
+pub(crate) fn switch_learner(learner: &str) {
     let digest = learner_digest(learner);
     let Ok(storage) = BrowserStorage::open() else {
         return;
@@ -52,7 +52,7 @@ fn learner_digest(learner: &str) -> String {
 
 /// Derives a stable seed from a learner's ID. If `learner` is `None`, this returns the seed of the
 /// last learner to use this browser, or 0 if there hasn't been one.
-pub fn learner_seed(learner: Option<&str>) -> u64 {
+pub(crate) fn learner_seed(learner: Option<&str>) -> u64 {
     let digest = learner
         .map(learner_digest)
         .or_else(|| BrowserStorage::open().ok()?.read(LEARNER_KEY).ok()?);
@@ -63,20 +63,20 @@ pub fn learner_seed(learner: Option<&str>) -> u64 {
 
 /// Reads a lesson's progress record from browser storage, or returns `None` if it's missing or
 /// unreadable.
-pub fn load(address: LabAddress) -> Option<Record> {
+pub(super) fn load(address: LabAddress) -> Option<Record> {
     let storage = BrowserStorage::open().ok()?;
     let text = storage.read(&storage_key(address)).ok()??;
     saved::read(&text).ok()
 }
 
 /// Writes a lesson's progress record to browser storage, or keeps it in memory if that fails.
-pub fn save(address: LabAddress, record: &Record) {
+pub(super) fn save(address: LabAddress, record: &Record) {
     storage::write_text(&storage_key(address), saved::write(record));
 }
 
 /// Keeps an answer until the platform launches its lesson, which won't ask the question again if
 /// the answer was right.
-pub fn keep_answer(address: LabAddress, question: &Question, answer: &str) {
+pub(crate) fn keep_answer(address: LabAddress, question: &Question, answer: &str) {
     let LabAddress::Lesson { exercise, .. } = address else {
         return;
     };
@@ -97,7 +97,7 @@ fn storage_key(address: LabAddress) -> String {
 ///
 /// Returns a message for the learner if the platform's data can't be loaded. In that case, the
 /// caller must not overwrite that data.
-pub fn resume(
+pub(super) fn resume(
     address: LabAddress,
     platform_data: Option<String>,
 ) -> Result<(Record, Option<String>), String> {

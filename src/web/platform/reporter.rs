@@ -105,7 +105,7 @@ thread_local! {
 
 /// Connects to the learning platform using `standard` (a SCORM edition or cmi5), navigates to the
 /// launched lesson, and then calls `render`.
-pub fn connect(standard: &str, render: fn()) {
+pub(crate) fn connect(standard: &str, render: fn()) {
     let Some(standard) = Standard::from_name(standard) else {
         render();
         return;

@@ -34,7 +34,7 @@ struct Scorm {
 
 /// Finds the platform's API object and opens a session. If the object isn't there yet, this keeps
 /// looking for a few seconds.
-pub fn connect(edition: Edition, on_launch: Box<dyn FnOnce(LaunchResult)>) {
+pub(super) fn connect(edition: Edition, on_launch: Box<dyn FnOnce(LaunchResult)>) {
     try_connect(edition, SEARCH_RETRIES, on_launch);
 }
 

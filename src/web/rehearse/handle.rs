@@ -78,7 +78,7 @@ impl Session {
         })
     }
 
-    pub fn choices(&self) -> Choices {
+    pub(super) fn choices(&self) -> Choices {
         self.rehearsal.choices().cloned().unwrap_or_else(|| {
             let mut choices = Choices::default();
             choices.set_preset(Some(self.preset));
@@ -129,7 +129,7 @@ pub(super) struct Model {
 }
 
 impl Model {
-    pub fn load() -> Self {
+    pub(super) fn load() -> Self {
         let stored = RehearsalRecord::read();
         let session = stored
             .clone()
@@ -144,7 +144,7 @@ impl Model {
 
     /// Returns `true` while steps are running, or waiting for the certificates to download. Any
     /// control that calls [`Handle::change`] must be unavailable then.
-    pub const fn is_busy(&self) -> bool {
+    pub(crate) const fn is_busy(&self) -> bool {
         self.running.is_some()
     }
 }
@@ -156,11 +156,11 @@ pub(super) struct Handle {
 }
 
 impl Handle {
-    pub fn new(model: Rc<RefCell<Model>>, rerender: UseForceUpdateHandle) -> Self {
+    pub(super) fn new(model: Rc<RefCell<Model>>, rerender: UseForceUpdateHandle) -> Self {
         Self { model, rerender }
     }
 
-    pub fn model(&self) -> Ref<'_, Model> {
+    pub(super) fn model(&self) -> Ref<'_, Model> {
         self.model.borrow()
     }
 
@@ -169,7 +169,7 @@ impl Handle {
         self.rerender.force_update();
     }
 
-    pub fn move_focus(&self) {
+    pub(crate) fn move_focus(&self) {
         let id = self.model.borrow_mut().focus.take();
         if let Some(id) = id {
             // The element may belong to a child component that hasn't rendered yet.
@@ -181,11 +181,11 @@ impl Handle {
         }
     }
 
-    pub fn show_error(&self, text: String) {
+    pub(crate) fn show_error(&self, text: String) {
         self.update(|model| model.feedback = Some(Feedback::error(text)));
     }
 
-    pub fn select(&self, index: usize, is_editing: bool) {
+    pub(super) fn select(&self, index: usize, is_editing: bool) {
         self.update(|model| {
             model.selected = index;
             model.is_editing = is_editing;
@@ -193,7 +193,7 @@ impl Handle {
         });
     }
 
-    pub fn open(&self, record: RehearsalRecord) {
+    pub(super) fn open(&self, record: RehearsalRecord) {
         let name = record.name.clone();
         match Session::open(record) {
             Ok(session) if session.rehearsal.steps().is_empty() => {
@@ -208,7 +208,7 @@ impl Handle {
         }
     }
 
-    pub fn close(&self) {
+    pub(super) fn close(&self) {
         if self.is_up_to_date(None) {
             RehearsalRecord::remove();
             self.update(|model| {
@@ -285,7 +285,7 @@ impl Handle {
     }
 
     /// Applies `change` and then runs steps. Does nothing while steps are running.
-    pub fn change(&self, run: Run, change: impl FnOnce(&mut Session) -> Result<(), String>) {
+    pub(super) fn change(&self, run: Run, change: impl FnOnce(&mut Session) -> Result<(), String>) {
         let session = self.model().session.as_deref().cloned();
         let Some(mut session) = session.filter(|_| !self.model().is_busy()) else {
             return;

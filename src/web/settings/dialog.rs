@@ -55,7 +55,7 @@ const ERASE_WARNING: &str = "This permanently erases your progress, labs, settin
     copies from this browser. You can restore them only from a file that you exported earlier.";
 
 /// The app state and callbacks that the Settings dialog needs.
-pub struct SettingsDialog<'a> {
+pub(crate) struct SettingsDialog<'a> {
     /// The learner's current settings.
     pub settings: Settings,
     /// Receives the new settings when the learner changes one.
@@ -69,7 +69,7 @@ pub struct SettingsDialog<'a> {
 }
 
 /// Renders the Settings button and dialog. The dialog shows `placeholder` until its contents load.
-pub fn settings_dialog(dialog: &SettingsDialog<'_>, placeholder: &Html) -> Html {
+pub(crate) fn settings_dialog(dialog: &SettingsDialog<'_>, placeholder: &Html) -> Html {
     let status = dialog.status.clone();
     let onclick = Callback::from(move |_| {
         ui::open_dialog(DIALOG_ID);
@@ -105,7 +105,7 @@ pub fn close() {
 ///
 /// Call this only through [`deferred`]. A direct call would pull its code into the app's initial
 /// download.
-pub fn dialog_contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
+pub(crate) fn dialog_contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
     let mut sections = Vec::new();
     for group in SettingGroup::ALL {
         let rows = SETTINGS

@@ -33,13 +33,13 @@ impl ChosenFile {
 }
 
 #[derive(PartialEq, Properties)]
-pub struct ImportButtonProps {
+pub(crate) struct ImportButtonProps {
     /// Receives a message for the learner once the import succeeds or fails.
     pub on_result: Callback<Result<String, String>>,
 }
 
 #[function_component]
-pub fn ImportButton(ImportButtonProps { on_result }: &ImportButtonProps) -> Html {
+pub(crate) fn ImportButton(ImportButtonProps { on_result }: &ImportButtonProps) -> Html {
     let waiting = use_state(|| None::<Rc<ChosenFile>>);
     use_effect_with(waiting.is_some(), |is_waiting| {
         if *is_waiting {

@@ -8,6 +8,7 @@ mod dialog;
 mod importing;
 mod saved_work;
 
+pub use dialog::close;
 pub(super) use dialog::dialog_contents;
-pub use dialog::{SettingsDialog, close, settings_dialog};
+pub(crate) use dialog::{SettingsDialog, settings_dialog};
 pub use importing::import_text;

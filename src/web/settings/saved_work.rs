@@ -23,7 +23,7 @@ const STORAGE_HELP: &str = "Your work is saved in this browser and isn't sent an
 ///
 /// When the learner imports a file, the result is shown in `status`. If the import succeeds,
 /// `on_import` is also emitted.
-pub fn saved_work_section(
+pub(crate) fn saved_work_section(
     status: &UseStateHandle<Option<Feedback>>,
     in_lab: bool,
     on_import: &Callback<()>,
@@ -133,7 +133,7 @@ fn recovery_copy_item(
 }
 
 /// Refreshes the list of recovery copies. Setting `status` to its current value forces a render.
-pub fn rerender(status: &UseStateHandle<Option<Feedback>>) {
+pub(crate) fn rerender(status: &UseStateHandle<Option<Feedback>>) {
     status.set((**status).clone());
 }
 

@@ -6,7 +6,7 @@ use dojo_lab::{TerminalId, course::Guide};
 use dojo_lesson::Step;
 
 /// The marker that represents Ctrl-D in a step's solution.
-pub const END_OF_INPUT: &str = "^D";
+pub(crate) const END_OF_INPUT: &str = "^D";
 
 /// A demonstration in progress, in which the simulator types a step's solution line by line.
 #[derive(Clone, Debug)]

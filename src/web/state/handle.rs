@@ -41,7 +41,7 @@ impl LabHandle {
 
     /// Returns a copy of this handle that's bound to `terminal`.
     #[must_use]
-    pub fn for_terminal(&self, terminal: TerminalId) -> Self {
+    pub(crate) fn for_terminal(&self, terminal: TerminalId) -> Self {
         Self {
             terminal,
             ..self.clone()
@@ -54,13 +54,13 @@ impl LabHandle {
     }
 
     /// Sets the setting named `setting` to `value` and saves the change.
-    pub fn change_setting(&self, setting: &str, value: &str) {
+    pub(crate) fn change_setting(&self, setting: &str, value: &str) {
         self.on_settings_change
             .emit(self.settings.with(setting, value));
     }
 
     /// Returns the ID of the terminal that this handle's actions apply to.
-    pub fn terminal_id(&self) -> TerminalId {
+    pub(crate) fn terminal_id(&self) -> TerminalId {
         self.terminal
     }
 
@@ -99,13 +99,13 @@ impl LabHandle {
     }
 
     /// Returns a click handler that dispatches `action`.
-    pub fn on_click(&self, action: Action) -> Callback<MouseEvent> {
+    pub(crate) fn on_click(&self, action: Action) -> Callback<MouseEvent> {
         let handle = self.clone();
         Callback::from(move |_| handle.dispatch(action.clone()))
     }
 
     /// Returns a click handler that passes `input` to the lab.
-    pub fn on_click_input(&self, input: Input) -> Callback<MouseEvent> {
+    pub(crate) fn on_click_input(&self, input: Input) -> Callback<MouseEvent> {
         self.on_click(Action::Input(input))
     }
 }

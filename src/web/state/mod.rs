@@ -22,7 +22,8 @@ mod terminal;
 mod terminals;
 
 pub use action::{Action, TimedAction};
-pub use demonstration::{Demonstration, END_OF_INPUT};
+pub use demonstration::Demonstration;
+pub(crate) use demonstration::END_OF_INPUT;
 pub use handle::LabHandle;
 pub use model::Model;
 pub use notes::{Note, NoteKind, Notes};

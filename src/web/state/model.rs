@@ -122,13 +122,13 @@ impl Model {
     }
 
     /// Returns the ID of the terminal that's currently displayed.
-    pub fn active_terminal(&self) -> TerminalId {
+    pub(crate) fn active_terminal(&self) -> TerminalId {
         self.active_terminal
     }
 
     /// Returns the screen positions to save so that undo and redo can restore the terminal output
     /// after a reload.
-    pub fn screen_history(&self) -> ScreenHistory {
+    pub(crate) fn screen_history(&self) -> ScreenHistory {
         self.snapshot_screens
             .to_history(&self.lab, self.active_terminal)
     }
@@ -151,7 +151,7 @@ impl Model {
 
     /// Returns `true` if the learner asked to check the current step and hasn't done anything since
     /// except request hints.
-    pub fn is_check_requested(&self) -> bool {
+    pub(crate) fn is_check_requested(&self) -> bool {
         self.is_check_requested
     }
 
@@ -166,12 +166,12 @@ impl Model {
     }
 
     /// Returns `true` while a demonstration is waiting for the learner to answer a password prompt.
-    pub fn is_demonstration_paused(&self) -> bool {
+    pub(crate) fn is_demonstration_paused(&self) -> bool {
         self.paused_demonstration.is_some()
     }
 
     /// Returns a counter that increases whenever the terminal should be brought into view.
-    pub fn reveal_requests(&self) -> u64 {
+    pub(crate) fn reveal_requests(&self) -> u64 {
         self.reveal_requests
     }
 
@@ -201,19 +201,19 @@ impl Model {
 
     /// Returns `true` while a program is waiting for a cryptographic job that the web worker
     /// couldn't run.
-    pub fn is_stuck(&self) -> bool {
+    pub(crate) fn is_stuck(&self) -> bool {
         self.terminals.iter().any(Terminal::is_stuck)
     }
 
     /// Returns a counter that increases with every lab input and any other change that needs to be
     /// saved.
-    pub fn change_count(&self) -> u64 {
+    pub(crate) fn change_count(&self) -> u64 {
         self.change_count
     }
 
     /// Returns how many times the learner has chosen to keep this browser tab's version of the lab
     /// over another tab's.
-    pub fn takeover_count(&self) -> u64 {
+    pub(crate) fn takeover_count(&self) -> u64 {
         self.takeover_count
     }
 

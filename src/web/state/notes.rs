@@ -95,7 +95,7 @@ impl Notes {
     }
 
     /// Removes the note with this ID.
-    pub fn dismiss(&mut self, id: u64) {
+    pub(crate) fn dismiss(&mut self, id: u64) {
         self.list.retain(|note| note.id != id);
     }
 
@@ -105,7 +105,7 @@ impl Notes {
     }
 
     /// Removes the transient notes, keeping only those that stay until the learner dismisses them.
-    pub fn remove_transient(&mut self) {
+    pub(crate) fn remove_transient(&mut self) {
         self.remove(|kind| !kind.is_persistent());
     }
 }

@@ -69,7 +69,7 @@ impl PanelTab {
     }
 
     /// Returns the name that lessons use for the tab, such as `picture` for the diagram.
-    pub const fn view_name(self) -> &'static str {
+    pub(crate) const fn view_name(self) -> &'static str {
         match self {
             // The chain of trust could give away the same answers as the diagram.
             Self::Diagram | Self::Trust => "picture",

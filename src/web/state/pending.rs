@@ -64,7 +64,7 @@ impl Pending {
     }
 
     /// Discards any queued action that would start a demonstration or submit its next line.
-    pub fn discard_demonstration(&mut self) {
+    pub(crate) fn discard_demonstration(&mut self) {
         self.actions.retain(|timed| {
             !matches!(
                 timed.action,
@@ -74,7 +74,7 @@ impl Pending {
     }
 
     /// Returns `true` if more programs have loaded since the oldest queued action was last tried.
-    pub fn can_retry(&self) -> bool {
+    pub(crate) fn can_retry(&self) -> bool {
         self.groups_at_last_try != registry::loaded_groups()
     }
 }
@@ -104,12 +104,12 @@ impl Model {
     }
 
     /// Returns `true` while an action is waiting for an emulated program's code to load.
-    pub fn is_waiting_for_chunk(&self) -> bool {
+    pub(crate) fn is_waiting_for_chunk(&self) -> bool {
         !self.pending.actions.is_empty()
     }
 
     /// Returns the number of lines typed in terminal `id` that haven't reached its program yet.
-    pub fn queued_lines(&self, id: TerminalId) -> usize {
+    pub(crate) fn queued_lines(&self, id: TerminalId) -> usize {
         let terminal = self.terminals.iter().find(|terminal| terminal.id == id);
         let queued_in_terminal = terminal.map_or(0, Terminal::queued_lines);
         let waiting_for_chunk: usize = self

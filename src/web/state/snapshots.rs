@@ -12,7 +12,7 @@ const SAVED_MAX: usize = 12;
 const CLEARED_MAX: usize = 10;
 
 /// The output of each terminal, as `(terminal ID, screen)` pairs.
-pub type Screens = Vec<(TerminalId, Screen)>;
+pub(super) type Screens = Vec<(TerminalId, Screen)>;
 
 /// The data that's saved with a lab's screens so that undo and redo work after a reload.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -46,7 +46,7 @@ impl ScreenHistory {
 /// Output is normally only appended, so most snapshots just record where each screen ended, and
 /// undo truncates the current screens. Lines that have left the scrollback aren't restored.
 #[derive(Clone, Default)]
-pub struct SnapshotScreens(Vec<Entry>);
+pub(crate) struct SnapshotScreens(Vec<Entry>);
 
 #[derive(Clone)]
 struct Entry {
@@ -64,7 +64,7 @@ impl SnapshotScreens {
     /// snapshots that the lab has discarded.
     ///
     /// A snapshot that was just redone keeps its existing entry.
-    pub fn record(&mut self, lab: &Lab, number: u64, ends: Vec<usize>) {
+    pub(super) fn record(&mut self, lab: &Lab, number: u64, ends: Vec<usize>) {
         self.0.retain(|entry| lab.has_snapshot(entry.number));
         if self.find_mut(number).is_none() {
             self.0.push(Entry {
@@ -77,7 +77,7 @@ impl SnapshotScreens {
 
     /// Backs up the last lines of each screen before a screen is cleared, so that undoing to
     /// snapshot `number` can restore those lines.
-    pub fn back_up(&mut self, number: u64, current: &Screens) {
+    pub(crate) fn back_up(&mut self, number: u64, current: &Screens) {
         if let Some(entry) = self.find_mut(number)
             && entry.screens.is_empty()
         {
@@ -97,7 +97,7 @@ impl SnapshotScreens {
     }
 
     /// Returns the screens to show after undoing to snapshot `number`. Keeps `current` for redo.
-    pub fn undo(&mut self, number: u64, current: Screens) -> Screens {
+    pub(super) fn undo(&mut self, number: u64, current: Screens) -> Screens {
         let Some(entry) = self.find_mut(number) else {
             return current;
         };
@@ -113,7 +113,7 @@ impl SnapshotScreens {
 
     /// Returns the screens to show after redoing snapshot `number`. Also records the end positions
     /// of the `current` screens so that the redo can be undone.
-    pub fn redo(&mut self, number: u64, current: Screens) -> Screens {
+    pub(super) fn redo(&mut self, number: u64, current: Screens) -> Screens {
         let Some(entry) = self.find_mut(number) else {
             return current;
         };
@@ -144,7 +144,7 @@ impl SnapshotScreens {
 
     /// Converts the entries to a [`ScreenHistory`] for saving. Passwords in the result haven't been
     /// masked yet.
-    pub fn to_history(&self, lab: &Lab, active_terminal: TerminalId) -> ScreenHistory {
+    pub(crate) fn to_history(&self, lab: &Lab, active_terminal: TerminalId) -> ScreenHistory {
         let [mut undo, mut redo] = lab.snapshot_numbers();
         undo.truncate(SAVED_MAX);
         redo.truncate(SAVED_MAX);
@@ -163,7 +163,7 @@ impl SnapshotScreens {
     }
 
     /// Rebuilds the snapshots' screen data from the saved `history` when a lab is opened.
-    pub fn from_history(lab: &Lab, history: &ScreenHistory) -> Self {
+    pub(crate) fn from_history(lab: &Lab, history: &ScreenHistory) -> Self {
         let [undo, redo] = lab.snapshot_numbers();
         let undo_entries = undo
             .into_iter()
@@ -187,7 +187,7 @@ impl SnapshotScreens {
 
 /// Returns where each screen ends, as a flat list with three values per screen: the terminal ID,
 /// the next unused block ID, and the number of lines in the last block.
-pub fn end_positions(screens: &Screens) -> Vec<usize> {
+pub(crate) fn end_positions(screens: &Screens) -> Vec<usize> {
     screens
         .iter()
         .flat_map(|(id, screen)| {

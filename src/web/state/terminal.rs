@@ -27,7 +27,7 @@ pub struct Fill {
 }
 
 /// Identifies a command history, as `(program name, whether it runs on the client instance)`.
-pub type HistoryKey = (&'static str, bool);
+pub(crate) type HistoryKey = (&'static str, bool);
 
 /// The front end's state for one of the lab's terminals.
 #[derive(Clone, Default)]
@@ -77,22 +77,22 @@ impl Terminal {
     }
 
     /// Returns `true` if the program is waiting for a job that the web worker has failed to run.
-    pub fn is_stuck(&self) -> bool {
+    pub(crate) fn is_stuck(&self) -> bool {
         self.is_stuck
     }
 
     /// Records a web worker failure. Has no effect unless the program is waiting for a job.
-    pub fn mark_job_failed(&mut self) {
+    pub(crate) fn mark_job_failed(&mut self) {
         self.is_stuck = self.job.is_some();
     }
 
     /// Returns the most recent request to put text in the input field.
-    pub fn fill(&self) -> &Fill {
+    pub(crate) fn fill(&self) -> &Fill {
         &self.fill
     }
 
     /// Returns the number of submitted lines that the program hasn't read yet.
-    pub fn queued_lines(&self) -> usize {
+    pub(crate) fn queued_lines(&self) -> usize {
         self.queued.len() + self.waiting_lines.count()
     }
 
@@ -122,12 +122,12 @@ impl Terminal {
     }
 
     /// Switches to the command history of the program that `key` identifies.
-    pub fn select_history(&mut self, key: HistoryKey) {
+    pub(crate) fn select_history(&mut self, key: HistoryKey) {
         self.history_key = key;
     }
 
     /// Returns how many lines have been passed to the lab, including demonstrated ones.
-    pub fn submitted_lines(&self) -> u64 {
+    pub(crate) fn submitted_lines(&self) -> u64 {
         self.submitted_lines
     }
 
@@ -176,14 +176,14 @@ impl Terminal {
 
     /// Discards the lines that the program hasn't read yet, and any that are waiting to be
     /// inserted.
-    pub fn discard_queued(&mut self) {
+    pub(crate) fn discard_queued(&mut self) {
         self.queued.clear();
         self.waiting_lines = WaitingLines::default();
         self.lines_to_insert.clear();
     }
 
     /// Returns how many lines of a code block are still waiting to be inserted.
-    pub fn lines_to_insert(&self) -> usize {
+    pub(crate) fn lines_to_insert(&self) -> usize {
         self.lines_to_insert.len()
     }
 
@@ -196,7 +196,7 @@ impl Terminal {
 
     /// Inserts a code block's next line if the learner has entered the previous one. It waits while
     /// a command is asking a question, such as for a confirmation or a password.
-    pub fn insert_next_line(&mut self) {
+    pub(crate) fn insert_next_line(&mut self) {
         let wants_command = self.screen.prompt().is_some_and(|prompt| {
             prompt.kind == PromptKind::Command || CONTINUATION_PROMPTS.contains(&&*prompt.text)
         });
@@ -214,14 +214,14 @@ impl Terminal {
 
     /// Clears the timer or job that the program was waiting for. Call this before applying each
     /// input, because the resulting effects specify what the program will wait for next.
-    pub fn clear_wait(&mut self) {
+    pub(crate) fn clear_wait(&mut self) {
         self.due = None;
         self.job = None;
         self.is_stuck = false;
     }
 
     /// Keeps an unfinished line on the screen, in front of the `^C` that's about to be echoed.
-    pub fn abandon_line(&mut self, line: Text) {
+    pub(crate) fn abandon_line(&mut self, line: Text) {
         self.abandoned_line = Some(line).filter(|line| !line.is_empty());
     }
 
@@ -243,7 +243,7 @@ impl Terminal {
     }
 
     /// Puts `text` in the input field and selects its first placeholder, such as `<YourPassword>`.
-    pub fn fill_input(&mut self, text: String) {
+    pub(crate) fn fill_input(&mut self, text: String) {
         self.fill = Fill {
             number: self.fill.number + 1,
             text,
@@ -253,13 +253,13 @@ impl Terminal {
 
     /// Counts a line that a demonstration submitted. Such lines bypass the queue, so they aren't
     /// counted automatically.
-    pub fn count_demonstrated_line(&mut self) {
+    pub(crate) fn count_demonstrated_line(&mut self) {
         self.submitted_lines += 1;
     }
 
     /// Recalls a line from the command history into the input field. The `step` callback moves to
     /// an older or newer history entry and returns its text.
-    pub fn recall(&mut self, step: impl FnOnce(&mut History) -> Option<String>) {
+    pub(crate) fn recall(&mut self, step: impl FnOnce(&mut History) -> Option<String>) {
         if let Some(text) = step(self.history_mut()) {
             self.fill = Fill {
                 number: self.fill.number + 1,

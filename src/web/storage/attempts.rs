@@ -28,7 +28,7 @@ pub fn attempts(lesson_id: &str) -> (Vec<DatedAttempt>, usize) {
 }
 
 /// Returns the stored attempts whose start settings and seed match `lab`.
-pub fn attempts_in(lab: &Lab) -> Vec<DatedAttempt> {
+pub(crate) fn attempts_in(lab: &Lab) -> Vec<DatedAttempt> {
     let Some(lesson_id) = lab.start().lesson.as_deref() else {
         return Vec::new();
     };
@@ -42,7 +42,7 @@ pub fn attempts_in(lab: &Lab) -> Vec<DatedAttempt> {
 /// # Errors
 ///
 /// Fails if storage is blocked or full, in which case the attempts are kept in memory.
-pub fn save_attempts(lab: &Lab, already_saved: &[Rc<Attempt>]) -> Result<(), StorageError> {
+pub(crate) fn save_attempts(lab: &Lab, already_saved: &[Rc<Attempt>]) -> Result<(), StorageError> {
     for attempt in lab.attempts() {
         let is_saved = already_saved.iter().any(|saved| Rc::ptr_eq(attempt, saved));
         // An exam counts as started once the learner sees it, even if they haven't typed anything.
@@ -67,7 +67,7 @@ pub fn save_attempts(lab: &Lab, already_saved: &[Rc<Attempt>]) -> Result<(), Sto
 ///
 /// If `new` continues a stored branch of the attempt, it replaces that branch. Otherwise, it's
 /// stored as another branch.
-pub fn add_attempt(mut new: DatedAttempt) {
+pub(crate) fn add_attempt(mut new: DatedAttempt) {
     let Attempt { start, number, .. } = &*new.attempt;
     let stem = format!(
         "{ATTEMPT_PREFIX}{}.{}.{number}",

@@ -153,7 +153,7 @@ impl BrowserStorage {
 
     /// Returns HSM Dojo's storage keys. The list is cached on the first call so that a save only
     /// has to enumerate storage once. The cache doesn't reflect later writes or removals.
-    pub fn cached_keys(&self) -> &BTreeSet<String> {
+    pub(crate) fn cached_keys(&self) -> &BTreeSet<String> {
         self.cached_keys.get_or_init(|| {
             // Use `extend` instead of `collect`, which sorts its input and would add another copy
             // of the sorting code to the WebAssembly binary.
@@ -197,7 +197,7 @@ impl BrowserStorage {
 /// Asks the browser not to delete this site's storage when disk space is low.
 ///
 /// The request is made only once per page load, because Firefox prompts the learner about it.
-pub fn request_persistence() {
+pub(crate) fn request_persistence() {
     static REQUESTED: AtomicBool = AtomicBool::new(false);
     let Some(window) = web_sys::window() else {
         return;
@@ -215,7 +215,7 @@ pub fn request_persistence() {
 /// Erases everything that HSM Dojo has stored, including recovery copies.
 ///
 /// This also calls [`close`], because the page would otherwise save its open lab again.
-pub fn erase() {
+pub(crate) fn erase() {
     super::tab_store::erase();
     drop_unsaved();
     let Ok(storage) = BrowserStorage::open() else {

@@ -14,7 +14,7 @@ use super::{
 };
 
 /// Stores the separately saved parts (chunks) of either a lab's state or its terminal output.
-pub struct ChunkStore<'a> {
+pub(crate) struct ChunkStore<'a> {
     storage: &'a BrowserStorage,
     /// The part of each storage key that comes before the digest.
     prefix: String,
@@ -22,7 +22,7 @@ pub struct ChunkStore<'a> {
 
 impl<'a> ChunkStore<'a> {
     /// Opens the chunk store for the state and undo history of the lab called `name`.
-    pub fn for_lab(storage: &'a BrowserStorage, name: &str) -> Self {
+    pub(crate) fn for_lab(storage: &'a BrowserStorage, name: &str) -> Self {
         Self {
             storage,
             prefix: format!("{CHUNK_PREFIX}{name}."),
@@ -30,14 +30,14 @@ impl<'a> ChunkStore<'a> {
     }
 
     /// Opens the chunk store for the terminal output of the lab called `name`.
-    pub fn for_output(storage: &'a BrowserStorage, name: &str) -> Self {
+    pub(crate) fn for_output(storage: &'a BrowserStorage, name: &str) -> Self {
         Self {
             storage,
             prefix: format!("{OUTPUT_PREFIX}{name}."),
         }
     }
 
-    pub fn storage_key(&self, chunk: &ChunkKey) -> String {
+    pub(crate) fn storage_key(&self, chunk: &ChunkKey) -> String {
         self.prefix.clone() + chunk.as_str()
     }
 
@@ -47,7 +47,7 @@ impl<'a> ChunkStore<'a> {
     }
 
     /// Returns every stored chunk as a `(storage key, value)` pair.
-    pub fn records(&self) -> Vec<(String, String)> {
+    pub(super) fn records(&self) -> Vec<(String, String)> {
         self.storage
             .keys()
             .into_iter()
@@ -56,7 +56,7 @@ impl<'a> ChunkStore<'a> {
             .collect()
     }
 
-    pub fn read(&self, chunk: &ChunkKey) -> Option<String> {
+    pub(super) fn read(&self, chunk: &ChunkKey) -> Option<String> {
         self.storage.read(&self.storage_key(chunk)).ok().flatten()
     }
 
@@ -65,7 +65,7 @@ impl<'a> ChunkStore<'a> {
     /// # Errors
     ///
     /// Fails if storage is full or `contents` returns `None`. Earlier writes aren't rolled back.
-    pub fn write_missing(
+    pub(crate) fn write_missing(
         &self,
         chunks: &[ChunkKey],
         contents: impl Fn(&ChunkKey) -> Option<String>,
@@ -82,7 +82,7 @@ impl<'a> ChunkStore<'a> {
 
     /// Removes the chunks that [`Self::write_missing`] added, so that a failed save doesn't use up
     /// the remaining space.
-    pub fn remove_new(&self, chunks: &[ChunkKey]) {
+    pub(crate) fn remove_new(&self, chunks: &[ChunkKey]) {
         for chunk in chunks {
             let key = self.storage_key(chunk);
             if !self.storage.cached_keys().contains(&key) {
@@ -92,7 +92,7 @@ impl<'a> ChunkStore<'a> {
     }
 
     /// Removes every stored chunk that isn't in `chunks`.
-    pub fn retain(&self, chunks: &[ChunkKey]) {
+    pub(super) fn retain(&self, chunks: &[ChunkKey]) {
         let mut in_use = BTreeSet::new();
         in_use.extend(chunks.iter().map(|chunk| self.storage_key(chunk)));
         for key in self.storage.cached_keys() {
@@ -107,7 +107,7 @@ impl<'a> ChunkStore<'a> {
 /// Returns the chunks that belong to the record under `key`, as `(storage key, value)` pairs.
 ///
 /// The list is empty for an undo history record, because those chunks belong to the lab's record.
-pub fn owned_chunks(storage: &BrowserStorage, key: &str) -> Vec<(String, String)> {
+pub(crate) fn owned_chunks(storage: &BrowserStorage, key: &str) -> Vec<(String, String)> {
     if let Some(name) = key.strip_prefix(LAB_PREFIX) {
         ChunkStore::for_lab(storage, name).records()
     } else if let Some(name) = key.strip_prefix(SCREENS_PREFIX) {

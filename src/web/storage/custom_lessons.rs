@@ -15,7 +15,7 @@ thread_local! {
 }
 
 /// Returns the address of a custom lesson's lab, without an exam time limit.
-pub fn custom_lesson_address(lesson: &CustomLesson) -> LabAddress {
+pub(crate) fn custom_lesson_address(lesson: &CustomLesson) -> LabAddress {
     LabAddress::lesson(lesson.id()).expect("a custom lesson's ID is always a valid lab address")
 }
 
@@ -46,12 +46,12 @@ pub fn custom_lesson(address: LabAddress) -> Option<Rc<CustomLesson>> {
 }
 
 /// Returns a custom lesson's time limit in minutes if it was most recently shared as an exam.
-pub fn shared_exam_minutes(address: LabAddress) -> Option<u32> {
+pub(crate) fn shared_exam_minutes(address: LabAddress) -> Option<u32> {
     read(address)?.exam_minutes
 }
 
 /// Returns every readable task and custom lesson in this browser, ordered by ID.
-pub fn all_custom_lessons() -> Vec<Rc<CustomLesson>> {
+pub(crate) fn all_custom_lessons() -> Vec<Rc<CustomLesson>> {
     fallback_store::keys(CUSTOM_LESSON_PREFIX)
         .iter()
         .filter_map(|key| LabAddress::lesson(&key[CUSTOM_LESSON_PREFIX.len()..]))
@@ -61,7 +61,7 @@ pub fn all_custom_lessons() -> Vec<Rc<CustomLesson>> {
 }
 
 /// Stores a shared task or custom lesson. Returns its lab's address, including any exam time limit.
-pub fn save_handout(handout: &Handout) -> LabAddress {
+pub(crate) fn save_handout(handout: &Handout) -> LabAddress {
     let key = format!("{CUSTOM_LESSON_PREFIX}{}", handout.custom_lesson.id());
     fallback_store::replace(
         &key,
@@ -71,7 +71,7 @@ pub fn save_handout(handout: &Handout) -> LabAddress {
 }
 
 /// Removes a task or custom lesson along with its lab. Its attempts and exams are kept.
-pub fn remove_custom_lesson(address: LabAddress) {
+pub(crate) fn remove_custom_lesson(address: LabAddress) {
     clear_cache();
     fallback_store::remove(&format!(
         "{CUSTOM_LESSON_PREFIX}{}",
@@ -80,6 +80,6 @@ pub fn remove_custom_lesson(address: LabAddress) {
     _ = remove_lab(address);
 }
 
-pub fn clear_cache() {
+pub(crate) fn clear_cache() {
     CACHE.take();
 }

@@ -9,23 +9,23 @@ use crate::web::browser;
 
 /// ISO 8601 timestamps in UTC, by storage key. They sort chronologically as strings.
 #[derive(Default)]
-pub struct Dates(BTreeMap<String, String>);
+pub(crate) struct Dates(BTreeMap<String, String>);
 
 impl Dates {
-    pub fn read(storage: &BrowserStorage) -> Self {
+    pub(super) fn read(storage: &BrowserStorage) -> Self {
         Self::parse(&storage.read(DATES_KEY).ok().flatten().unwrap_or_default())
     }
 
-    pub fn parse(text: &str) -> Self {
+    pub(super) fn parse(text: &str) -> Self {
         Self(fallback_store::parse(text).unwrap_or_default())
     }
 
-    pub fn get(&self, key: &str) -> Option<&str> {
+    pub(super) fn get(&self, key: &str) -> Option<&str> {
         self.0.get(key).map(String::as_str)
     }
 
     /// Records that `key` was written just now, and forgets the records that no longer exist.
-    pub fn touch(key: &str) {
+    pub(super) fn touch(key: &str) {
         let Ok(storage) = BrowserStorage::open() else {
             return;
         };

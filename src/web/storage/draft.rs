@@ -37,7 +37,7 @@ pub(crate) struct DraftId {
 
 impl DraftId {
     /// Returns the draft that the task editor should open in a sandbox. It may not exist yet.
-    pub fn selected(address: LabAddress) -> Self {
+    pub(crate) fn selected(address: LabAddress) -> Self {
         Self {
             address,
             number: tab_store::open(OPEN_DRAFT_KEY),
@@ -45,13 +45,13 @@ impl DraftId {
     }
 
     /// Makes this the draft that the task editor opens in this tab and in new ones.
-    pub fn select(self) {
+    pub(crate) fn select(self) {
         fallback_store::write(OPEN_DRAFT_KEY, &self.number);
         tab_store::write(OPEN_DRAFT_KEY, &self.number);
     }
 
     /// Returns an ID whose number no draft has in any sandbox.
-    pub fn unused(address: LabAddress) -> Self {
+    pub(crate) fn unused(address: LabAddress) -> Self {
         let next = Self::all()
             .iter()
             .filter_map(|id| id.number?.checked_add(1))
@@ -63,7 +63,7 @@ impl DraftId {
     }
 
     /// Lists the stored drafts, newest first.
-    pub fn all() -> Vec<Self> {
+    pub(crate) fn all() -> Vec<Self> {
         let parse = |key: &String| {
             let stem = key.strip_prefix(DRAFT_PREFIX)?.strip_suffix(".text")?;
             let (name, number) = match stem.split_once(".task-") {
@@ -83,7 +83,7 @@ impl DraftId {
         ids
     }
 
-    pub fn key(self, part: &str) -> String {
+    pub(crate) fn key(self, part: &str) -> String {
         let name = self.address.name();
         match self.number {
             Some(number) => format!("{DRAFT_PREFIX}{name}.task-{number}.{part}"),
@@ -91,12 +91,12 @@ impl DraftId {
         }
     }
 
-    pub fn draft(self) -> Option<Draft> {
+    pub(crate) fn draft(self) -> Option<Draft> {
         fallback_store::read(&self.key("text"))
     }
 
     /// Returns the draft and its starting point, or `None` if either is missing or unreadable.
-    pub fn read(self) -> Option<(Draft, TaskStart)> {
+    pub(crate) fn read(self) -> Option<(Draft, TaskStart)> {
         let (lab_text, screens): (String, Value) = fallback_store::read(&self.key("start"))?;
         let saved_lab = SavedLab::read(&lab_text).ok()?;
         if !self.address.matches_start(saved_lab.start()) {
@@ -106,14 +106,14 @@ impl DraftId {
         Some((self.draft()?, TaskStart { lab, screens }))
     }
 
-    pub fn save(self, draft: &Draft) {
+    pub(crate) fn save(self, draft: &Draft) {
         fallback_store::replace(&self.key("text"), draft);
         Dates::touch(&self.key("text"));
     }
 
     /// Saves a copy of this draft as a new task, with `suffix` added to its title. Returns `None` if the
     /// draft can't be read.
-    pub fn duplicate(self, suffix: &str) -> Option<()> {
+    pub(crate) fn duplicate(self, suffix: &str) -> Option<()> {
         let (mut draft, start) = self.read()?;
         draft.title += suffix;
         let copy = Self::unused(self.address);
@@ -122,12 +122,12 @@ impl DraftId {
         Some(())
     }
 
-    pub fn save_start(self, TaskStart { lab, screens }: &TaskStart) {
+    pub(crate) fn save_start(self, TaskStart { lab, screens }: &TaskStart) {
         fallback_store::replace(&self.key("start"), &(lab.save(), screens.clone()));
         Dates::touch(&self.key("start"));
     }
 
-    pub fn remove(self) {
+    pub(crate) fn remove(self) {
         fallback_store::remove(&self.key("text"));
         fallback_store::remove(&self.key("start"));
     }

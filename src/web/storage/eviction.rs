@@ -15,7 +15,7 @@ use super::{
 const HISTORY_BUDGET: usize = 2_000_000;
 
 /// Evicts one record at a time until `text` fits. If it never does, they're all put back.
-pub fn make_room_and_write(
+pub(crate) fn make_room_and_write(
     storage: &BrowserStorage,
     key: &str,
     text: &str,
@@ -43,7 +43,7 @@ pub fn make_room_and_write(
 
 /// Evicts other labs' history to offset what the lab called `name` added beyond the budget.
 /// `size_before` is the [`history_size`] from before it did.
-pub fn keep_within_budget(name: &str, size_before: usize) {
+pub(crate) fn keep_within_budget(name: &str, size_before: usize) {
     // Measuring again takes a new list of keys, which isn't worth the time this far from the limit.
     if size_before < HISTORY_BUDGET / 2 {
         return;
@@ -66,7 +66,7 @@ pub fn keep_within_budget(name: &str, size_before: usize) {
 }
 
 /// Returns the size of all history, apart from the chunks that it shares with labs.
-pub fn history_size(storage: &BrowserStorage) -> usize {
+pub(crate) fn history_size(storage: &BrowserStorage) -> usize {
     storage
         .cached_keys()
         .iter()

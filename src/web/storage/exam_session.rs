@@ -9,7 +9,7 @@ use crate::web::{addresses::LabAddress, browser};
 
 /// The start time and status of an exam.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ExamSession {
+pub(crate) struct ExamSession {
     /// When the exam started, as Unix time in milliseconds.
     #[serde(rename = "began")]
     pub started_at: u64,
@@ -37,13 +37,13 @@ fn minutes_in_key(key: &str) -> Option<u32> {
 
 impl ExamSession {
     /// Returns the session for the exam at `address`, or `None` if the exam hasn't started.
-    pub fn of(address: LabAddress) -> Option<Self> {
+    pub(crate) fn of(address: LabAddress) -> Option<Self> {
         fallback_store::read(&key(address))
     }
 
     /// Returns the addresses of the exams that the learner has started for the lesson at `address`.
     /// There can be several, because each time limit has its own address.
-    pub fn started_exams(address: LabAddress) -> Vec<LabAddress> {
+    pub(crate) fn started_exams(address: LabAddress) -> Vec<LabAddress> {
         let keys = fallback_store::keys(EXAM_PREFIX);
         keys.iter()
             .map(|key| address.with_exam(minutes_in_key(key)))
@@ -52,7 +52,7 @@ impl ExamSession {
     }
 
     /// Returns the seconds left in the exam, 0 if it has ended, or `None` if it hasn't started.
-    pub fn seconds_left(address: LabAddress) -> Option<u64> {
+    pub(crate) fn seconds_left(address: LabAddress) -> Option<u64> {
         let session = Self::of(address)?;
         let limit = u64::from(address.exam()?) * 60;
         if session.is_over {
@@ -64,7 +64,7 @@ impl ExamSession {
     }
 
     /// Starts the exam's clock, unless it was already started (for example, in another tab).
-    pub fn start(address: LabAddress) {
+    pub(crate) fn start(address: LabAddress) {
         if Self::of(address).is_none() {
             let session = Self {
                 started_at: browser::now_millis(),
@@ -77,7 +77,7 @@ impl ExamSession {
     }
 
     /// Returns the addresses of all exams that have started and still have time left.
-    pub fn in_progress() -> Vec<LabAddress> {
+    pub(crate) fn in_progress() -> Vec<LabAddress> {
         fallback_store::keys(EXAM_PREFIX)
             .iter()
             .filter_map(|key| {
@@ -89,7 +89,7 @@ impl ExamSession {
     }
 
     /// Returns how the exam at `address` ended, or `None` if it hasn't or that wasn't recorded.
-    pub fn ending(address: LabAddress) -> Option<ExamEnd> {
+    pub(crate) fn ending(address: LabAddress) -> Option<ExamEnd> {
         let session = Self::of(address)?;
         if session.is_over {
             return session.end;
@@ -100,7 +100,7 @@ impl ExamSession {
 
     /// Marks the exam as over and records how it ended. Does nothing unless it's in progress or has
     /// just run out of time.
-    pub fn end(address: LabAddress) {
+    pub(crate) fn end(address: LabAddress) {
         Self::finish(address, None);
     }
 

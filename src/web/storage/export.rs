@@ -11,7 +11,7 @@ use serde::{Serialize, Serializer};
 use super::{BrowserStorage, attempts::attempts_in};
 
 /// The privacy warning to show wherever saved work can be exported.
-pub const EXPORT_WARNING: &str = "Anyone who has the exported file can read the files in your lab \
+pub(crate) const EXPORT_WARNING: &str = "Anyone who has the exported file can read the files in your lab \
     and everything you typed in a shell, so use only made-up passwords.";
 
 #[derive(Serialize)]
@@ -44,7 +44,7 @@ pub fn lab_file(lab: &str, screens: Option<&str>) -> String {
 
 /// Adds the lab's stored attempts to an exported lab file, so that the learner can continue those
 /// attempts after importing it.
-pub fn with_attempts(file: String, lab: &Lab) -> String {
+pub(crate) fn with_attempts(file: String, lab: &Lab) -> String {
     let attempts = attempts_in(lab);
     match saved::parse(&file) {
         Ok(mut tree) if !attempts.is_empty() => {
@@ -71,7 +71,7 @@ pub fn export_everything(overrides: Vec<(String, String)>) -> String {
 }
 
 /// Builds a records file (the "Export everything" format) from storage keys and their values.
-pub fn records_file(records: &[(String, String)]) -> String {
+pub(crate) fn records_file(records: &[(String, String)]) -> String {
     saved::write(&RecordsFile {
         program: PROGRAM,
         format: SAVE_FORMAT,

@@ -35,11 +35,11 @@ struct Record<T> {
 }
 
 /// Returns a record's raw JSON, looking in memory first and then in storage.
-pub fn read_text(key: &str) -> Option<String> {
+pub(crate) fn read_text(key: &str) -> Option<String> {
     read_from_memory(key).or_else(|| BrowserStorage::open().ok()?.read(key).ok()?)
 }
 
-pub fn read_from_memory(key: &str) -> Option<String> {
+pub(crate) fn read_from_memory(key: &str) -> Option<String> {
     IN_MEMORY.with_borrow(|records| {
         records
             .iter()
@@ -49,7 +49,7 @@ pub fn read_from_memory(key: &str) -> Option<String> {
 }
 
 /// Sets or clears the in-memory version of a record that the caller writes to storage itself.
-pub fn set_in_memory(key: &str, text: Option<String>) {
+pub(crate) fn set_in_memory(key: &str, text: Option<String>) {
     remove_from_memory(key);
     if let Some(text) = text {
         let record = Pending {
@@ -63,7 +63,7 @@ pub fn set_in_memory(key: &str, text: Option<String>) {
 }
 
 /// Parses a record's JSON. Returns `None` if it's corrupted or in a newer format.
-pub fn parse<T: DeserializeOwned>(text: &str) -> Option<T> {
+pub(super) fn parse<T: DeserializeOwned>(text: &str) -> Option<T> {
     let tree = saved::parse(text).ok()?;
     check_format(&tree, FORMAT).ok()?;
     saved::from_value::<Record<T>>(&tree)
@@ -71,7 +71,7 @@ pub fn parse<T: DeserializeOwned>(text: &str) -> Option<T> {
         .map(|record| record.value)
 }
 
-pub fn serialize<T: Serialize>(value: &T) -> String {
+pub(crate) fn serialize<T: Serialize>(value: &T) -> String {
     saved::write(&Record {
         format: FORMAT,
         value,
@@ -79,17 +79,17 @@ pub fn serialize<T: Serialize>(value: &T) -> String {
 }
 
 /// Returns the value under `key`, or `None` if it's missing or unreadable.
-pub fn read<T: DeserializeOwned>(key: &str) -> Option<T> {
+pub(super) fn read<T: DeserializeOwned>(key: &str) -> Option<T> {
     parse(&read_text(key)?)
 }
 
 /// Writes a value to storage, or keeps it in memory if that fails.
-pub fn write<T: Serialize>(key: &str, value: &T) {
+pub(super) fn write<T: Serialize>(key: &str, value: &T) {
     write_text(key, serialize(value));
 }
 
 /// Like [`write()`], for a record that has its own format.
-pub fn write_text(key: &str, text: String) {
+pub(crate) fn write_text(key: &str, text: String) {
     _ = store(Pending {
         key: key.to_owned(),
         text,
@@ -115,7 +115,7 @@ fn store(mut record: Pending) -> Result<(), StorageError> {
 
 /// Writes a value like [`write()`], but first moves the existing record to a recovery copy if it's
 /// unreadable. If the move fails, the old record stays and the new value is kept in memory.
-pub fn replace<T: Serialize + DeserializeOwned>(key: &str, value: &T) {
+pub(super) fn replace<T: Serialize + DeserializeOwned>(key: &str, value: &T) {
     _ = store(Pending {
         key: key.to_owned(),
         text: serialize(value),
@@ -124,7 +124,7 @@ pub fn replace<T: Serialize + DeserializeOwned>(key: &str, value: &T) {
 }
 
 /// Tries to move every in-memory record to storage. Fails if any of them remains.
-pub fn retry() -> Result<(), StorageError> {
+pub(super) fn retry() -> Result<(), StorageError> {
     let mut result = Ok(());
     for record in IN_MEMORY.with_borrow(Clone::clone) {
         // Progress is merged, because another tab may have added to it.
@@ -139,7 +139,7 @@ pub fn retry() -> Result<(), StorageError> {
 }
 
 /// Removes a record from both memory and storage, ignoring storage errors.
-pub fn remove(key: &str) {
+pub(super) fn remove(key: &str) {
     remove_from_memory(key);
     if let Ok(storage) = BrowserStorage::open() {
         _ = storage.remove(key);
@@ -154,12 +154,12 @@ fn remove_from_memory(key: &str) -> Option<Pending> {
     })
 }
 
-pub fn is_all_stored() -> bool {
+pub(crate) fn is_all_stored() -> bool {
     IN_MEMORY.with_borrow(Vec::is_empty)
 }
 
 /// Returns the sorted keys that start with `prefix`, from both memory and storage.
-pub fn keys(prefix: &str) -> Vec<String> {
+pub(super) fn keys(prefix: &str) -> Vec<String> {
     let mut keys = BrowserStorage::open()
         .map(|storage| storage.keys())
         .unwrap_or_default();
@@ -171,7 +171,7 @@ pub fn keys(prefix: &str) -> Vec<String> {
 }
 
 /// Returns the records that the browser couldn't store, as `(key, value)` pairs.
-pub fn in_memory() -> Vec<(String, String)> {
+pub(crate) fn in_memory() -> Vec<(String, String)> {
     IN_MEMORY.with_borrow(|records| {
         records
             .iter()
@@ -180,6 +180,6 @@ pub fn in_memory() -> Vec<(String, String)> {
     })
 }
 
-pub fn clear_memory() {
+pub(crate) fn clear_memory() {
     IN_MEMORY.take();
 }

@@ -5,7 +5,7 @@ use dojo_base::{saved, saved::Value};
 
 /// The current format version for browser storage records. Terminal output that spans several
 /// records uses `PIECES_FORMAT` instead.
-pub const FORMAT: u32 = 1;
+pub(crate) const FORMAT: u32 = 1;
 
 /// Checks a record's `format` field. Call this before reading any other field, because a newer
 /// format could have changed all of them.
@@ -13,7 +13,7 @@ pub const FORMAT: u32 = 1;
 /// # Errors
 ///
 /// Returns a message for the learner if the version is missing or newer than `supported`.
-pub fn check_format(tree: &Value, supported: u32) -> Result<(), String> {
+pub(crate) fn check_format(tree: &Value, supported: u32) -> Result<(), String> {
     match tree["format"].as_u64() {
         Some(format) if format > supported.into() => Err(format!(
             "it was saved by a newer version of HSM Dojo (it uses format {format}, and this \
@@ -25,6 +25,6 @@ pub fn check_format(tree: &Value, supported: u32) -> Result<(), String> {
 }
 
 /// Turns a parse error into a message for the learner.
-pub fn corrupted_message(error: saved::Error) -> String {
+pub(crate) fn corrupted_message(error: saved::Error) -> String {
     format!("the data is corrupted ({error})")
 }

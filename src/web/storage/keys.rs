@@ -37,60 +37,60 @@ use crate::web::addresses::LabAddress;
 const APP_PREFIX: &str = "hsm-dojo.";
 
 /// The prefix of every storage key except those for recovery copies.
-pub const RECORD_PREFIX: &str = "hsm-dojo.1.";
+pub(crate) const RECORD_PREFIX: &str = "hsm-dojo.1.";
 
-pub const RECOVERY_PREFIX: &str = "hsm-dojo.aside.";
+pub(crate) const RECOVERY_PREFIX: &str = "hsm-dojo.aside.";
 
 /// The storage key for the learner's progress in all lessons.
 pub const PROGRESS_KEY: &str = "hsm-dojo.1.progress";
 
-pub const SETTINGS_KEY: &str = "hsm-dojo.1.settings";
+pub(crate) const SETTINGS_KEY: &str = "hsm-dojo.1.settings";
 
-pub const DATES_KEY: &str = "hsm-dojo.1.dates";
+pub(crate) const DATES_KEY: &str = "hsm-dojo.1.dates";
 
-pub const OPEN_DRAFT_KEY: &str = "hsm-dojo.1.open-draft";
+pub(crate) const OPEN_DRAFT_KEY: &str = "hsm-dojo.1.open-draft";
 
-pub const OVERRIDE_PREFIX: &str = "hsm-dojo.1.override.";
+pub(crate) const OVERRIDE_PREFIX: &str = "hsm-dojo.1.override.";
 
-pub const NAME_KEY: &str = "hsm-dojo.1.name";
+pub(crate) const NAME_KEY: &str = "hsm-dojo.1.name";
 
-pub const LAB_PREFIX: &str = "hsm-dojo.1.lab.";
+pub(crate) const LAB_PREFIX: &str = "hsm-dojo.1.lab.";
 
-pub const SCREENS_PREFIX: &str = "hsm-dojo.1.screen.";
+pub(crate) const SCREENS_PREFIX: &str = "hsm-dojo.1.screen.";
 
-pub const UNDO_PREFIX: &str = "hsm-dojo.1.trail.";
+pub(crate) const UNDO_PREFIX: &str = "hsm-dojo.1.trail.";
 
 /// The key prefix for the chunks that store a lab and its undo history.
-pub const CHUNK_PREFIX: &str = "hsm-dojo.1.log.";
+pub(crate) const CHUNK_PREFIX: &str = "hsm-dojo.1.log.";
 
 /// The key prefix for "pieces," the records that hold a lab's older terminal output.
-pub const OUTPUT_PREFIX: &str = "hsm-dojo.1.output.";
+pub(super) const OUTPUT_PREFIX: &str = "hsm-dojo.1.output.";
 
 /// The storage key for a digest that identifies the learner who owns the stored work. It's set only
 /// when a learning platform launches the app.
-pub const LEARNER_KEY: &str = "hsm-dojo.1.learner";
+pub(crate) const LEARNER_KEY: &str = "hsm-dojo.1.learner";
 
 /// The key prefix for data reported to a learning platform. It's followed by the lab's name.
-pub const PLATFORM_PREFIX: &str = "hsm-dojo.1.platform.";
+pub(crate) const PLATFORM_PREFIX: &str = "hsm-dojo.1.platform.";
 
-pub const ATTEMPT_PREFIX: &str = "hsm-dojo.1.attempt.";
+pub(crate) const ATTEMPT_PREFIX: &str = "hsm-dojo.1.attempt.";
 
-pub const EXAM_PREFIX: &str = "hsm-dojo.1.exam.";
+pub(crate) const EXAM_PREFIX: &str = "hsm-dojo.1.exam.";
 
-pub const CUSTOM_LESSON_PREFIX: &str = "hsm-dojo.1.own.";
+pub(crate) const CUSTOM_LESSON_PREFIX: &str = "hsm-dojo.1.own.";
 
-pub const RUNBOOK_PREFIX: &str = "hsm-dojo.1.runbook.";
+pub(crate) const RUNBOOK_PREFIX: &str = "hsm-dojo.1.runbook.";
 
-pub const REHEARSAL_KEY: &str = "hsm-dojo.1.runbook.rehearsal";
-pub const DRAFT_PREFIX: &str = "hsm-dojo.1.draft.";
+pub(crate) const REHEARSAL_KEY: &str = "hsm-dojo.1.runbook.rehearsal";
+pub(crate) const DRAFT_PREFIX: &str = "hsm-dojo.1.draft.";
 
 /// Returns the storage key for a lab's main record, also called its head.
-pub fn lab_key(address: LabAddress) -> String {
+pub(crate) fn lab_key(address: LabAddress) -> String {
     LAB_PREFIX.to_owned() + &address.name()
 }
 
 /// Returns the storage key for a lab's terminal output.
-pub fn screens_key(address: LabAddress) -> String {
+pub(crate) fn screens_key(address: LabAddress) -> String {
     SCREENS_PREFIX.to_owned() + &address.name()
 }
 
@@ -101,14 +101,14 @@ pub fn undo_key(address: LabAddress) -> String {
 
 /// Extracts the lab's name from the storage key for a lab, its screens, or its undo history.
 /// Returns `None` for any other key, including chunk keys.
-pub fn lab_name(key: &str) -> Option<&str> {
+pub(super) fn lab_name(key: &str) -> Option<&str> {
     [LAB_PREFIX, SCREENS_PREFIX, UNDO_PREFIX]
         .iter()
         .find_map(|prefix| key.strip_prefix(prefix))
 }
 
 /// Like [`lab_name`], but also accepts the key of one of the lab's chunks.
-pub fn owning_lab(key: &str) -> Option<&str> {
+pub(crate) fn owning_lab(key: &str) -> Option<&str> {
     lab_name(key).or_else(|| {
         let rest = key
             .strip_prefix(CHUNK_PREFIX)
@@ -118,11 +118,11 @@ pub fn owning_lab(key: &str) -> Option<&str> {
 }
 
 /// Returns `true` if `key` identifies either a lab chunk or a piece of terminal output.
-pub fn is_chunk_key(key: &str) -> bool {
+pub(crate) fn is_chunk_key(key: &str) -> bool {
     key.starts_with(CHUNK_PREFIX) || key.starts_with(OUTPUT_PREFIX)
 }
 
 /// Returns `true` if the key belongs to HSM Dojo. Other apps on the same origin share its storage.
-pub fn is_app_key(key: &str) -> bool {
+pub(crate) fn is_app_key(key: &str) -> bool {
     key.starts_with(APP_PREFIX)
 }

@@ -26,7 +26,7 @@ use super::{
 use crate::web::{addresses::LabAddress, deferred, state::ScreenHistory};
 
 /// Reads the JSON for a lab's main record, or returns `None` if the lab isn't stored.
-pub fn stored_head(address: LabAddress) -> Result<Option<String>, StorageError> {
+pub(crate) fn stored_head(address: LabAddress) -> Result<Option<String>, StorageError> {
     BrowserStorage::open()?.read(&lab_key(address))
 }
 
@@ -53,7 +53,7 @@ pub fn save_lab(
 }
 
 /// The serialized records of a lab that's being imported.
-pub struct LabRecords<'a> {
+pub(crate) struct LabRecords<'a> {
     /// The lab's main record. If the lab isn't split into chunks, this is the whole lab.
     pub lab: &'a str,
     pub screens: Option<&'a str>,
@@ -69,7 +69,7 @@ pub struct LabRecords<'a> {
 ///
 /// Fails if storage is full. Some records may have been replaced by then, so the caller has to roll
 /// storage back.
-pub fn replace_lab(
+pub(crate) fn replace_lab(
     storage: &BrowserStorage,
     address: LabAddress,
     records: &LabRecords<'_>,
@@ -138,7 +138,7 @@ fn remove_with_chunks(storage: &BrowserStorage, key: &str) -> Result<(), Storage
 
 /// Makes a recovery copy of the stored lab called `name`. Returns the copy's key, or `None` if
 /// there's no such lab.
-pub fn back_up_stored_lab(
+pub(crate) fn back_up_stored_lab(
     name: &str,
     reason: RecoveryReason,
 ) -> Result<Option<String>, StorageError> {
@@ -179,7 +179,7 @@ fn stored_lab_file(
 
 /// Builds a lab file from a stored lab's main record (`head`) and screens record, reading their
 /// chunks from storage. Returns `None` if the lab or its screens can't be reassembled.
-pub fn assemble_lab_file(
+pub(crate) fn assemble_lab_file(
     storage: &BrowserStorage,
     name: &str,
     head: &str,
@@ -207,7 +207,7 @@ fn assemble_lab(storage: &BrowserStorage, name: &str, head: &str) -> Option<Stri
 }
 
 /// Makes a recovery copy of a lab that exists only in memory.
-pub fn back_up_lab(
+pub(crate) fn back_up_lab(
     address: LabAddress,
     lab: &Lab,
     screens: &[(TerminalId, Screen)],
@@ -233,7 +233,7 @@ pub fn clear_lab(address: LabAddress, reason: RecoveryReason) -> Result<(), Stor
 }
 
 /// Removes a lab's records, chunks, and unsaved version without making a recovery copy.
-pub fn remove_lab(address: LabAddress) -> Result<(), StorageError> {
+pub(crate) fn remove_lab(address: LabAddress) -> Result<(), StorageError> {
     drop_unsaved_lab(address);
     let storage = BrowserStorage::open()?;
     for key in [lab_key(address), screens_key(address), undo_key(address)] {
@@ -249,7 +249,7 @@ pub fn remove_lab(address: LabAddress) -> Result<(), StorageError> {
 ///
 /// Fails if storage is blocked or has no room for a recovery copy. Any records that haven't been
 /// copied yet stay in place.
-pub fn clear_all(reason: RecoveryReason) -> Result<(), StorageError> {
+pub(crate) fn clear_all(reason: RecoveryReason) -> Result<(), StorageError> {
     let storage = BrowserStorage::open()?;
     for key in storage
         .keys()
@@ -286,7 +286,7 @@ fn is_learner_work(key: &str) -> bool {
 }
 
 /// Removes a lab's stored chunks, except those that `lab` still uses or that are in `undo_chunks`.
-pub fn remove_unused_chunks(
+pub(crate) fn remove_unused_chunks(
     storage: &BrowserStorage,
     address: LabAddress,
     lab: &Lab,

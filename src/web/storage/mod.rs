@@ -50,38 +50,46 @@ mod undo;
 mod unsaved;
 
 pub use attempts::attempts;
-pub use browser_storage::{BrowserStorage, StorageError, close, erase};
+pub(crate) use browser_storage::erase;
+pub use browser_storage::{BrowserStorage, StorageError, close};
 pub(crate) use conflicts::newer_work;
-pub use custom_lessons::{
-    all_custom_lessons, custom_lesson, custom_lesson_address, remove_custom_lesson, save_handout,
+pub use custom_lessons::custom_lesson;
+pub(crate) use custom_lessons::{
+    all_custom_lessons, custom_lesson_address, remove_custom_lesson, save_handout,
     shared_exam_minutes,
 };
 pub(crate) use draft::DraftId;
 pub use draft::TaskStart;
-pub use exam_session::ExamSession;
-pub use export::{EXPORT_WARNING, export_everything, lab_file, with_attempts};
-pub use fallback_store::in_memory;
-pub(crate) use fallback_store::write_text;
+pub(crate) use exam_session::ExamSession;
+pub(crate) use export::{EXPORT_WARNING, with_attempts};
+pub use export::{export_everything, lab_file};
+pub(crate) use fallback_store::{in_memory, write_text};
 pub(crate) use grade_overrides::{grade_override, save_grade_override};
 pub use import::{Contents, import, read_file};
 pub(crate) use keys::OVERRIDE_PREFIX;
-pub use keys::{LEARNER_KEY, PLATFORM_PREFIX, PROGRESS_KEY, lab_key, screens_key, undo_key};
+pub(crate) use keys::{LEARNER_KEY, PLATFORM_PREFIX, lab_key, screens_key};
+pub use keys::{PROGRESS_KEY, undo_key};
 pub(super) use lab_record::assemble_lab_file;
-pub use lab_record::{clear_all, clear_lab, save_lab};
-pub use learner_name::{learner_name, save_learner_name};
+pub(crate) use lab_record::clear_all;
+pub use lab_record::{clear_lab, save_lab};
+pub(crate) use learner_name::{learner_name, save_learner_name};
 pub(super) use open_lab::has_saved_state;
-pub use open_lab::{OpenedLab, OpenedRecord, is_stored, open_lab, open_next};
+pub use open_lab::{OpenedLab, OpenedRecord, open_lab};
+pub(crate) use open_lab::{is_stored, open_next};
 pub use progress::{AttemptSummary, LessonRecord, SavedProgress, read_progress, save_progress};
 pub(crate) use progress::{save_achievement, save_answer};
-pub use recovery::{RecoveryCopy, RecoveryReason};
+pub(crate) use recovery::RecoveryCopy;
+pub use recovery::RecoveryReason;
 pub(crate) use rehearsal::RehearsalRecord;
 pub(crate) use runbook::RunbookRecord;
-pub use saving::{
-    current_lab, prepare_for_import, save_now, saving, set_save_observer, use_unload_confirmation,
+pub use saving::saving;
+pub(crate) use saving::{
+    current_lab, is_stale, prepare_for_import, retry_saving, save_now, set_save_observer,
+    use_unload_confirmation,
 };
-pub(crate) use saving::{is_stale, retry_saving};
 pub use screens::{save_screens, serialize_screens};
-pub use settings::{save_settings, settings};
+pub(crate) use settings::save_settings;
+pub use settings::settings;
 pub(crate) use status::{SaveProblem, use_save_problem};
 pub use undo::save_undo;
 pub(crate) use unsaved::all_unsaved;

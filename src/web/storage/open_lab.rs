@@ -61,17 +61,17 @@ thread_local! {
 
 /// Queues `lab` in memory so that the next [`open_lab()`] call for `address` opens it. This lets
 /// the learner resume a lab from a learning platform even if it couldn't be written to storage.
-pub fn open_next(address: LabAddress, lab: SavedLab) {
+pub(crate) fn open_next(address: LabAddress, lab: SavedLab) {
     NEXT.set(Some((address, lab)));
 }
 
 /// Returns `true` if the lab has earlier state to restore, either in storage or in memory.
-pub fn has_saved_state(address: LabAddress) -> bool {
+pub(crate) fn has_saved_state(address: LabAddress) -> bool {
     is_stored(address) || unsaved_lab(address).is_some()
 }
 
 /// Returns `true` if storage has the lab's main record, screens, or undo history.
-pub fn is_stored(address: LabAddress) -> bool {
+pub(crate) fn is_stored(address: LabAddress) -> bool {
     let keys = [lab_key(address), screens_key(address), undo_key(address)];
     BrowserStorage::open().is_ok_and(|storage| keys.iter().any(|key| storage.read(key) != Ok(None)))
 }

@@ -271,7 +271,10 @@ fn update(change: &dyn Fn(&mut SavedProgress) -> bool) -> Result<(), StorageErro
 }
 
 /// Merges imported progress into the stored record.
-pub fn add_progress(storage: &BrowserStorage, imported: SavedProgress) -> Result<(), StorageError> {
+pub(super) fn add_progress(
+    storage: &BrowserStorage,
+    imported: SavedProgress,
+) -> Result<(), StorageError> {
     let (mut book, warning) = read_progress();
     book.merge(imported);
     write_progress(storage, &serialize(book), warning.is_some())
@@ -298,7 +301,7 @@ fn write_progress(
 }
 
 /// Parses a progress record. On failure, returns an error message for the learner.
-pub fn parse_progress(text: &str) -> Result<SavedProgress, String> {
+pub(crate) fn parse_progress(text: &str) -> Result<SavedProgress, String> {
     let tree = saved::parse(text).map_err(corrupted_message)?;
     check_format(&tree, FORMAT)?;
     saved::from_value(&tree).map_err(corrupted_message)

@@ -35,7 +35,7 @@ pub enum RecoveryReason {
 
 /// A recovery copy's metadata, as listed in the Settings dialog. It excludes the copied data.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RecoveryCopy {
+pub(crate) struct RecoveryCopy {
     /// The browser storage key that the copy is saved under.
     pub key: String,
     /// Why the copy was made, as indicated by the key's suffix.
@@ -84,21 +84,15 @@ impl RecoveryCopy {
         key = key.strip_suffix(self.reason.suffix()).unwrap_or(key);
         key.rsplit_once('.').map_or(key, |(original, _)| original)
     }
-
-    /// Returns a display name such as `progress.1`: the copy's key without the standard prefixes.
-    pub fn title(&self) -> &str {
-        let rest = self.key.strip_prefix(RECOVERY_PREFIX).unwrap_or(&self.key);
-        rest.strip_prefix(RECORD_PREFIX).unwrap_or(rest)
-    }
 }
 
-pub fn is_recovery_key(key: &str) -> bool {
+pub(crate) fn is_recovery_key(key: &str) -> bool {
     key.starts_with(RECOVERY_PREFIX)
 }
 
 impl BrowserStorage {
     /// Lists the recovery copies without reading their contents.
-    pub fn recovery_copies(&self) -> Vec<RecoveryCopy> {
+    pub(crate) fn recovery_copies(&self) -> Vec<RecoveryCopy> {
         self.keys()
             .into_iter()
             .filter(|key| is_recovery_key(key))
@@ -118,7 +112,7 @@ impl BrowserStorage {
     /// # Errors
     ///
     /// Fails if there's no room for the copy.
-    pub fn save_recovery_copy(
+    pub(crate) fn save_recovery_copy(
         &self,
         key: &str,
         text: &str,
@@ -151,7 +145,7 @@ impl BrowserStorage {
     /// # Errors
     ///
     /// Fails if there's no room for the copy, in which case the record isn't removed.
-    pub fn move_to_recovery(&self, key: &str) -> Result<String, StorageError> {
+    pub(crate) fn move_to_recovery(&self, key: &str) -> Result<String, StorageError> {
         let text = self.read(key)?.unwrap_or_default();
         let mut records = owned_chunks(self, key);
         records.insert(0, (key.to_owned(), text.clone()));
@@ -176,7 +170,7 @@ impl BrowserStorage {
 ///
 /// In the warning, `description` names the record (such as "the saved lab") and `cause` explains
 /// what's wrong with it.
-pub fn set_aside_unreadable(
+pub(crate) fn set_aside_unreadable(
     storage: &BrowserStorage,
     key: &str,
     description: &str,

@@ -31,28 +31,28 @@ pub(crate) struct RehearsalRecord {
 }
 
 impl RehearsalRecord {
-    pub fn read() -> Option<Self> {
+    pub(crate) fn read() -> Option<Self> {
         fallback_store::read(REHEARSAL_KEY)
     }
 
     /// Unlike [`Self::read`], this doesn't need the code that parses a plan.
-    pub fn exists() -> bool {
+    pub(crate) fn exists() -> bool {
         fallback_store::read_text(REHEARSAL_KEY).is_some()
     }
 
-    pub fn write(&self) {
+    pub(crate) fn write(&self) {
         fallback_store::replace(REHEARSAL_KEY, self);
         Dates::touch(REHEARSAL_KEY);
     }
 
     /// Makes a recovery copy of a version that would overwrite another tab's work.
-    pub fn back_up(&self) -> Result<(), StorageError> {
+    pub(crate) fn back_up(&self) -> Result<(), StorageError> {
         let text = fallback_store::serialize(self);
         BrowserStorage::open()?.save_recovery_copy(REHEARSAL_KEY, &text, RecoveryReason::Tabs)?;
         Ok(())
     }
 
-    pub fn remove() {
+    pub(crate) fn remove() {
         fallback_store::remove(REHEARSAL_KEY);
     }
 }

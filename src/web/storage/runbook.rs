@@ -24,18 +24,18 @@ pub(crate) struct RunbookRecord {
 
 impl RunbookRecord {
     /// Returns `true` if `step` is checked, but has changed since then.
-    pub fn needs_another_look(&self, step: &RunbookStep) -> bool {
+    pub(crate) fn needs_another_look(&self, step: &RunbookStep) -> bool {
         self.checked.contains(&step.id)
             && step.has_changed_since(self.approved.get(&step.id).map(String::as_str))
     }
 
     /// Returns the record that all tabs share.
-    pub fn read(id: &str) -> Self {
+    pub(crate) fn read(id: &str) -> Self {
         fallback_store::read(&key(id)).unwrap_or_default()
     }
 
     /// Returns what this tab last showed, or else the shared record.
-    pub fn open(id: &str) -> Self {
+    pub(crate) fn open(id: &str) -> Self {
         let record: Self = tab_store::open(&key(id));
         if record != Self::default() {
             return record;
@@ -46,18 +46,18 @@ impl RunbookRecord {
         shared
     }
 
-    pub fn save_for_tab(&self, id: &str) {
+    pub(crate) fn save_for_tab(&self, id: &str) {
         tab_store::write(&key(id), self);
     }
 
     /// Replaces the shared record.
-    pub fn save(&self, id: &str) {
+    pub(crate) fn save(&self, id: &str) {
         fallback_store::replace(&key(id), self);
         Dates::touch(&key(id));
     }
 
     /// Makes a recovery copy of a version that the reader chose not to use.
-    pub fn back_up(&self, id: &str) -> Result<(), StorageError> {
+    pub(crate) fn back_up(&self, id: &str) -> Result<(), StorageError> {
         if *self != Self::default() {
             let text = fallback_store::serialize(self);
             BrowserStorage::open()?.save_recovery_copy(&key(id), &text, RecoveryReason::Tabs)?;

@@ -60,7 +60,7 @@ enum TabOwnership {
 ///
 /// Some methods return [`Action`]s, which the caller must dispatch. They show messages to the
 /// learner, such as a warning that storage is full.
-pub struct Saver {
+pub(crate) struct Saver {
     handle: LabHandle,
     ownership: TabOwnership,
     /// The lab's main storage entry, as this tab last read or wrote it. If the stored value
@@ -86,7 +86,7 @@ pub struct Saver {
 }
 
 impl Saver {
-    pub fn new(handle: &LabHandle, record: &OpenedRecord) -> Self {
+    pub(super) fn new(handle: &LabHandle, record: &OpenedRecord) -> Self {
         let needs_save = record.is_outdated || unsaved_lab(handle.address()).is_some();
         Self {
             handle: handle.clone(),
@@ -110,19 +110,19 @@ impl Saver {
     }
 
     /// Returns the lab handle that was last passed to `new` or `save`.
-    pub fn handle(&self) -> &LabHandle {
+    pub(super) fn handle(&self) -> &LabHandle {
         &self.handle
     }
 
     /// Returns `true` if there are writes waiting for [`Saver::flush`].
-    pub fn has_deferred_writes(&self) -> bool {
+    pub(crate) fn has_deferred_writes(&self) -> bool {
         self.is_history_dirty
     }
 
     /// Saves the learner's attempts, progress, and lab. Writing the screens, the undo history, or a
     /// large lab is deferred to [`Saver::flush`]. Returns actions that report any conflict or
     /// storage error.
-    pub fn save(&mut self, handle: &LabHandle) -> Vec<Action> {
+    pub(super) fn save(&mut self, handle: &LabHandle) -> Vec<Action> {
         self.handle = handle.clone();
         let model = handle.model();
         let wants_takeover = self.takeover_count != model.takeover_count();
@@ -163,7 +163,7 @@ impl Saver {
     }
 
     /// Returns why the lab or its progress isn't being saved, if it should be.
-    pub fn problem(&self) -> Option<SaveProblem> {
+    pub(super) fn problem(&self) -> Option<SaveProblem> {
         match self.ownership {
             _ if !self.handle.address().is_storable() => None,
             TabOwnership::OtherTab => Some(SaveProblem::OtherTab),
@@ -261,7 +261,7 @@ impl Saver {
     /// the returned action tells the learner.
     ///
     /// This also runs on each save, because the browser's `storage` event can arrive too late.
-    pub fn check_other_tab(&mut self) -> Option<Action> {
+    pub(crate) fn check_other_tab(&mut self) -> Option<Action> {
         // A read error doesn't mean that another tab changed the lab.
         let stored = stored_head(self.handle.address()).ok()?;
         self.update_ownership(stored.as_deref())
@@ -288,7 +288,7 @@ impl Saver {
 
     /// Performs the deferred writes and retries saving the lab if an earlier write failed. Returns
     /// an action if there's a conflict or storage error to report.
-    pub fn flush(&mut self) -> Option<Action> {
+    pub(super) fn flush(&mut self) -> Option<Action> {
         if self.may_record() {
             _ = fallback_store::retry();
         }
@@ -355,7 +355,7 @@ impl Saver {
 
     /// Flushes deferred writes. If another tab owns the lab, saves any unsaved work as a recovery
     /// copy. Returns `true` if the learner can now leave without losing work.
-    pub fn prepare_to_leave(&mut self) -> bool {
+    pub(crate) fn prepare_to_leave(&mut self) -> bool {
         _ = self.flush();
         if self.has_unsaved_work
             && self.ownership == TabOwnership::OtherTab
@@ -378,7 +378,7 @@ impl Saver {
 
     /// If this lab has unsaved work, adds it to the in-memory list of unsaved labs. An import
     /// checks that list and makes a recovery copy before replacing the lab.
-    pub fn prepare_for_import(&mut self) {
+    pub(crate) fn prepare_for_import(&mut self) {
         self.is_held_for_import = self.has_unsaved_work;
         if self.has_unsaved_work {
             self.keep_in_memory();
@@ -387,7 +387,7 @@ impl Saver {
 
     /// Closes the lab when the learner goes to another page in the app. Work that can't be saved is
     /// kept in memory, unless an import has already replaced the lab.
-    pub fn close(&mut self) {
+    pub(super) fn close(&mut self) {
         let is_replaced = self.is_held_for_import && unsaved_lab(self.handle.address()).is_none();
         if !is_replaced && !self.prepare_to_leave() {
             self.keep_in_memory();

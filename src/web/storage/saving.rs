@@ -61,7 +61,7 @@ static OBSERVER: OnceLock<SaveObserver> = OnceLock::new();
 
 /// Registers a function to call whenever a lab is opened or saved. Only the first call has any
 /// effect.
-pub fn set_save_observer(observer: SaveObserver) {
+pub(crate) fn set_save_observer(observer: SaveObserver) {
     _ = OBSERVER.set(observer);
 }
 
@@ -117,7 +117,7 @@ fn Saving(SavingProps { handle, record }: &SavingProps) -> Html {
 
 /// Makes the browser ask for confirmation before closing or reloading a page with unsaved work.
 #[hook]
-pub fn use_unload_confirmation() {
+pub(crate) fn use_unload_confirmation() {
     use_effect_with((), |()| {
         let listener = web_sys::window().map(|window| {
             let options = EventListenerOptions::enable_prevent_default();
@@ -133,7 +133,7 @@ pub fn use_unload_confirmation() {
 }
 
 /// Flushes the open lab's deferred writes. Returns its handle, or `None` if no lab is open.
-pub fn save_now() -> Option<LabHandle> {
+pub(crate) fn save_now() -> Option<LabHandle> {
     let shared = CURRENT.with_borrow(Clone::clone)?;
     (shared.code.flush)(&shared);
     current_lab()
@@ -156,7 +156,7 @@ pub(crate) fn is_stale() -> bool {
 }
 
 /// Returns the open lab's handle as of its last change, or `None` if no lab is open.
-pub fn current_lab() -> Option<LabHandle> {
+pub(crate) fn current_lab() -> Option<LabHandle> {
     let shared = CURRENT.with_borrow(Clone::clone)?;
     let handle = shared.saver.borrow().handle().clone();
     Some(handle)
@@ -164,7 +164,7 @@ pub fn current_lab() -> Option<LabHandle> {
 
 /// Saves the open lab before an import. If saving fails, the lab is kept in memory so that the
 /// import can make a recovery copy before replacing it.
-pub fn prepare_for_import() {
+pub(crate) fn prepare_for_import() {
     _ = save_now();
     if let Some(shared) = CURRENT.with_borrow(Clone::clone) {
         shared.saver.borrow_mut().prepare_for_import();

@@ -149,7 +149,7 @@ fn take_finished_pieces(screen: &mut Screen) -> Vec<(ChunkKey, String)> {
 
 /// Loads the terminal output for the lab called `name`. `text` is the JSON for the output's main
 /// record. On failure, returns a message for the learner.
-pub fn read_screens(
+pub(crate) fn read_screens(
     storage: &BrowserStorage,
     name: &str,
     text: &str,
@@ -161,7 +161,7 @@ pub fn read_screens(
 
 /// Combines the main record for a lab's terminal output with its separately stored pieces. Returns
 /// a single JSON document, or `None` if any of the records is unreadable.
-pub fn assemble_screens(storage: &BrowserStorage, name: &str, text: &str) -> Option<String> {
+pub(crate) fn assemble_screens(storage: &BrowserStorage, name: &str, text: &str) -> Option<String> {
     let (screens, history) = read_screens(storage, name, text).ok()?;
     Some(serialize_screens(&screens, history))
 }
@@ -173,7 +173,7 @@ pub fn assemble_screens(storage: &BrowserStorage, name: &str, text: &str) -> Opt
 ///
 /// Returns a message for the learner if the record is corrupted, is in a newer format, or refers to
 /// a piece that's missing or altered.
-pub fn screens_from_tree(
+pub(crate) fn screens_from_tree(
     tree: &Value,
     read_piece: impl Fn(&ChunkKey) -> Option<String>,
 ) -> Result<(Vec<(TerminalId, Screen)>, ScreenHistory), String> {

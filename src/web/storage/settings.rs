@@ -11,6 +11,6 @@ pub fn settings() -> Settings {
 }
 
 /// Saves the settings, or keeps them in memory if that fails.
-pub fn save_settings(settings: Settings) {
+pub(crate) fn save_settings(settings: Settings) {
     fallback_store::write_text(SETTINGS_KEY, settings.to_json());
 }

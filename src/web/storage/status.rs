@@ -32,13 +32,13 @@ fn current() -> Option<SaveProblem> {
         .or_else(|| first_unsaved().map(SaveProblem::ClosedLab))
 }
 
-pub fn set_lab_problem(problem: Option<SaveProblem>) {
+pub(crate) fn set_lab_problem(problem: Option<SaveProblem>) {
     OPEN_LAB.set(problem);
     refresh();
 }
 
 /// Updates the bar. Call this whenever work moves into or out of memory.
-pub fn refresh() {
+pub(crate) fn refresh() {
     if let Some(listener) = LISTENER.with_borrow(Clone::clone) {
         listener.set(current());
     }

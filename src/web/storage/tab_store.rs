@@ -7,7 +7,7 @@ use web_sys::Storage;
 use super::{fallback_store, keys::RECORD_PREFIX};
 
 /// Returns this tab's copy of a record, or else the shared record, which then becomes its copy.
-pub fn open<T: Default + Serialize + DeserializeOwned>(key: &str) -> T {
+pub(super) fn open<T: Default + Serialize + DeserializeOwned>(key: &str) -> T {
     let value = read(key)
         .or_else(|| fallback_store::read(key))
         .unwrap_or_default();
@@ -24,7 +24,7 @@ fn read<T: DeserializeOwned>(key: &str) -> Option<T> {
     fallback_store::parse(&storage.get_item(key).ok()??)
 }
 
-pub fn write<T: Serialize>(key: &str, value: &T) {
+pub(super) fn write<T: Serialize>(key: &str, value: &T) {
     if let Some(storage) = storage()
         && storage
             .set_item(key, &fallback_store::serialize(value))
@@ -36,7 +36,7 @@ pub fn write<T: Serialize>(key: &str, value: &T) {
 }
 
 /// Removes all of this tab's copies.
-pub fn erase() {
+pub(crate) fn erase() {
     let Some(storage) = storage() else { return };
     for index in (0..storage.length().unwrap_or(0)).rev() {
         if let Ok(Some(key)) = storage.key(index)

@@ -46,7 +46,10 @@ pub fn save_undo(
 
 /// Returns the keys of the chunks that a lab's stored undo history uses, or `None` if the history
 /// can't be read.
-pub fn stored_undo_chunks(storage: &BrowserStorage, address: LabAddress) -> Option<Vec<ChunkKey>> {
+pub(crate) fn stored_undo_chunks(
+    storage: &BrowserStorage,
+    address: LabAddress,
+) -> Option<Vec<ChunkKey>> {
     let Some(head) = storage.read(&undo_key(address)).ok()? else {
         return Some(Vec::new());
     };

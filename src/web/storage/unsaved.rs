@@ -10,7 +10,7 @@ use crate::web::addresses::LabAddress;
 
 /// A lab whose latest state exists only in memory.
 #[derive(Clone)]
-pub struct UnsavedLab {
+pub(crate) struct UnsavedLab {
     pub address: LabAddress,
     pub lab: Lab,
     pub screens: Vec<(TerminalId, Screen)>,
@@ -24,18 +24,18 @@ thread_local! {
 }
 
 /// Keeps an unsaved lab in memory, replacing any in-memory lab with the same address.
-pub fn keep_unsaved(lab: UnsavedLab) {
+pub(crate) fn keep_unsaved(lab: UnsavedLab) {
     drop_unsaved_lab(lab.address);
     UNSAVED.with_borrow_mut(|labs| labs.push(lab));
     status::refresh();
 }
 
-pub fn unsaved_lab(address: LabAddress) -> Option<UnsavedLab> {
+pub(crate) fn unsaved_lab(address: LabAddress) -> Option<UnsavedLab> {
     UNSAVED.with_borrow(|labs| labs.iter().find(|lab| lab.address == address).cloned())
 }
 
 /// Returns a lab that should be in storage but isn't.
-pub fn first_unsaved() -> Option<LabAddress> {
+pub(crate) fn first_unsaved() -> Option<LabAddress> {
     UNSAVED.with_borrow(|labs| {
         labs.iter()
             .map(|lab| lab.address)
@@ -43,12 +43,12 @@ pub fn first_unsaved() -> Option<LabAddress> {
     })
 }
 
-pub fn has_unsaved() -> bool {
+pub(crate) fn has_unsaved() -> bool {
     UNSAVED.with_borrow(|labs| !labs.is_empty())
 }
 
 /// Discards the in-memory lab at `address`. Call this once the lab is saved, replaced, or removed.
-pub fn drop_unsaved_lab(address: LabAddress) {
+pub(crate) fn drop_unsaved_lab(address: LabAddress) {
     UNSAVED.with_borrow_mut(|labs| labs.retain(|lab| lab.address != address));
     status::refresh();
 }
@@ -62,12 +62,12 @@ pub fn drop_unsaved() {
 }
 
 /// Returns a copy of every in-memory lab, which [`set_unsaved`] can restore.
-pub fn all_unsaved() -> Vec<UnsavedLab> {
+pub(crate) fn all_unsaved() -> Vec<UnsavedLab> {
     UNSAVED.with_borrow(Clone::clone)
 }
 
 /// Replaces all of the in-memory labs, to roll back a failed import.
-pub fn set_unsaved(labs: Vec<UnsavedLab>) {
+pub(crate) fn set_unsaved(labs: Vec<UnsavedLab>) {
     UNSAVED.set(labs);
     status::refresh();
 }

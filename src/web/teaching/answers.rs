@@ -20,14 +20,14 @@ const LEAD: &str = "Choose a drill's level and enter its number to see what's wr
     exam.";
 
 #[derive(PartialEq, Properties)]
-pub struct AnswerKeyProps {
+pub(crate) struct AnswerKeyProps {
     /// The ID of the drill to show first, such as `drill-medium-4711`. Anything else is ignored.
     pub drill: String,
 }
 
 /// The answer key page, where an instructor looks up what's wrong with each drill's cluster.
 #[function_component]
-pub fn AnswerKey(AnswerKeyProps { drill }: &AnswerKeyProps) -> Html {
+pub(crate) fn AnswerKey(AnswerKeyProps { drill }: &AnswerKeyProps) -> Html {
     let (initial_prefix, initial_numbers) = level_options("")
         .find_map(|(prefix, ..)| {
             let number = drill.strip_prefix(&prefix)?;
@@ -104,7 +104,7 @@ pub fn AnswerKey(AnswerKeyProps { drill }: &AnswerKeyProps) -> Html {
 }
 
 /// Renders the page that replaces the answer key while this browser has an exam in progress.
-pub fn closed_during_exam() -> Html {
+pub(crate) fn closed_during_exam() -> Html {
     let lead = "The answer key isn't available while you're taking an exam.";
     subpage("", "Answer key", lead, Vec::new())
 }

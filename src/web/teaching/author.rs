@@ -31,7 +31,7 @@ const WORKER_FAILED: &str = "Couldn't finish the tests because the cryptography 
 /// The "Write a custom lesson" page. Once a file is open, the page has a section for each host
 /// (Linux or Windows) that the lesson supports.
 #[function_component]
-pub fn AuthorPage() -> Html {
+pub(crate) fn AuthorPage() -> Html {
     let watched = use_watched_file();
 
     let downloads = vec![

@@ -63,7 +63,7 @@ pub fn page(page: InstructorPage, certificates: Option<Rc<Certificates>>) -> Htm
 /// # Errors
 ///
 /// Returns a message that describes the first error in the file, including its line number.
-pub fn load_lesson(file_name: &str, text: &str) -> Result<Rc<CustomLesson>, String> {
+pub(crate) fn load_lesson(file_name: &str, text: &str) -> Result<Rc<CustomLesson>, String> {
     authoring::load(file_name, text)
         .map(|version| version.custom_lesson)
         .map_err(|error| format!("line {}: {}", error.line, error.message))

@@ -54,7 +54,7 @@ const GRADING: &str = "Allow twice the estimated time for the exam. Then collect
     result for all four courses. A course's score counts the lessons that you skipped as 0%, so \
     grade by lesson or assign the rest as homework.";
 
-pub fn one_hour() -> Html {
+pub(crate) fn one_hour() -> Html {
     let lesson = |id: &str, title: &str| link(&addresses::lesson_hash(id), title);
     html! {
         <Card tag="section" heading="h2" title="A plan for a one-hour class">
@@ -86,7 +86,7 @@ pub fn one_hour() -> Html {
     }
 }
 
-pub fn one_day() -> Html {
+pub(crate) fn one_day() -> Html {
     let total: u32 = SESSIONS.iter().map(|(_, ids)| minutes(ids)).sum();
     let lead = format!(
         "The exercises take about {total} minutes, which leaves the rest of an eight-hour day for \

@@ -33,7 +33,7 @@ thread_local! {
 }
 
 /// Provides the HSM certificates that runners need. Pass `None` until they've been fetched.
-pub fn set_certificates(certificates: Option<Rc<Certificates>>) {
+pub(crate) fn set_certificates(certificates: Option<Rc<Certificates>>) {
     CERTIFICATES.set(certificates);
 }
 
@@ -42,7 +42,7 @@ pub fn set_certificates(certificates: Option<Rc<Certificates>>) {
 type Listener = Rc<RefCell<Option<Box<dyn FnOnce(Option<String>)>>>>;
 
 /// A [`ReplayRunner`] for the web app. It cancels the replay if the user navigates to another page.
-pub struct BrowserRunner {
+pub(crate) struct BrowserRunner {
     certificates: Rc<Certificates>,
     worker: Option<Worker>,
     listener: Listener,
@@ -62,7 +62,7 @@ impl BrowserRunner {
     ///
     /// Waits for the HSM certificates. The app keeps retrying their download until it succeeds, so
     /// there's no error to handle here.
-    pub async fn new() -> Self {
+    pub(crate) async fn new() -> Self {
         let page_hash = Some(browser::hash());
         let certificates = loop {
             match CERTIFICATES.with_borrow(Clone::clone) {
@@ -80,7 +80,7 @@ impl BrowserRunner {
     }
 
     /// Lets replays continue after the user navigates to another page.
-    pub fn keep_running_on_other_pages(&mut self) {
+    pub(crate) fn keep_running_on_other_pages(&mut self) {
         self.page_hash = None;
     }
 

@@ -37,7 +37,7 @@ pub fn NewTask() -> Html {
 }
 
 #[function_component]
-pub fn TaskList() -> Html {
+pub(crate) fn TaskList() -> Html {
     let rerender = use_force_update();
     let on_change = Callback::from(move |()| rerender.force_update());
     let cards: Vec<_> = DraftId::all()

@@ -29,7 +29,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const FILE_PICKER: &str = "showOpenFilePicker";
 
 /// A lesson file that the author has selected.
-pub enum Source {
+pub(super) enum Source {
     /// A file from an `<input>` element. It can't be reloaded after it changes on disk.
     File(web_sys::File),
     /// A `FileSystemFileHandle`, which always provides the file's current contents.
@@ -38,7 +38,7 @@ pub enum Source {
 
 /// The result of the most recent load of the lesson file.
 #[derive(Clone)]
-pub struct WatchedFile {
+pub(crate) struct WatchedFile {
     pub name: String,
     /// The lesson and its problems, or the reason that the file couldn't be read.
     pub checked: Result<Rc<CheckedFile>, String>,
@@ -74,7 +74,7 @@ thread_local! {
 
 /// Returns the watched file and rerenders the calling component whenever the file changes.
 #[hook]
-pub fn use_watched_file() -> Option<WatchedFile> {
+pub(crate) fn use_watched_file() -> Option<WatchedFile> {
     let rerender = use_force_update();
     use_effect_with((), |()| {
         STATE.with_borrow_mut(|state| {
@@ -97,12 +97,12 @@ async fn call_method(object: &JsValue, name: &str) -> Option<JsValue> {
 }
 
 /// Returns `true` if the browser has the File System Access API, which [`pick_file`] requires.
-pub fn supports_file_handles() -> bool {
+pub(crate) fn supports_file_handles() -> bool {
     get_method(&js_sys::global(), FILE_PICKER).is_some()
 }
 
 /// Opens the browser's file picker and starts watching the selected file.
-pub fn pick_file() {
+pub(crate) fn pick_file() {
     spawn_local(async {
         // The call fails if the author cancels the dialog.
         if let Some(handles) = call_method(&js_sys::global(), FILE_PICKER).await
@@ -139,7 +139,7 @@ impl Source {
 }
 
 /// Loads a lesson file and polls it for changes until another file is opened.
-pub fn start(source: Source) {
+pub(super) fn start(source: Source) {
     let name = source.name();
     let auto_reloads = matches!(source, Source::Handle(_));
     let generation = STATE.with_borrow_mut(|state| {
@@ -228,7 +228,7 @@ fn publish(name: &str, checked: Result<Rc<CheckedFile>, String>, auto_reloads: b
 ///
 /// If the author last opened an earlier version of the same lesson, that version is deleted, and
 /// their progress carries over if possible.
-pub fn prepare_lab(version: &LessonFile) -> LabAddress {
+pub(crate) fn prepare_lab(version: &LessonFile) -> LabAddress {
     let address = storage::save_handout(&Handout {
         custom_lesson: Rc::clone(&version.custom_lesson),
         exam_minutes: None,

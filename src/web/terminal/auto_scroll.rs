@@ -18,7 +18,7 @@ const PAUSE_DISTANCE: i32 = 120;
 const VISIBLE_SCROLLER: &str = ".terminal:not([hidden]) .scroller";
 
 /// The state and callbacks that `use_auto_scroll` returns for a terminal to use in its markup.
-pub struct AutoScroll {
+pub(crate) struct AutoScroll {
     /// A node ref to attach to the scrolling element.
     pub scroller: NodeRef,
     /// Whether the learner has scrolled away from the latest line.
@@ -80,7 +80,7 @@ impl Heights {
 ///
 /// Auto-scrolling resumes whenever `lines_entered` changes.
 #[hook]
-pub fn use_auto_scroll(lines_entered: u64) -> AutoScroll {
+pub(crate) fn use_auto_scroll(lines_entered: u64) -> AutoScroll {
     let scroller = use_node_ref();
     let is_scrolled_up = use_state_eq(|| false);
     let state = use_mut_ref(|| Rc::new(ScrollState::new())).borrow().clone();

@@ -15,7 +15,7 @@ const MAX_STYLED_LINES: usize = 1_000;
 const SEGMENT_LINES: usize = 100;
 
 #[derive(Clone, Properties)]
-pub struct BlockProps {
+pub(crate) struct BlockProps {
     pub block: Rc<Block>,
     /// Whether this is the screen's last block. If so, its final line is unfinished, and
     /// `PromptLine` renders that line in front of the prompt.
@@ -31,7 +31,7 @@ impl PartialEq for BlockProps {
 }
 
 #[function_component]
-pub fn BlockView(BlockProps { block, is_last }: &BlockProps) -> Html {
+pub(crate) fn BlockView(BlockProps { block, is_last }: &BlockProps) -> Html {
     let lines = match block.lines.split_last() {
         Some((_, finished)) if *is_last => finished,
         _ => block.visible_lines(),
@@ -125,7 +125,7 @@ fn long_output(block_id: u64, lines: &[Text]) -> Html {
 /// Renders lines as plain text.
 ///
 /// The text is split into segments that the browser lays out only when they scroll into view.
-pub fn unstyled_lines<'a>(lines: impl IntoIterator<Item = &'a Text>) -> Html {
+pub(crate) fn unstyled_lines<'a>(lines: impl IntoIterator<Item = &'a Text>) -> Html {
     let mut segments = Vec::new();
     let mut text = String::new();
     let mut line_count = 0;

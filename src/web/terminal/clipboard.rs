@@ -16,7 +16,7 @@ use crate::web::{
 /// A shell that reads a paste as a whole gets all of it at once: right away if it ends with a line
 /// break, and otherwise when the learner presses Enter. Anywhere else, each complete line is typed
 /// ahead, and the remainder stays in the input.
-pub fn on_paste(handle: &LabHandle) -> Callback<Event> {
+pub(crate) fn on_paste(handle: &LabHandle) -> Callback<Event> {
     let handle = handle.clone();
     Callback::from(move |event: Event| {
         let Some((input, clipboard)) = input_and_clipboard(&event) else {
@@ -43,7 +43,7 @@ pub fn on_paste(handle: &LabHandle) -> Callback<Event> {
 }
 
 /// Handles a `copy` or `cut` event, so that a selection's line breaks reach the clipboard.
-pub fn copy_lines(event: Event) {
+pub(crate) fn copy_lines(event: Event) {
     let Some((input, clipboard)) = input_and_clipboard(&event) else {
         return;
     };

@@ -8,7 +8,7 @@ use super::editing;
 use crate::web::browser;
 
 /// Extends the selection that the browser made for a double-click in the terminal.
-pub fn extend_selection(event: &MouseEvent) {
+pub(crate) fn extend_selection(event: &MouseEvent) {
     match event.target_dyn_into::<HtmlInputElement>() {
         Some(input) => extend_in_input(&input),
         None => _ = extend_in_output(),

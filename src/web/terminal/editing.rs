@@ -13,7 +13,7 @@ use crate::web::browser;
 const LINE_BREAK: &str = "\u{2028}";
 
 /// Returns the input's text, which has several lines after a paste or a multiline command is recalled.
-pub fn text(input: &HtmlInputElement) -> String {
+pub(super) fn text(input: &HtmlInputElement) -> String {
     if input.type_() == "password" {
         input.value()
     } else {
@@ -26,7 +26,7 @@ fn set_text(input: &HtmlInputElement, text: &str) {
 }
 
 /// Lets `edit` change the input's text and caret position.
-pub fn modify(input: &HtmlInputElement, edit: impl FnOnce(&mut TextBuffer)) {
+pub(super) fn modify(input: &HtmlInputElement, edit: impl FnOnce(&mut TextBuffer)) {
     let [before, selected, after] = split_at_selection(input);
     let mut line = TextBuffer::from_parts(&(before + &selected), &after);
     edit(&mut line);
@@ -38,20 +38,20 @@ pub fn modify(input: &HtmlInputElement, edit: impl FnOnce(&mut TextBuffer)) {
 }
 
 /// Replaces the input's text and moves the caret to the end.
-pub fn set_line(input: &HtmlInputElement, text: &str) {
+pub(crate) fn set_line(input: &HtmlInputElement, text: &str) {
     set_text(input, text);
     place_caret(input, text.encode_utf16().count());
 }
 
 /// Selects the line's first placeholder, such as `<YourPassword>`, so that typing replaces it.
-pub fn select_placeholder(input: &HtmlInputElement) {
+pub(crate) fn select_placeholder(input: &HtmlInputElement) {
     if let Some(range) = find_placeholder(&input.value()) {
         select(input, range);
     }
 }
 
 /// Selects a byte range of the input's text.
-pub fn select(input: &HtmlInputElement, range: Range<usize>) {
+pub(super) fn select(input: &HtmlInputElement, range: Range<usize>) {
     let [start, end] = browser::utf16_range(&input.value(), range);
     // This fails only for input types that don't support selection.
     _ = input.set_selection_range(start, end);
@@ -59,7 +59,7 @@ pub fn select(input: &HtmlInputElement, range: Range<usize>) {
 
 /// Returns the text before, inside, and after the selection. If nothing is selected, the line is
 /// split at the caret.
-pub fn split_at_selection(input: &HtmlInputElement) -> [String; 3] {
+pub(crate) fn split_at_selection(input: &HtmlInputElement) -> [String; 3] {
     let line = text(input);
     let offset = |position: Result<Option<u32>, _>| match position {
         Ok(Some(units)) => browser::byte_offset(&line, units),
@@ -71,20 +71,20 @@ pub fn split_at_selection(input: &HtmlInputElement) -> [String; 3] {
 }
 
 /// Returns the line as it would read after inserting `text`. Doesn't change the input.
-pub fn line_with_insertion(input: &HtmlInputElement, text: &str) -> String {
+pub(crate) fn line_with_insertion(input: &HtmlInputElement, text: &str) -> String {
     let [before, _, after] = split_at_selection(input);
     before + text + &after
 }
 
 /// Replaces the selection with `text`, and moves the caret to the end of `text`.
-pub fn replace_selection(input: &HtmlInputElement, text: &str) {
+pub(crate) fn replace_selection(input: &HtmlInputElement, text: &str) {
     let [before, _, after] = split_at_selection(input);
     let before = before + text;
     set_text(input, &format!("{before}{after}"));
     place_caret(input, before.encode_utf16().count());
 }
 
-pub fn has_selection(input: &HtmlInputElement) -> bool {
+pub(crate) fn has_selection(input: &HtmlInputElement) -> bool {
     input.selection_start().ok().flatten() != input.selection_end().ok().flatten()
 }
 

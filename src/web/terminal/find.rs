@@ -35,11 +35,11 @@ struct SearchBarProps {
     on_close: Callback<()>,
 }
 
-pub fn search_field_id(terminal: TerminalId) -> String {
+pub(crate) fn search_field_id(terminal: TerminalId) -> String {
     format!("terminal-{terminal}-find")
 }
 
-pub fn search_bar(handle: &LabHandle, on_close: Callback<()>) -> Html {
+pub(crate) fn search_bar(handle: &LabHandle, on_close: Callback<()>) -> Html {
     html! { <SearchBar handle={handle.clone()} {on_close} /> }
 }
 

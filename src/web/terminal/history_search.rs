@@ -7,10 +7,10 @@ use super::editing;
 use crate::web::state::LabHandle;
 
 /// The text that replaces the prompt during a search.
-pub const SEARCH_PROMPT: &str = "(reverse-i-search): ";
+pub(crate) const SEARCH_PROMPT: &str = "(reverse-i-search): ";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct HistorySearch {
+pub(super) struct HistorySearch {
     pub query: String,
     /// How many matches to skip, counting back from the most recent command.
     pub skip: usize,
@@ -36,7 +36,7 @@ impl HistorySearch {
 /// - Ctrl-G cancels the search and restores the original line.
 /// - The up and down arrows cancel the search and then browse the history as usual.
 /// - Ctrl-C and Ctrl-D end the search and then have their usual effect.
-pub fn handle_search_key(
+pub(crate) fn handle_search_key(
     handle: &LabHandle,
     input: &HtmlInputElement,
     event: &KeyboardEvent,
@@ -99,7 +99,7 @@ pub fn handle_search_key(
 }
 
 /// Returns the search status to show below the prompt, or an empty string if `search` is `None`.
-pub fn search_status(handle: &LabHandle, search: Option<&HistorySearch>) -> String {
+pub(super) fn search_status(handle: &LabHandle, search: Option<&HistorySearch>) -> String {
     let Some(search) = search else {
         return String::new();
     };

@@ -31,7 +31,7 @@ enum KeyAction {
 
 /// Returns the prompt line's `keydown` handler. On Tab, the handler stores the candidates in
 /// `completions` so that they can be listed below the prompt.
-pub fn on_key_down(
+pub(crate) fn on_key_down(
     handle: &LabHandle,
     completions: UseStateSetter<Vec<String>>,
     search: &UseStateHandle<Option<HistorySearch>>,
@@ -100,7 +100,7 @@ fn pager_key(name: &str) -> Option<&'static str> {
 ///
 /// The character comes from the input's value, because key events from on-screen keyboards don't
 /// identify the key.
-pub fn submit_if_single_key(handle: &LabHandle, input: &HtmlInputElement) {
+pub(crate) fn submit_if_single_key(handle: &LabHandle, input: &HtmlInputElement) {
     let typed = input.value();
     // A slash or colon starts a longer pager command, which ends with Enter.
     let is_single_key = typed.chars().count() == 1 && !matches!(typed.as_str(), "/" | ":");

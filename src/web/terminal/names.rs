@@ -6,7 +6,7 @@ use dojo_lab::{FIRST_TERMINAL, TerminalId};
 /// Returns an accessible name such as `Terminal input` or `Terminal 2 output`.
 ///
 /// `suffix` must be empty or start with a space.
-pub fn accessible_name(terminal: TerminalId, suffix: &str) -> String {
+pub(crate) fn accessible_name(terminal: TerminalId, suffix: &str) -> String {
     let number = if terminal == FIRST_TERMINAL {
         String::new()
     } else {
@@ -16,6 +16,6 @@ pub fn accessible_name(terminal: TerminalId, suffix: &str) -> String {
 }
 
 /// Returns the ID of the element that contains a terminal's scrollback.
-pub fn output_id(terminal: TerminalId) -> String {
+pub(crate) fn output_id(terminal: TerminalId) -> String {
     format!("terminal-{terminal}-output")
 }

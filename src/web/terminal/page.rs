@@ -70,7 +70,7 @@ fn block_group(blocks: &[Rc<Block>], last_id: Option<u64>) -> Html {
     html! { <div key={blocks[0].id / GROUP_BLOCKS} class="block-group">{ for views }</div> }
 }
 
-pub fn scrollback(screen: &Screen) -> Html {
+pub(super) fn scrollback(screen: &Screen) -> Html {
     // Work backward from the newest page to count the lines that follow each one.
     let mut pages = Vec::new();
     let mut lines_below = 0;

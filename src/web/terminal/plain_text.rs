@@ -12,7 +12,7 @@ const TITLE: &str = "Output as plain text";
 
 /// Renders the dialog that shows terminal output as plain text. The dialog stays closed and empty
 /// until [`open`] is called.
-pub fn dialog() -> Html {
+pub(super) fn dialog() -> Html {
     let actions = primary_button(
         "Close",
         Callback::from(|_| browser::close_dialog(DIALOG_ID)),
@@ -33,7 +33,7 @@ pub fn dialog() -> Html {
 
 /// Opens the plain text dialog with one command and its output, or with the whole scrollback if
 /// `block_id` is `None`.
-pub fn open(handle: &LabHandle, block_id: Option<u64>) {
+pub(super) fn open(handle: &LabHandle, block_id: Option<u64>) {
     let blocks = handle.terminal().screen.blocks();
     let text: String = blocks
         .filter(|block| block_id.is_none_or(|id| block.id == id))

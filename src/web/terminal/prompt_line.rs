@@ -18,7 +18,7 @@ use super::{
 use crate::web::{browser, elements::text_node, state::LabHandle};
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct PromptLineProps {
+pub(crate) struct PromptLineProps {
     /// The lab handle scoped to this terminal, which isn't necessarily the visible one.
     pub handle: LabHandle,
     pub hidden: bool,
@@ -27,7 +27,7 @@ pub struct PromptLineProps {
 /// A terminal's prompt and input field. Any tab completions, history search status, and queued
 /// input are shown below the prompt.
 #[function_component]
-pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html {
+pub(crate) fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html {
     let screen = &handle.terminal().screen;
     let terminal = handle.terminal_id();
     let input = use_node_ref();

@@ -22,7 +22,7 @@ const TEXT_SIZES: [&str; 5] = ["85", "100", "115", "135", "160"];
 ///
 /// `previous_view` holds the `view` setting to restore when projector view is turned off. This
 /// function updates it whenever projector view isn't active.
-pub fn toolbar(
+pub(crate) fn toolbar(
     handle: &LabHandle,
     on_search: &Callback<()>,
     previous_view: &mut &'static str,

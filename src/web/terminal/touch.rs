@@ -36,7 +36,7 @@ const BUTTONS: [(&str, &str, Stroke); 12] = [
 
 /// Renders a row of buttons for keys such as Tab and Ctrl-C. The style sheet shows the row only on
 /// touch screens.
-pub fn touch_row(handle: &LabHandle) -> Html {
+pub(crate) fn touch_row(handle: &LabHandle) -> Html {
     let terminal = handle.terminal_id();
     let lab = handle.model().lab();
     let is_windows = lab.world().machine(lab.machine_of(terminal)).flavour == Flavour::Windows;

@@ -7,7 +7,7 @@ use crate::web::elements::safe_text;
 
 /// Properties for [`Badge`].
 #[derive(PartialEq, Properties)]
-pub struct BadgeProps {
+pub(crate) struct BadgeProps {
     /// A word or two.
     pub label: AttrValue,
     /// What the label means.
@@ -20,7 +20,7 @@ pub struct BadgeProps {
 
 /// A short label in a pill.
 #[function_component]
-pub fn Badge(BadgeProps { label, tone, icon }: &BadgeProps) -> Html {
+pub(crate) fn Badge(BadgeProps { label, tone, icon }: &BadgeProps) -> Html {
     html! {
         <span class={classes!("badge", tone.class())}>
             { tone.render_icon(*icon) }{ safe_text(label) }

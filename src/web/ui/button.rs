@@ -14,7 +14,7 @@ const COPIED_MILLIS: u32 = 2_000;
 
 /// How prominent a button is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Variant {
+pub(crate) enum Variant {
     /// An ordinary action.
     #[default]
     Secondary,
@@ -39,7 +39,7 @@ impl Variant {
 
 /// Properties for [`Button`].
 #[derive(PartialEq, Properties)]
-pub struct ButtonProps {
+pub(crate) struct ButtonProps {
     /// The visible text. If it's empty, set `icon` and `name`.
     #[prop_or_default]
     pub label: AttrValue,
@@ -120,7 +120,7 @@ pub fn Button(props: &ButtonProps) -> Html {
 
 /// Properties for [`CopyButton`].
 #[derive(PartialEq, Properties)]
-pub struct CopyButtonProps {
+pub(crate) struct CopyButtonProps {
     /// The text to put on the clipboard.
     pub text: AttrValue,
     /// Called if the browser blocks access to the clipboard.
@@ -129,7 +129,7 @@ pub struct CopyButtonProps {
 
 /// A button that copies text and briefly confirms that it did.
 #[function_component]
-pub fn CopyButton(CopyButtonProps { text, on_blocked }: &CopyButtonProps) -> Html {
+pub(crate) fn CopyButton(CopyButtonProps { text, on_blocked }: &CopyButtonProps) -> Html {
     let is_copied = use_state_eq(|| false);
     let set_copied = is_copied.setter();
     use_effect_with(*is_copied, move |is_copied| {

@@ -7,7 +7,7 @@ use crate::web::elements::safe_text;
 
 /// Properties for [`Callout`].
 #[derive(PartialEq, Properties)]
-pub struct CalloutProps {
+pub(crate) struct CalloutProps {
     /// What the message means.
     pub tone: Tone,
     /// A short line of bold text above the message.
@@ -29,7 +29,7 @@ pub struct CalloutProps {
 
 /// A tinted box with an icon, an optional title, and a message.
 #[function_component]
-pub fn Callout(props: &CalloutProps) -> Html {
+pub(crate) fn Callout(props: &CalloutProps) -> Html {
     html! {
         <div class={classes!("callout", props.tone.class(), props.class.clone())}>
             { props.tone.render_icon(props.icon) }
@@ -46,7 +46,7 @@ pub fn Callout(props: &CalloutProps) -> Html {
 
 /// Properties for [`Status`].
 #[derive(PartialEq, Properties)]
-pub struct StatusProps {
+pub(crate) struct StatusProps {
     /// The latest message, if any.
     pub feedback: Option<Feedback>,
     /// The live region's accessible name.

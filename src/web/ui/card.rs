@@ -6,7 +6,7 @@ use crate::web::elements::safe_text;
 
 /// Properties for [`Card`].
 #[derive(PartialEq, Properties)]
-pub struct CardProps {
+pub(crate) struct CardProps {
     /// The card's element, such as `li` for a card in a list.
     #[prop_or("div")]
     pub tag: &'static str,

@@ -12,7 +12,7 @@ const CONFIRM_ID: &str = "confirm";
 /// Opens the [`Dialog`] with this ID and focuses its title.
 ///
 /// The browser would otherwise focus the scrolling body and draw a focus ring around all of it.
-pub fn open_dialog(id: &str) {
+pub(crate) fn open_dialog(id: &str) {
     browser::open_dialog(id);
     browser::focus(&title_id(id));
 }
@@ -23,7 +23,7 @@ fn title_id(dialog_id: &str) -> String {
 
 /// Properties for [`Dialog`].
 #[derive(PartialEq, Properties)]
-pub struct DialogProps {
+pub(crate) struct DialogProps {
     /// The element ID to pass to [`open_dialog`] and [`browser::close_dialog`].
     pub id: &'static str,
     /// The heading, which is also the dialog's accessible name.
@@ -42,7 +42,7 @@ pub struct DialogProps {
 
 /// A modal dialog, which stays hidden until it's opened by its ID.
 #[function_component]
-pub fn Dialog(props: &DialogProps) -> Html {
+pub(crate) fn Dialog(props: &DialogProps) -> Html {
     let title_id = title_id(props.id);
     html! {
         <dialog
@@ -60,7 +60,7 @@ pub fn Dialog(props: &DialogProps) -> Html {
 
 /// Properties for [`ConfirmButton`].
 #[derive(PartialEq, Properties)]
-pub struct ConfirmButtonProps {
+pub(crate) struct ConfirmButtonProps {
     /// The text of the button that opens the dialog.
     pub label: AttrValue,
     /// That button's accessible name, if the label isn't specific enough.
@@ -84,7 +84,7 @@ pub struct ConfirmButtonProps {
 
 /// A button that asks for confirmation in a [`Dialog`] before it acts.
 #[function_component]
-pub fn ConfirmButton(props: &ConfirmButtonProps) -> Html {
+pub(crate) fn ConfirmButton(props: &ConfirmButtonProps) -> Html {
     let is_open = use_state_eq(|| false);
     use_effect_with(*is_open, |is_open| {
         if *is_open {

@@ -7,7 +7,7 @@ use crate::web::browser;
 
 /// Properties for [`DropZone`].
 #[derive(PartialEq, Properties)]
-pub struct DropZoneProps {
+pub(crate) struct DropZoneProps {
     /// What choosing a file does, such as "Open a task." It's also the input's accessible name.
     pub label: &'static str,
     /// The file extensions that the picker offers, separated by commas. A dropped file can be of
@@ -26,7 +26,7 @@ pub struct DropZoneProps {
 
 /// A target that opens the file picker when clicked and accepts dropped files.
 #[function_component]
-pub fn DropZone(props: &DropZoneProps) -> Html {
+pub(crate) fn DropZone(props: &DropZoneProps) -> Html {
     let is_dragging = use_state_eq(|| false);
     let multiple = props.multiple;
     let on_files = props.on_files.filter_reform(move |mut files: Vec<_>| {

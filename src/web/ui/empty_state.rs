@@ -7,7 +7,7 @@ use crate::web::elements::safe_text;
 
 /// Properties for [`EmptyState`].
 #[derive(PartialEq, Properties)]
-pub struct EmptyStateProps {
+pub(crate) struct EmptyStateProps {
     /// An icon for the kind of thing that's missing.
     pub icon: Icon,
     /// What's missing, such as "No keys yet."
@@ -22,7 +22,7 @@ pub struct EmptyStateProps {
 
 /// An icon, a title, and an explanation, centered in the available space.
 #[function_component]
-pub fn EmptyState(props: &EmptyStateProps) -> Html {
+pub(crate) fn EmptyState(props: &EmptyStateProps) -> Html {
     html! {
         <div class="empty-state">
             { props.icon.render() }

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 /// Properties for [`ProgressBar`].
 #[derive(PartialEq, Properties)]
-pub struct ProgressBarProps {
+pub(crate) struct ProgressBarProps {
     /// What's being counted, such as "Steps completed." This is the bar's accessible name.
     pub name: AttrValue,
     /// The number of completed items.
@@ -15,7 +15,7 @@ pub struct ProgressBarProps {
 
 /// A horizontal progress bar.
 #[function_component]
-pub fn ProgressBar(ProgressBarProps { name, value, max }: &ProgressBarProps) -> Html {
+pub(crate) fn ProgressBar(ProgressBarProps { name, value, max }: &ProgressBarProps) -> Html {
     html! {
         <progress
             class="progress-bar"

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 /// Properties for [`Segmented`].
 #[derive(PartialEq, Properties)]
-pub struct SegmentedProps {
+pub(crate) struct SegmentedProps {
     /// The radio group's form name, which must be unique on the page.
     pub id: &'static str,
     /// The group's accessible name.
@@ -19,7 +19,7 @@ pub struct SegmentedProps {
 
 /// A segmented control. It's a group of radio buttons, so the arrow keys move between choices.
 #[function_component]
-pub fn Segmented(props: &SegmentedProps) -> Html {
+pub(crate) fn Segmented(props: &SegmentedProps) -> Html {
     let segments = props.options.iter().map(|&(value, label)| {
         let checked = value == props.value;
         let onchange = props.on_change.reform(move |_| value);

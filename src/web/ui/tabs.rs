@@ -6,7 +6,7 @@ use crate::web::{browser, elements::bool_attribute};
 
 /// Properties for [`Tabs`].
 #[derive(PartialEq, Properties)]
-pub struct TabsProps {
+pub(crate) struct TabsProps {
     /// The tab list's accessible name.
     pub name: &'static str,
     /// The tabs, as `(ID, title)` pairs. A tab's button gets the element ID `tab-<ID>`, and the
@@ -20,7 +20,7 @@ pub struct TabsProps {
 
 /// A row of tabs with a single tab stop. The arrow keys, Home, and End move between them.
 #[function_component]
-pub fn Tabs(props: &TabsProps) -> Html {
+pub(crate) fn Tabs(props: &TabsProps) -> Html {
     let selected = props.selected;
     let buttons = props.tabs.iter().enumerate().map(|(index, &(id, title))| {
         html! {

@@ -7,7 +7,7 @@ use crate::web::elements::safe_text;
 
 /// Properties for [`Toast`].
 #[derive(PartialEq, Properties)]
-pub struct ToastProps {
+pub(crate) struct ToastProps {
     /// The message, or `None` if there's nothing to report.
     pub feedback: Option<Feedback>,
     /// The buttons next to the message. One of them should dismiss it.
@@ -19,7 +19,7 @@ pub struct ToastProps {
 ///
 /// Render it even when there's no message, so that screen readers announce the next one.
 #[function_component]
-pub fn Toast(ToastProps { feedback, actions }: &ToastProps) -> Html {
+pub(crate) fn Toast(ToastProps { feedback, actions }: &ToastProps) -> Html {
     html! {
         <div class="toast" role="status" aria-label="App notifications">
             if let Some(Feedback { tone, text }) = feedback {

@@ -8,29 +8,29 @@ use web_sys::{
 
 use super::{TestPage, run_js, wait_for_render};
 
-pub fn window() -> Window {
+pub(crate) fn window() -> Window {
     web_sys::window().unwrap()
 }
 
-pub fn document() -> Document {
+pub(crate) fn document() -> Document {
     window().document().unwrap()
 }
 
 /// Returns the `<html>` element, where the app mirrors its settings as attributes.
-pub fn root_element() -> Element {
+pub(crate) fn root_element() -> Element {
     document().document_element().unwrap()
 }
 
-pub fn focused_element() -> Element {
+pub(crate) fn focused_element() -> Element {
     document().active_element().unwrap()
 }
 
-pub fn focused_id() -> String {
+pub(crate) fn focused_id() -> String {
     focused_element().id()
 }
 
 /// Dispatches a bubbling event, such as `input` or `change`.
-pub fn fire_event(element: &Element, name: &str) {
+pub(crate) fn fire_event(element: &Element, name: &str) {
     let init = EventInit::new();
     init.set_bubbles(true);
     let event = Event::new_with_event_init_dict(name, &init).unwrap();
@@ -40,7 +40,7 @@ pub fn fire_event(element: &Element, name: &str) {
 /// Dispatches a cancelable event to the window. Returns `false` if the app canceled it.
 ///
 /// The app cancels `beforeunload` to make the browser warn about unsaved work.
-pub fn dispatch_to_window(name: &str) -> bool {
+pub(crate) fn dispatch_to_window(name: &str) -> bool {
     let init = EventInit::new();
     init.set_cancelable(true);
     let event = Event::new_with_event_init_dict(name, &init).unwrap();
@@ -48,7 +48,10 @@ pub fn dispatch_to_window(name: &str) -> bool {
 }
 
 /// Creates a bubbling, cancelable `keydown` event. Use `configure` to add modifiers.
-pub fn keydown_event(key: &str, configure: impl FnOnce(&KeyboardEventInit)) -> KeyboardEvent {
+pub(crate) fn keydown_event(
+    key: &str,
+    configure: impl FnOnce(&KeyboardEventInit),
+) -> KeyboardEvent {
     let init = KeyboardEventInit::new();
     init.set_key(key);
     init.set_bubbles(true);
@@ -58,14 +61,14 @@ pub fn keydown_event(key: &str, configure: impl FnOnce(&KeyboardEventInit)) -> K
 }
 
 /// Puts `line` in `input` and presses Enter, without waiting for the command to finish.
-pub fn enter_line(input: &HtmlInputElement, line: &str) {
+pub(crate) fn enter_line(input: &HtmlInputElement, line: &str) {
     input.set_value(line);
     let event = keydown_event("Enter", |_| {});
     input.dispatch_event(&event).unwrap();
 }
 
 /// Sets the value of the field that matches `selector` and fires its `input` event.
-pub fn set_field(page: &TestPage, selector: &str, text: &str) {
+pub(crate) fn set_field(page: &TestPage, selector: &str, text: &str) {
     let field = page.get(selector);
     Reflect::set(
         &field,
@@ -79,7 +82,7 @@ pub fn set_field(page: &TestPage, selector: &str, text: &str) {
 /// Fills in the field with the given label and waits for the page to render.
 ///
 /// If no label matches exactly, falls back to the first label that starts with `label`.
-pub async fn fill_field(page: &TestPage, label: &str, text: &str) {
+pub(crate) async fn fill_field(page: &TestPage, label: &str, text: &str) {
     let body = "const labels = [...a.querySelectorAll('label')];
         const exact = labels.find(label => label.textContent === b);
         const field = (exact ?? labels.find(label => label.textContent.startsWith(b))).control;

@@ -9,7 +9,7 @@ use wasm_bindgen_futures::JsFuture;
 use super::{Override, TestPage, fill_field, run_js, wait_for_text, wait_until};
 
 /// Clicks `button`, intercepts the download, and returns the file's contents.
-pub async fn download(page: &TestPage, button: &str) -> String {
+pub(crate) async fn download(page: &TestPage, button: &str) -> String {
     let blobs = Array::new();
     let url = Reflect::get(&js_sys::global(), &"URL".into()).unwrap();
     let _capture_blobs = Override::new(&url, "createObjectURL", |_| {
@@ -26,7 +26,7 @@ pub async fn download(page: &TestPage, button: &str) -> String {
 }
 
 /// Selects files, given as `(name, contents)` pairs, in the file input inside `<main>`.
-pub fn choose_files(page: &TestPage, files: &[(&str, &str)]) {
+pub(crate) fn choose_files(page: &TestPage, files: &[(&str, &str)]) {
     let files: Array = files
         .iter()
         .map(|(name, text)| Array::of2(&(*name).into(), &(*text).into()))
@@ -42,7 +42,7 @@ pub fn choose_files(page: &TestPage, files: &[(&str, &str)]) {
 /// result.
 ///
 /// Returns the parsed result and the file's raw contents.
-pub async fn download_result(page: &TestPage, id: &str, name: &str) -> (ResultFile, String) {
+pub(crate) async fn download_result(page: &TestPage, id: &str, name: &str) -> (ResultFile, String) {
     browser::navigate(&format!("#/result/{id}"));
     wait_for_text(page, "Your name").await;
     fill_field(page, "Your name", name).await;

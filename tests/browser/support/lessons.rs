@@ -10,7 +10,7 @@ use super::{mock_fetch, window};
 const LESSONS: &[(&str, &str)] = dojo_lab::course::LESSON_FILES;
 
 /// Returns the contents of the file that the app fetches for lesson `id`.
-pub fn lesson_text(id: &str) -> &'static str {
+pub(crate) fn lesson_text(id: &str) -> &'static str {
     let file = Exercise::find(id).unwrap().entry.file;
     LESSONS.iter().find(|(name, _)| *name == file).unwrap().1
 }

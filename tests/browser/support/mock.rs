@@ -8,7 +8,7 @@ use wasm_bindgen::JsValue;
 use super::window;
 
 /// A guard that replaces a property of a JavaScript object and restores it on drop.
-pub struct Override {
+pub(crate) struct Override {
     object: JsValue,
     name: JsValue,
     original: JsValue,
@@ -17,7 +17,11 @@ pub struct Override {
 impl Override {
     /// Overrides `object[name]` until the returned guard is dropped. `replace` receives the
     /// original value and returns its replacement.
-    pub fn new(object: &JsValue, name: &str, replace: impl FnOnce(&JsValue) -> JsValue) -> Self {
+    pub(crate) fn new(
+        object: &JsValue,
+        name: &str,
+        replace: impl FnOnce(&JsValue) -> JsValue,
+    ) -> Self {
         let name = JsValue::from_str(name);
         let original = Reflect::get(object, &name).unwrap();
         Reflect::set(object, &name, &replace(&original)).unwrap();
@@ -36,7 +40,7 @@ impl Drop for Override {
 }
 
 /// Runs `body` as a JavaScript function that receives `arguments` as `a`, `b`, and `c`.
-pub fn run_js(body: &str, arguments: &[&JsValue]) -> JsValue {
+pub(crate) fn run_js(body: &str, arguments: &[&JsValue]) -> JsValue {
     Function::new_with_args("a, b, c", body)
         .apply(&JsValue::NULL, &arguments.iter().collect())
         .unwrap()
@@ -45,7 +49,7 @@ pub fn run_js(body: &str, arguments: &[&JsValue]) -> JsValue {
 /// Makes `fetch` return `response` until the guard is dropped.
 ///
 /// `response` is a JavaScript expression, which can refer to the requested path as `file`.
-pub fn mock_fetch(response: &str) -> Override {
+pub(crate) fn mock_fetch(response: &str) -> Override {
     let fetch = Function::new_with_args("file", &format!("return {response};"));
     Override::new(&window().into(), "fetch", |_| fetch.into())
 }

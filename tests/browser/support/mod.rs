@@ -13,7 +13,7 @@ mod panics;
 mod storage;
 mod wait;
 
-pub use self::{
+pub(crate) use self::{
     dom::{
         dispatch_to_window, document, enter_line, fill_field, fire_event, focused_element,
         focused_id, keydown_event, root_element, set_field, window,
@@ -30,16 +30,16 @@ pub use self::{
 };
 
 /// The command that starts CMU on a Linux instance.
-pub const CMU: &str =
+pub(crate) const CMU: &str =
     "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
 
 /// The command that starts CloudHSM CLI in interactive mode on a Linux instance.
-pub const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli interactive";
+pub(crate) const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli interactive";
 
 /// CMU's prompt in global mode.
-pub const CMU_PROMPT: &str = "aws-cloudhsm>";
+pub(crate) const CMU_PROMPT: &str = "aws-cloudhsm>";
 
 #[track_caller]
-pub fn assert_contains(text: &str, expected: &str) {
+pub(crate) fn assert_contains(text: &str, expected: &str) {
     assert!(text.contains(expected), "{expected:?} not found in: {text}");
 }

@@ -22,7 +22,7 @@ use super::{
 ///
 /// Constructors take an `address`, which is a URL fragment such as `#/sandbox`. The terminal
 /// methods all use the first terminal.
-pub struct TestPage {
+pub(crate) struct TestPage {
     app: Option<AppHandle<App>>,
     root: Element,
     styles: Element,
@@ -30,12 +30,12 @@ pub struct TestPage {
 
 impl TestPage {
     /// Clears local storage, then opens `address`.
-    pub async fn fresh(address: &str) -> Self {
+    pub(crate) async fn fresh(address: &str) -> Self {
         Self::with_record(address, "", "").await
     }
 
     /// Clears local storage, stores `text` under `key` unless `key` is empty, and opens `address`.
-    pub async fn with_record(address: &str, key: &str, text: &str) -> Self {
+    pub(crate) async fn with_record(address: &str, key: &str, text: &str) -> Self {
         // Let the previous test's page finish saving, or it could write to the cleared storage.
         wait_for_render().await;
         local_storage().clear().unwrap();
@@ -48,7 +48,7 @@ impl TestPage {
     }
 
     /// Opens `address` without clearing local storage, and waits for the page to load.
-    pub async fn open(address: &str) -> Self {
+    pub(crate) async fn open(address: &str) -> Self {
         serve_lessons();
         let page = Self::mount(address).await;
         wait_until("a page with a heading", || page.find("h1").is_some()).await;
@@ -61,7 +61,7 @@ impl TestPage {
     }
 
     /// Opens `address` without clearing local storage or waiting for a lesson to be fetched.
-    pub async fn mount(address: &str) -> Self {
+    pub(crate) async fn mount(address: &str) -> Self {
         end_run_on_panic();
         simulate_slow_machine();
         let document = document();
@@ -85,56 +85,56 @@ impl TestPage {
     }
 
     /// Simulates a reload by closing the page and reopening the current address.
-    pub async fn reload(self) -> Self {
+    pub(crate) async fn reload(self) -> Self {
         let address = browser::hash();
         self.close().await;
         Self::open(&address).await
     }
 
     /// Unmounts the app and waits for it to finish saving.
-    pub async fn close(self) {
+    pub(crate) async fn close(self) {
         drop(self);
         wait_for_render().await;
     }
 
     /// Passes the HSM certificates to the app, as if it had just fetched them.
-    pub async fn provide_certificates(&mut self, certificates: Certificates) {
+    pub(crate) async fn provide_certificates(&mut self, certificates: Certificates) {
         self.app.as_mut().unwrap().update(AppProps {
             certificates: Some(certificates.into()),
         });
         wait_for_render().await;
     }
 
-    pub fn find(&self, selector: &str) -> Option<Element> {
+    pub(crate) fn find(&self, selector: &str) -> Option<Element> {
         self.root.query_selector(selector).unwrap()
     }
 
     /// Returns the first element that matches `selector`. Panics if there isn't one.
-    pub fn get(&self, selector: &str) -> Element {
+    pub(crate) fn get(&self, selector: &str) -> Element {
         self.find(selector)
             .unwrap_or_else(|| panic!("no element matches {selector}"))
     }
 
     /// Counts the `h1` headings, excluding `.fallback-heading`, which stands in for the title while
     /// the lesson pane is hidden.
-    pub fn h1_count(&self) -> u32 {
+    pub(crate) fn h1_count(&self) -> u32 {
         self.root
             .query_selector_all("h1:not(.fallback-heading)")
             .unwrap()
             .length()
     }
 
-    pub fn text(&self, selector: &str) -> String {
+    pub(crate) fn text(&self, selector: &str) -> String {
         self.get(selector).text_content().unwrap_or_default()
     }
 
-    pub fn button(&self, text: &str) -> Option<HtmlElement> {
+    pub(crate) fn button(&self, text: &str) -> Option<HtmlElement> {
         find_button(&self.root, text)
     }
 
     /// Clicks the first button whose text or `aria-label` is exactly `text`, then waits for the
     /// page to render.
-    pub async fn click(&self, text: &str) {
+    pub(crate) async fn click(&self, text: &str) {
         self.button(text)
             .unwrap_or_else(|| panic!("no button {text}"))
             .click();
@@ -142,7 +142,7 @@ impl TestPage {
     }
 
     /// Opens the Settings dialog, runs `action`, and closes the dialog.
-    pub async fn in_settings<T>(&self, action: impl Future<Output = T>) -> T {
+    pub(crate) async fn in_settings<T>(&self, action: impl Future<Output = T>) -> T {
         self.click("Settings").await;
         let output = action.await;
         browser::close_dialog("settings");
@@ -150,7 +150,7 @@ impl TestPage {
     }
 
     /// Selects the choice labeled `text` in a segmented control outside the Settings dialog.
-    pub async fn choose(&self, text: &str) {
+    pub(crate) async fn choose(&self, text: &str) {
         let labels = self
             .root
             .query_selector_all("main .segmented label")
@@ -165,13 +165,13 @@ impl TestPage {
 
     /// Like [`Self::click`], but searches only one tab of the cluster panel. `id` identifies the
     /// tab, such as `audit`.
-    pub async fn click_in_panel(&self, id: &str, text: &str) {
+    pub(crate) async fn click_in_panel(&self, id: &str, text: &str) {
         let panel = self.get(&format!("#panel-{id}"));
         find_button(&panel, text).unwrap().click();
         wait_for_render().await;
     }
 
-    pub async fn click_element(&self, selector: &str) {
+    pub(crate) async fn click_element(&self, selector: &str) {
         self.get(selector)
             .dyn_into::<HtmlElement>()
             .unwrap()
@@ -180,18 +180,18 @@ impl TestPage {
     }
 
     /// Clicks the element whose `aria-label` is `label`, then waits for the page to render.
-    pub async fn click_labeled(&self, label: &str) {
+    pub(crate) async fn click_labeled(&self, label: &str) {
         self.click_element(&format!("[aria-label='{label}']")).await;
     }
 
-    pub fn input(&self) -> HtmlInputElement {
+    pub(crate) fn input(&self) -> HtmlInputElement {
         self.get("[aria-label='Terminal input']")
             .dyn_into()
             .unwrap()
     }
 
     /// Returns the terminal's current prompt.
-    pub fn prompt(&self) -> String {
+    pub(crate) fn prompt(&self) -> String {
         self.input()
             .previous_sibling()
             .unwrap()
@@ -200,40 +200,44 @@ impl TestPage {
     }
 
     /// Returns the terminal's output, including earlier prompts and commands.
-    pub fn output(&self) -> String {
+    pub(crate) fn output(&self) -> String {
         self.text("[aria-label='Terminal output']")
     }
 
     /// Returns the page's HTML followed by the text in the terminal's input field. Use this to
     /// check that a string doesn't appear anywhere on the page.
-    pub fn html_and_input(&self) -> String {
+    pub(crate) fn html_and_input(&self) -> String {
         self.root.outer_html() + &self.input().value()
     }
 
     /// Replaces the terminal's input with `text`, without pressing Enter.
-    pub fn set_input(&self, text: &str) {
+    pub(crate) fn set_input(&self, text: &str) {
         self.input().set_value(text);
         fire_event(&self.input(), "input");
     }
 
     /// Presses a key in the terminal. Returns `false` if the app prevented the default action.
-    pub fn press_key(&self, key: &str) -> bool {
+    pub(crate) fn press_key(&self, key: &str) -> bool {
         self.press_key_with(key, |_| {})
     }
 
     /// Like [`Self::press_key`], but with Ctrl held down.
-    pub fn press_ctrl(&self, key: &str) -> bool {
+    pub(crate) fn press_ctrl(&self, key: &str) -> bool {
         self.press_key_with(key, |init| init.set_ctrl_key(true))
     }
 
     /// Like [`Self::press_key`], but lets `configure` add modifiers to the event.
-    pub fn press_key_with(&self, key: &str, configure: impl FnOnce(&KeyboardEventInit)) -> bool {
+    pub(crate) fn press_key_with(
+        &self,
+        key: &str,
+        configure: impl FnOnce(&KeyboardEventInit),
+    ) -> bool {
         let event = keydown_event(key, configure);
         self.input().dispatch_event(&event).unwrap()
     }
 
     /// Pastes `text` into the terminal. Returns `false` if the app prevented the default action.
-    pub fn paste(&self, text: &str) -> bool {
+    pub(crate) fn paste(&self, text: &str) -> bool {
         let data = DataTransfer::new().unwrap();
         data.set_data("text/plain", text).unwrap();
 
@@ -246,7 +250,7 @@ impl TestPage {
     }
 
     /// Enters a line in the terminal and waits for the next prompt.
-    pub async fn submit(&self, line: &str) {
+    pub(crate) async fn submit(&self, line: &str) {
         self.set_input(line);
         self.press_key("Enter");
         wait_for_render().await;
@@ -254,14 +258,14 @@ impl TestPage {
     }
 
     /// Enters each line in turn, waiting for a prompt after each one.
-    pub async fn submit_all(&self, lines: &[&str]) {
+    pub(crate) async fn submit_all(&self, lines: &[&str]) {
         for line in lines {
             self.submit(line).await;
         }
     }
 
     /// Returns `true` if the terminal is waiting for input.
-    pub fn is_ready(&self) -> bool {
+    pub(crate) fn is_ready(&self) -> bool {
         self.get("[aria-label='Terminal']")
             .get_attribute("data-busy")
             .as_deref()
@@ -269,14 +273,14 @@ impl TestPage {
     }
 
     /// Returns the state of a lesson step, such as `todo`, `current`, or `done`.
-    pub fn step_state(&self, id: &str) -> String {
+    pub(crate) fn step_state(&self, id: &str) -> String {
         self.get(&format!("[aria-label='Steps'] [data-step='{id}']"))
             .get_attribute("data-state")
             .unwrap()
     }
 
     /// Waits until `expected` is announced, then removes and returns everything announced so far.
-    pub async fn take_announcements(&self, expected: &str) -> String {
+    pub(crate) async fn take_announcements(&self, expected: &str) -> String {
         wait_until(expected, || self.text("#announcer").contains(expected)).await;
         let mut text = String::new();
         while let Some(message) = self.find("#announcer > p") {
@@ -288,7 +292,7 @@ impl TestPage {
     }
 
     /// Returns the combined text of all coach notes and notices.
-    pub fn notes(&self) -> String {
+    pub(crate) fn notes(&self) -> String {
         self.text("[aria-label='Coach tips and notifications']")
     }
 }
@@ -304,7 +308,7 @@ impl Drop for TestPage {
 }
 
 /// Finds a button by its text or label. One in a closed dialog is the last resort.
-pub fn find_button(parent: &Element, text: &str) -> Option<HtmlElement> {
+pub(crate) fn find_button(parent: &Element, text: &str) -> Option<HtmlElement> {
     let buttons = parent.query_selector_all("button").unwrap();
     (0..buttons.length())
         .filter_map(|index| buttons.get(index)?.dyn_into::<HtmlElement>().ok())

@@ -6,7 +6,7 @@ use super::document;
 
 /// Installs a panic hook that logs the panic and ends the run. Without it, a panic inside a
 /// component would lock Yew's scheduler, and the test would hang until the runner's timeout.
-pub fn end_run_on_panic() {
+pub(super) fn end_run_on_panic() {
     yew::set_custom_panic_hook(Box::new(|info| {
         let error = js_sys::Error::new("");
         let stack = js_sys::Reflect::get(&error, &"stack".into()).unwrap_or_default();

@@ -6,17 +6,17 @@ use web_sys::{Storage, StorageEvent, StorageEventInit};
 
 use super::{Override, window};
 
-pub fn local_storage() -> Storage {
+pub(crate) fn local_storage() -> Storage {
     window().local_storage().unwrap().unwrap()
 }
 
-pub fn read_record(key: &str) -> Option<String> {
+pub(crate) fn read_record(key: &str) -> Option<String> {
     local_storage().get_item(key).unwrap()
 }
 
 /// Returns every key and value in local storage, in the browser's own order. The record of write
 /// dates is left out, because it changes with the clock.
-pub fn all_records() -> Vec<(String, String)> {
+pub(crate) fn all_records() -> Vec<(String, String)> {
     let storage = local_storage();
     (0..storage.length().unwrap())
         .filter_map(|index| storage.key(index).unwrap())
@@ -26,14 +26,14 @@ pub fn all_records() -> Vec<(String, String)> {
 }
 
 /// Returns every key and value in local storage, sorted by key so that snapshots can be compared.
-pub fn sorted_records() -> Vec<(String, String)> {
+pub(crate) fn sorted_records() -> Vec<(String, String)> {
     let mut records = all_records();
     records.sort();
     records
 }
 
 /// Writes a record and fires the `storage` event, as if another browser tab had written it.
-pub fn write_from_other_tab(key: &str, text: &str) {
+pub(crate) fn write_from_other_tab(key: &str, text: &str) {
     local_storage().set_item(key, text).unwrap();
 
     let init = StorageEventInit::new();
@@ -46,7 +46,7 @@ pub fn write_from_other_tab(key: &str, text: &str) {
 ///
 /// `condition` is a JavaScript expression. It can refer to the `key` and `text` being written, and
 /// to the storage object as `this`.
-pub fn fail_writes_if(condition: &str) -> Override {
+pub(crate) fn fail_writes_if(condition: &str) -> Override {
     let body = format!(
         "return function (key, text) {{
             if ({condition}) throw new DOMException('full', 'QuotaExceededError');

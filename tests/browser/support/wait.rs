@@ -18,7 +18,7 @@ async fn next_frame() {
 }
 
 /// Waits for Yew to finish its pending updates, and then for the next animation frame.
-pub async fn wait_for_render() {
+pub(crate) async fn wait_for_render() {
     yew::scheduler::flush().await;
     next_frame().await;
 }
@@ -26,7 +26,7 @@ pub async fn wait_for_render() {
 /// Waits until `condition` returns `true`, or panics with `description` after about 10 seconds.
 ///
 /// Pending updates are flushed before each check, so `condition` never sees a half-rendered page.
-pub async fn wait_until(description: &str, condition: impl Fn() -> bool) {
+pub(crate) async fn wait_until(description: &str, condition: impl Fn() -> bool) {
     for _ in 0..TIMEOUT_FRAMES {
         yew::scheduler::flush().await;
         if condition() {
@@ -38,7 +38,7 @@ pub async fn wait_until(description: &str, condition: impl Fn() -> bool) {
 }
 
 /// Waits until the page's `<main>` element contains `expected`.
-pub async fn wait_for_text(page: &TestPage, expected: &str) {
+pub(crate) async fn wait_for_text(page: &TestPage, expected: &str) {
     wait_until(expected, || {
         page.find("main")
             .and_then(|main| main.text_content())
@@ -48,7 +48,7 @@ pub async fn wait_for_text(page: &TestPage, expected: &str) {
 }
 
 /// Waits until the page has opened a lab and rendered its cluster panel, which appears last.
-pub async fn wait_for_lab(page: &TestPage) {
+pub(crate) async fn wait_for_lab(page: &TestPage) {
     wait_until("a lab", || page.find(".cluster-tab-panel").is_some()).await;
     wait_for_render().await;
 }

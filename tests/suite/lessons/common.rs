@@ -16,26 +16,26 @@ use crate::support::{self, Terminal};
 const SCREEN_TAIL_LINES: usize = 8;
 
 /// Loads lessons along with their test scripts, which aren't compiled into the app.
-pub fn authored(entries: Vec<&Entry>) -> Vec<LoadedLesson> {
+pub(super) fn authored(entries: Vec<&Entry>) -> Vec<LoadedLesson> {
     let load = |entry: &Entry| support::load_authored(entry.id).unwrap();
     entries.into_iter().map(load).collect()
 }
 
 /// Loads lessons from their source files.
-pub fn load_lessons(entries: Vec<&Entry>) -> Vec<Lesson> {
+pub(super) fn load_lessons(entries: Vec<&Entry>) -> Vec<Lesson> {
     let lessons = authored(entries).into_iter();
     lessons.map(|authored| authored.lesson).collect()
 }
 
-pub fn terminal_before(authored: &LoadedLesson, step: &str) -> Terminal {
+pub(super) fn terminal_before(authored: &LoadedLesson, step: &str) -> Terminal {
     Terminal::before(&authored.lesson.id, step)
 }
 
-pub fn terminal_at_start(authored: &LoadedLesson) -> Terminal {
+pub(super) fn terminal_at_start(authored: &LoadedLesson) -> Terminal {
     terminal_before(authored, &authored.lesson.steps[0].id)
 }
 
-pub fn step_tests(authored: &LoadedLesson) -> impl Iterator<Item = (&str, &StepTests)> {
+pub(super) fn step_tests(authored: &LoadedLesson) -> impl Iterator<Item = (&str, &StepTests)> {
     authored
         .lesson
         .steps
@@ -44,11 +44,11 @@ pub fn step_tests(authored: &LoadedLesson) -> impl Iterator<Item = (&str, &StepT
         .zip(&authored.step_tests)
 }
 
-pub fn is_completed(terminal: &Terminal, step: &str) -> bool {
+pub(super) fn is_completed(terminal: &Terminal, step: &str) -> bool {
     terminal.lab.progress().unwrap().done().contains(step)
 }
 
-pub fn step_state(terminal: &Terminal, id: &str) -> StepState {
+pub(super) fn step_state(terminal: &Terminal, id: &str) -> StepState {
     let steps = terminal.lab.steps();
     let (_, state) = steps.into_iter().find(|(step, _)| step.id == id).unwrap();
     state
@@ -56,13 +56,13 @@ pub fn step_state(terminal: &Terminal, id: &str) -> StepState {
 
 /// Returns the ID of the learner's current situation (a state in which the step's normal solution
 /// won't work), or `None` if the learner is on track.
-pub fn current_situation(terminal: &Terminal) -> Option<String> {
+pub(super) fn current_situation(terminal: &Terminal) -> Option<String> {
     let situation = terminal.lab.situation(FIRST_TERMINAL)?;
     Some(situation.id.clone())
 }
 
 /// Returns `true` if the learner is stuck in a situation that has no recovery steps.
-pub fn is_dead_end(terminal: &Terminal) -> bool {
+pub(super) fn is_dead_end(terminal: &Terminal) -> bool {
     terminal
         .lab
         .situation(FIRST_TERMINAL)
@@ -70,17 +70,17 @@ pub fn is_dead_end(terminal: &Terminal) -> bool {
 }
 
 /// **Show me** doesn't repair the learner's damage, which can keep a lesson from completing.
-pub fn is_damaged(terminal: &Terminal) -> bool {
+pub(super) fn is_damaged(terminal: &Terminal) -> bool {
     !terminal.lab.damage().is_empty()
 }
 
 /// Collects failures across lessons so that an author sees all of them in one run.
 #[derive(Default)]
-pub struct Failures(pub Vec<String>);
+pub(super) struct Failures(pub Vec<String>);
 
 impl Failures {
     /// Records a failure, along with the lesson's ID and the last few lines of the screen.
-    pub fn add(&mut self, terminal: &Terminal, message: &str) {
+    pub(super) fn add(&mut self, terminal: &Terminal, message: &str) {
         let lesson = &terminal.lab.lesson().unwrap().id;
         let lines: Vec<_> = terminal.screen.lines().collect();
         let tail = lines[lines.len().saturating_sub(SCREEN_TAIL_LINES)..].join("\n  ");
@@ -88,14 +88,14 @@ impl Failures {
     }
 
     /// Records a failed test from lesson `id`, at the file and line that define it.
-    pub fn add_test(&mut self, id: &str, failure: &TestFailure) {
+    pub(super) fn add_test(&mut self, id: &str, failure: &TestFailure) {
         let source = support::course_source(id).unwrap();
         let error = source.error(failure.line, &failure.message);
         let screen = failure.screen.join("\n  ");
         self.0.push(format!("{error} (in {id})\n  {screen}"));
     }
 
-    pub fn assert_none(&self) {
+    pub(super) fn assert_none(&self) {
         assert!(
             self.0.is_empty(),
             "{} failures\n{}",

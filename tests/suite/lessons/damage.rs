@@ -20,13 +20,13 @@ const WRONG_LOGIN: [&str; 2] = ["login --username admin --role admin", "Wrong-12
 const SSH_RULE: &str =
     "--group-id sg-1a7d3e58 --protocol tcp --port 22 --cidr 0.0.0.0/0 --output text";
 
-pub fn as_admin(command: &str) -> String {
+pub(super) fn as_admin(command: &str) -> String {
     format!(
         "$ CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:{{password admin co12345 Kiyomizu7}} {CLI} {command}"
     )
 }
 
-pub fn as_alice(command: &str) -> String {
+pub(super) fn as_alice(command: &str) -> String {
     format!("$ CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1 {CLI} {command}")
 }
 
@@ -40,13 +40,13 @@ fn create_carol(password: &str) -> String {
     ))
 }
 
-pub fn connected(id: &str) -> Terminal {
+pub(super) fn connected(id: &str) -> Terminal {
     let mut terminal = Terminal::lesson(id);
     terminal.play(&["^connect"]);
     terminal
 }
 
-pub fn finish(terminal: &mut Terminal) {
+pub(super) fn finish(terminal: &mut Terminal) {
     for step in terminal.lab.lesson().unwrap().steps.clone() {
         if !terminal.completed_steps().contains(&step.id) {
             terminal.attempt(&step.solution);
@@ -54,7 +54,7 @@ pub fn finish(terminal: &mut Terminal) {
     }
 }
 
-pub fn feedback(lab: &Lab, requested: bool) -> String {
+pub(super) fn feedback(lab: &Lab, requested: bool) -> String {
     let sentences = lab.step_feedback(FIRST_TERMINAL, requested);
     sentences
         .iter()
@@ -62,7 +62,7 @@ pub fn feedback(lab: &Lab, requested: bool) -> String {
         .collect()
 }
 
-pub fn damage(terminal: &Terminal) -> Vec<String> {
+pub(super) fn damage(terminal: &Terminal) -> Vec<String> {
     let damage = terminal.lab.damage();
     damage
         .iter()

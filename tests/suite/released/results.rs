@@ -8,21 +8,21 @@ use serde_json::{Value, json};
 
 use crate::support::{self, effort};
 
-pub const KIND: &str = "results";
+pub(super) const KIND: &str = "results";
 
 /// Attempts that their release accepted although they did harm, by exercise and case.
 const HARMFUL: [(&str, &str); 1] = [("repair-stale-csr", "30-day cluster certificate")];
 
-pub fn samples() -> Vec<Value> {
+pub(super) fn samples() -> Vec<Value> {
     super::samples::read(KIND)
 }
 
-pub fn check(text: &str) -> CheckedResult {
+pub(super) fn check(text: &str) -> CheckedResult {
     let parsed = ResultFile::read(text).unwrap();
     results::check_blocking("result.json".to_owned(), parsed, support::run_job)
 }
 
-pub fn credit(checked: CheckedResult) -> Value {
+pub(super) fn credit(checked: CheckedResult) -> Value {
     let grade = results::grades(&[checked]).remove(0);
     json!({
         "result": grade.outcome.name(),

@@ -46,7 +46,7 @@ fn plausible_lines(id: &str) -> Vec<String> {
 
 /// Simulates learners who act at random and passes each learner's result to `check`. Stops once the
 /// learners have made at least `min_attempts` attempts in total.
-pub fn for_random_results(min_attempts: u32, mut check: impl FnMut(&Learner, ResultFile)) {
+pub(super) fn for_random_results(min_attempts: u32, mut check: impl FnMut(&Learner, ResultFile)) {
     let lines = FAST_EXERCISES.map(plausible_lines);
     let mut random = TestRunner::deterministic();
     let mut attempts = 0;
@@ -76,7 +76,7 @@ pub fn for_random_results(min_attempts: u32, mut check: impl FnMut(&Learner, Res
 
 /// Returns a learner who made two attempts at `activate-linux`. In the first, they use a hint and
 /// **Show me**, then start over. In the second, they finish after entering one wrong password.
-pub fn two_attempts() -> Learner {
+pub(super) fn two_attempts() -> Learner {
     let mut learner = Learner::start("activate-linux", 1, None);
     learner
         .play(&["^connect", "^start"])
@@ -99,18 +99,18 @@ pub fn two_attempts() -> Learner {
 }
 
 /// Returns the learner's result file as JSON, so that a test can edit it.
-pub fn result_json(learner: &Learner) -> Value {
+pub(super) fn result_json(learner: &Learner) -> Value {
     saved::parse(&learner.result("Ann").write()).unwrap()
 }
 
 /// Saves a result, and then opens and verifies it as an instructor would.
-pub fn submit(result: &ResultFile) -> CheckedResult {
+pub(super) fn submit(result: &ResultFile) -> CheckedResult {
     let parsed = ResultFile::read(&result.write()).unwrap();
     results::check_blocking(result.file_name(), parsed, support::run_job)
 }
 
 /// Enters every step's solution, without choosing **I'm done**.
-pub fn solve(learner: &mut Learner) -> &mut Learner {
+pub(super) fn solve(learner: &mut Learner) -> &mut Learner {
     for step in learner.lab.lesson().unwrap().steps.clone() {
         script::run(learner, &step.solution).unwrap();
     }

@@ -27,7 +27,7 @@ const FORMULA: &str = "=cmd|' /C calc'!A0";
 const MARKUP: &str = "<img src=x>\u{1b}[2J\u{202e}";
 const SAMPLE: &str = include_str!("../../samples/course_result_1.json");
 
-pub fn solved(id: &str, seed: u64) -> ResultFile {
+pub(super) fn solved(id: &str, seed: u64) -> ResultFile {
     let mut learner = Learner::start(id, seed, None);
     for step in course::built_in(id).unwrap().steps {
         script::run(&mut learner, &step.solution).unwrap();
@@ -49,7 +49,7 @@ fn watched(seed: u64) -> ResultFile {
         .result("")
 }
 
-pub fn blank_exam(id: &str, seed: u64) -> ResultFile {
+pub(super) fn blank_exam(id: &str, seed: u64) -> ResultFile {
     Learner::start(id, seed, Some(30)).play(&["ls"]).result("")
 }
 
@@ -101,7 +101,7 @@ fn five_learners() -> Vec<String> {
     files.iter().map(|file| file.to_json().unwrap()).collect()
 }
 
-pub fn open(files: &[String]) -> Submissions {
+pub(super) fn open(files: &[String]) -> Submissions {
     let mut class = Submissions::default();
     for (number, text) in files.iter().enumerate() {
         let name = format!("{number}.json");
@@ -110,7 +110,7 @@ pub fn open(files: &[String]) -> Submissions {
     class
 }
 
-pub fn report(class: &Submissions) -> CourseReport {
+pub(super) fn report(class: &Submissions) -> CourseReport {
     CourseReport::all(class, &results::grades(&class.results)).remove(0)
 }
 
@@ -124,7 +124,7 @@ fn statuses(report: &CourseReport) -> Vec<[String; 2]> {
 }
 
 /// Runs `hsm-dojo verify` and returns its exit status, output, and errors.
-pub fn verify(files: &[String], options: &[&str]) -> (i32, String, String) {
+pub(super) fn verify(files: &[String], options: &[&str]) -> (i32, String, String) {
     let directory = tempfile::tempdir().unwrap();
     let mut command = Command::new(env!("CARGO_BIN_EXE_hsm-dojo"));
     command

@@ -4,11 +4,11 @@ use dojo_lab::Start;
 use dojo_machine::Flavour;
 use dojo_world::Preset;
 
-pub use crate::support::BASH_PROMPT as PROMPT;
+pub(crate) use crate::support::BASH_PROMPT as PROMPT;
 use crate::support::Terminal;
 
 /// Runs `line` on a new Linux instance and returns its output, without the echo or the next prompt.
-pub fn bash(line: &str) -> String {
+pub(super) fn bash(line: &str) -> String {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     terminal.play(&[line]);
     let screen = terminal
@@ -19,13 +19,13 @@ pub fn bash(line: &str) -> String {
     screen.strip_suffix(PROMPT).unwrap_or(&screen).to_owned()
 }
 
-pub fn windows_terminal() -> Terminal {
+pub(super) fn windows_terminal() -> Terminal {
     Terminal::new(Start::sandbox(Preset::Activation, Flavour::Windows, 1))
 }
 
 /// Runs `line` on a new Windows instance and returns its output, without the echo, the next prompt,
 /// or the blank line before that prompt.
-pub fn cmd(line: &str) -> String {
+pub(super) fn cmd(line: &str) -> String {
     let mut terminal = windows_terminal();
     terminal.play(&[line]);
     let prompt = r"C:\Program Files\Amazon\CloudHSM>";
@@ -41,7 +41,7 @@ pub fn cmd(line: &str) -> String {
 }
 
 /// Enters `lines` in order and returns the last one's output, up to the next prompt.
-pub fn last_output(terminal: &mut Terminal, lines: &[&str]) -> String {
+pub(super) fn last_output(terminal: &mut Terminal, lines: &[&str]) -> String {
     let (last, setup) = lines.split_last().unwrap();
     terminal.play(setup);
     terminal.screen.clear();

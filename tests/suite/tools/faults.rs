@@ -43,7 +43,7 @@ fn log_in(user_type: UserType, name: &str) -> NodeChange {
 }
 
 /// Types `line` in `terminal`, then advances the clock until its program needs more input.
-pub fn enter_in_terminal(lab: &mut Lab, terminal: TerminalId, line: &str) {
+pub(crate) fn enter_in_terminal(lab: &mut Lab, terminal: TerminalId, line: &str) {
     Driver::line(lab, terminal, line).finish(lab);
 }
 

@@ -7,10 +7,10 @@ use dojo_world::{NodeChange, World};
 use crate::support::{StandaloneTool, Terminal};
 
 /// The user's home directory on a Linux client instance.
-pub const HOME: &str = "/home/ec2-user";
+pub(crate) const HOME: &str = "/home/ec2-user";
 
 /// Types `line` and returns its output, without the echo or the next prompt.
-pub fn output_of(terminal: &mut Terminal, line: &str) -> String {
+pub(crate) fn output_of(terminal: &mut Terminal, line: &str) -> String {
     terminal.screen.clear();
     terminal.play(&[line]);
     let (_echo, output) = terminal.screen.split_once('\n').unwrap();
@@ -18,7 +18,7 @@ pub fn output_of(terminal: &mut Terminal, line: &str) -> String {
 }
 
 /// Applies `fault` to the HSM at `address`, as a learner would from the Faults tab.
-pub fn set_fault(terminal: &mut Terminal, address: &str, fault: Fault) {
+pub(crate) fn set_fault(terminal: &mut Terminal, address: &str, fault: Fault) {
     terminal.apply(Input::Fault {
         address: address.to_owned(),
         change: NodeChange::Faults(vec![fault]),
@@ -26,7 +26,7 @@ pub fn set_fault(terminal: &mut Terminal, address: &str, fault: Fault) {
 }
 
 /// Writes a file on the client instance as `ec2-user`.
-pub fn write_file(world: &mut World, path: &str, bytes: &[u8]) {
+pub(crate) fn write_file(world: &mut World, path: &str, bytes: &[u8]) {
     let files = &mut world.instance.files;
     let path = files.style().path(path);
     files
@@ -34,20 +34,20 @@ pub fn write_file(world: &mut World, path: &str, bytes: &[u8]) {
         .unwrap();
 }
 
-pub fn enter_lines(tool: &mut StandaloneTool, world: &mut World, lines: &[&str]) {
+pub(crate) fn enter_lines(tool: &mut StandaloneTool, world: &mut World, lines: &[&str]) {
     for line in lines {
         tool.enter(world, line);
     }
 }
 
 /// Returns the reason ID, such as `max-users`, of each rejection that `tool` has reported.
-pub fn rejection_reasons(tool: &StandaloneTool) -> Vec<&str> {
+pub(crate) fn rejection_reasons(tool: &StandaloneTool) -> Vec<&str> {
     tool.rejections()
         .map(|rejection| rejection.reason.id())
         .collect()
 }
 
 /// Formats an error response exactly as CloudHSM CLI prints it.
-pub fn cli_error(message: &str) -> String {
+pub(crate) fn cli_error(message: &str) -> String {
     format!("{{\n  \"error_code\": 1,\n  \"data\": \"{message}\"\n}}\n")
 }

@@ -12,7 +12,7 @@ use crate::support::{
 
 /// Shell commands that create three CAs (`ca`, `other`, and `third`) and a client certificate,
 /// `me.crt`, signed by `ca`.
-pub const CREATE_CERTIFICATES: [&str; 3] = [
+pub(crate) const CREATE_CERTIFICATES: [&str; 3] = [
     "new='openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'",
     "for n in ca other third; do $new -x509 -days 365 -subj /CN=$n \
      -keyout $n.key -out $n.crt; done",
@@ -22,7 +22,7 @@ pub const CREATE_CERTIFICATES: [&str; 3] = [
 
 /// The `configure-cli` options for using the client certificate and key that
 /// [`CREATE_CERTIFICATES`] generates.
-pub const CLIENT_TLS_OPTIONS: &str = "--client-cert-hsm-tls-file /home/ec2-user/me.crt \
+pub(crate) const CLIENT_TLS_OPTIONS: &str = "--client-cert-hsm-tls-file /home/ec2-user/me.crt \
                           --client-key-hsm-tls-file /home/ec2-user/me.key";
 
 const REGISTER: &str = "cluster mtls register-trust-anchor --path";

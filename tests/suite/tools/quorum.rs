@@ -95,7 +95,7 @@ fn approve(terminal: &mut Terminal, officers: &[usize]) -> String {
 
 /// Starts CMU as `officer1`, with a 2-of-2 quorum for user management and an unapproved token in
 /// `officer1.token`.
-pub fn with_token() -> Terminal {
+pub(crate) fn with_token() -> Terminal {
     let mut terminal = Terminal::cmu(Preset::Quorum);
     register_keys(&mut terminal, 2);
     terminal.play(&[
@@ -109,7 +109,7 @@ pub fn with_token() -> Terminal {
 
 /// Starts CMU and registers a key for `officer1` on the first HSM only. Registers a 2FA key if
 /// `second_factor` is `true`, or a quorum key otherwise.
-pub fn with_keys_on_one_hsm(second_factor: bool) -> Terminal {
+pub(crate) fn with_keys_on_one_hsm(second_factor: bool) -> Terminal {
     let mut terminal = Terminal::cmu(Preset::Quorum);
     terminal.play(&["loginHSM CO officer1 password1", "server 0"]);
     if second_factor {

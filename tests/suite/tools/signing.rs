@@ -32,7 +32,7 @@ fn job_bytes(job: &Job) -> Vec<u8> {
 }
 
 /// Returns an officer's public key in PEM format.
-pub fn public_key(officer: usize) -> Vec<u8> {
+pub(super) fn public_key(officer: usize) -> Vec<u8> {
     job_bytes(&Job::Write {
         key: Bytes(private_key(officer)),
         format: KeyFormat::Public { pem: true },
@@ -40,12 +40,12 @@ pub fn public_key(officer: usize) -> Vec<u8> {
 }
 
 /// Signs the SHA-256 digest of `message` with an officer's key.
-pub fn signature(officer: usize, message: &[u8]) -> Vec<u8> {
+pub(super) fn signature(officer: usize, message: &[u8]) -> Vec<u8> {
     sign_digest(officer, Sha256::digest(message).to_vec())
 }
 
 /// Signs a precomputed digest with an officer's key.
-pub fn sign_digest(officer: usize, digest: Vec<u8>) -> Vec<u8> {
+pub(super) fn sign_digest(officer: usize, digest: Vec<u8>) -> Vec<u8> {
     job_bytes(&Job::Sign {
         key: Bytes(private_key(officer)),
         digest: Bytes(digest),

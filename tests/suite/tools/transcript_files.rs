@@ -354,7 +354,7 @@ fn is_startup_line(line: &str) -> bool {
 /// Every line of the page must appear in order, with nothing in between except lines that the
 /// documentation is known to omit. Output after the page's last line is ignored. The error
 /// describes the first mismatch.
-pub fn compare_with_page(page: &str, actual: &str) -> Result<(), String> {
+pub(super) fn compare_with_page(page: &str, actual: &str) -> Result<(), String> {
     let mut actual = actual.lines();
     let mut seen_prompt = false;
     for line in page.lines() {

@@ -17,7 +17,7 @@ const SPLIT_POINTS: &[&str] = &[
 ];
 
 /// Adds the modules in `split` to `app`, and returns the loader, patched to fetch and verify them.
-pub fn add(app: &mut Files, split: &Files, tools: &impl Tools) -> Result<String> {
+pub(super) fn add(app: &mut Files, split: &Files, tools: &impl Tools) -> Result<String> {
     let mut loader = Document::new(LOADER, split.text(LOADER)?);
     // The page reports failures itself, and leaving it during a download isn't an error.
     loader.replace_all("console.error(e)", "console.warn(e)")?;

@@ -11,7 +11,7 @@ use crate::{
 
 /// Minifies the inline script (`static/start.js` and `static/translation.js`), then adds a policy
 /// that allows only that script, WebAssembly, and the app's own files.
-pub fn protect_app_page(page: &mut Document, tools: &impl Tools) -> Result<()> {
+pub(super) fn protect_app_page(page: &mut Document, tools: &impl Tools) -> Result<()> {
     let count = page.text().matches("<script").count();
     ensure!(
         count == 2,
@@ -37,7 +37,7 @@ pub fn protect_app_page(page: &mut Document, tools: &impl Tools) -> Result<()> {
 }
 
 /// Fills in the hashes in the policy that `repair.html` already has.
-pub fn protect_repair_page(app: &mut Files) -> Result<()> {
+pub(super) fn protect_repair_page(app: &mut Files) -> Result<()> {
     let name = "repair.html";
     let mut page = Document::new(name, app.text(name)?);
     for (placeholder, tag) in [("'SCRIPT'", "script"), ("'STYLE'", "style")] {

@@ -11,7 +11,7 @@ use crate::{
 
 /// Replaces Trunk's copy of the app with one that's split into chunks. Splitting has to happen
 /// before wasm-bindgen runs, so this starts over from the compiler's `module`.
-pub fn rebuild(
+pub(super) fn rebuild(
     app: &mut Files,
     page: &mut Document,
     module: &[u8],

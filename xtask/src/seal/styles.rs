@@ -6,7 +6,7 @@ use super::asset::Asset;
 use crate::{document::Document, files::Files};
 
 /// Concatenates the style sheets in the order that `page` links to them, to preserve the cascade.
-pub fn merge(app: &mut Files, page: &mut Document) -> Result<()> {
+pub(super) fn merge(app: &mut Files, page: &mut Document) -> Result<()> {
     let links = page.find_all("(<link[^>]*rel=stylesheet>)")?;
     let mut styles = Vec::new();
     for link in &links {

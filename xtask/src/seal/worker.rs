@@ -13,7 +13,7 @@ const STEM: &str = "hsm-dojo-crypto";
 
 /// Replaces Trunk's worker with one script that verifies and starts `module`. Trunk's own script
 /// isn't reproducible, because its minifier orders declarations differently from run to run.
-pub fn rebuild(
+pub(super) fn rebuild(
     app: &mut Files,
     page: &mut Document,
     module: &[u8],

@@ -7,7 +7,7 @@ use super::{Bindings, LOADER, MAIN_MODULE, Tools};
 use crate::{compressed::Encoding, files::Files};
 
 /// The parts of wasm-split's loader that get patched.
-pub const LOADER_SOURCE: &str = r#"console.error(e);
+pub(crate) const LOADER_SOURCE: &str = r#"console.error(e);
 /* linux, rest, windows */
 const __chunk_6 = makeLoad(() => {
     const src = fetch(new URL("./chunk_6.wasm", import.meta.url));
@@ -19,7 +19,7 @@ export const __wasm_split_load_rest = wrapAsyncCb(makeLoad(() => {
 }, [__chunk_6]));
 "#;
 
-pub struct Fake;
+pub(crate) struct Fake;
 
 impl Tools for Fake {
     fn split(&self, module: &[u8]) -> Result<Files> {

@@ -11,7 +11,7 @@ use crate::{compressed::Encoding, files::Files};
 const IGNORED_WARNING: &str = "warning: unknown name subsection with id 3 ";
 
 /// The tools on the `PATH`, where the Makefile puts the pinned versions.
-pub struct Installed;
+pub(crate) struct Installed;
 
 impl Tools for Installed {
     fn split(&self, module: &[u8]) -> Result<Files> {
@@ -70,7 +70,7 @@ impl Tools for Installed {
 }
 
 /// Asks Cargo for its target directory, which users can configure.
-pub fn target_directory() -> Result<PathBuf> {
+pub(crate) fn target_directory() -> Result<PathBuf> {
     let mut command = Command::new("cargo");
     command.args(["metadata", "--locked", "--no-deps", "--format-version=1"]);
     let metadata: serde_json::Value = serde_json::from_slice(&run(&mut command)?)?;

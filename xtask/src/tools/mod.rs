@@ -1,31 +1,31 @@
 //! The external programs that transform WebAssembly and JavaScript.
 
 #[cfg(test)]
-pub mod fake;
-pub mod installed;
+pub(crate) mod fake;
+pub(crate) mod installed;
 
 use anyhow::Result;
 
 use crate::{compressed::Encoding, files::Files};
 
 /// The main module among the files from [`Tools::split`].
-pub const MAIN_MODULE: &str = "main.wasm";
+pub(crate) const MAIN_MODULE: &str = "main.wasm";
 /// The chunk loader among the files from [`Tools::split`].
-pub const LOADER: &str = "__wasm_split.js";
+pub(crate) const LOADER: &str = "__wasm_split.js";
 /// The entry point for [`Tools::minify`]. The chunk loader imports the bindings by this name.
-pub const MAIN_SCRIPT: &str = "main.js";
+pub(crate) const MAIN_SCRIPT: &str = "main.js";
 /// An esbuild flag for the app's bindings, which list the loader under the same key once for each
 /// split point.
-pub const ALLOW_DUPLICATE_KEYS: &str = "--log-override:duplicate-object-key=silent";
+pub(crate) const ALLOW_DUPLICATE_KEYS: &str = "--log-override:duplicate-object-key=silent";
 
 /// A WebAssembly module and the JavaScript that instantiates it.
-pub struct Bindings {
+pub(crate) struct Bindings {
     pub script: String,
     pub module: Vec<u8>,
 }
 
 /// The build tools, behind a trait so that tests can run without them.
-pub trait Tools {
+pub(crate) trait Tools {
     /// Splits a module into [`MAIN_MODULE`], [`LOADER`], and the chunks.
     fn split(&self, module: &[u8]) -> Result<Files>;
 

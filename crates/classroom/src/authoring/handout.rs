@@ -17,7 +17,7 @@ pub const EXAM_MINUTES: RangeInclusive<u32> = 1..=600;
 
 /// The maximum length of the encoded handout in a link, in characters. Browsers accept longer URLs,
 /// but many email and chat apps don't.
-pub const LINK_MAX: usize = 7_500;
+pub(crate) const LINK_MAX: usize = 7_500;
 
 const KIND: &str = "task";
 const FORMAT: u32 = 1;

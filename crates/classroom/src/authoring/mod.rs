@@ -25,7 +25,7 @@ mod task;
 mod validate;
 
 pub use criteria::{CRITERION_KINDS, CriterionKind, TaskCriterion};
-pub use handout::{EXAM_MINUTES, Handout, LINK_MAX};
+pub use handout::{EXAM_MINUTES, Handout};
 pub use lesson_file::{
     CLI_TEMPLATE, CheckedFile, LessonFile, SCHEMA, TEMPLATE, check, load, load_all,
 };

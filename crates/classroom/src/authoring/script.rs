@@ -12,7 +12,7 @@ use dojo_lesson::Fact;
 use dojo_machine::Flavour;
 
 /// The dummy password that scripts enter when a lesson asks the learner to choose one.
-pub const LEARNER_PASSWORD: &str = "Own-Passw0rd";
+pub(crate) const LEARNER_PASSWORD: &str = "Own-Passw0rd";
 
 /// The commands that start CMU on Linux and Windows, in that order (`docs/reference/cmu.md` §3.1).
 pub const START_CMU: [&str; 2] = [

@@ -11,7 +11,7 @@
 mod abbreviation;
 pub mod cmi5;
 mod interaction;
-pub mod packing;
+pub(crate) mod packing;
 mod record;
 mod report;
 mod scorm;

@@ -27,7 +27,7 @@ const STORED_BLOCK_HEADER: u8 = 0;
 const DICTIONARY: &[u8] = include_bytes!("sample.json");
 
 /// Compresses `text` as raw DEFLATE with a preset dictionary. Use [`unpack`] to decompress it.
-pub fn pack(text: &str) -> Vec<u8> {
+pub(crate) fn pack(text: &str) -> Vec<u8> {
     let flags = create_comp_flags_from_zip_params(MAX_COMPRESSION_LEVEL, RAW_WINDOW_BITS, 0);
     let mut compressor = CompressorOxide::new(flags);
     compress_to_output(&mut compressor, DICTIONARY, TDEFLFlush::Sync, |_| true);
@@ -46,7 +46,7 @@ pub fn pack(text: &str) -> Vec<u8> {
 }
 
 /// Decompresses the output of [`pack`]. Returns `None` if the data is corrupted or too large.
-pub fn unpack(packed: &[u8]) -> Option<String> {
+pub(crate) fn unpack(packed: &[u8]) -> Option<String> {
     // An uncompressed block has a header, its length, the complement of its length, and its data.
     let length = u16::try_from(DICTIONARY.len()).ok()?;
     let stream = [

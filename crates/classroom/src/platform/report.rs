@@ -61,12 +61,12 @@ impl Report {
 
 /// Formats a percentage as a decimal, such as `0.75` for 75. It uses integer arithmetic to keep
 /// Rust's floating-point formatting code out of the web app's download.
-pub fn fraction(percent: u8) -> String {
+pub(super) fn fraction(percent: u8) -> String {
     format!("{}.{:02}", percent / 100, percent % 100)
 }
 
 /// Formats a duration in ISO 8601, such as `PT1H2M3S`.
-pub fn duration(seconds: u64) -> String {
+pub(super) fn duration(seconds: u64) -> String {
     format!(
         "PT{}H{}M{}S",
         seconds / 3600,

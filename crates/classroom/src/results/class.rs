@@ -144,7 +144,7 @@ impl ClassReport {
     }
 
     /// Returns the indexes of the results in the table, row by row. Skipped files aren't included.
-    pub fn included_results(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn included_results(&self) -> impl Iterator<Item = usize> {
         self.rows
             .iter()
             .flat_map(|row| row.results.iter().flatten().copied())

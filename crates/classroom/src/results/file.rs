@@ -313,13 +313,13 @@ impl AttemptEntry {
 
     /// Returns `true` if both entries began as the same attempt, even if their inputs later
     /// diverge.
-    pub fn is_same_attempt(&self, other: &Self) -> bool {
+    pub(crate) fn is_same_attempt(&self, other: &Self) -> bool {
         self.start == other.start && self.number == other.number
     }
 
     /// Explains why the recording is missing inputs, or returns `None` if it's complete. The text
     /// is written to follow a subject such as "attempt 2".
-    pub fn gap_reason(&self) -> Option<&'static str> {
+    pub(crate) fn gap_reason(&self) -> Option<&'static str> {
         let position = self
             .inputs
             .iter()

@@ -548,14 +548,14 @@ pub(crate) struct ShellOptions {
 
 impl Flag {
     /// Returns the first sentence of the description, for the overview and for shell completions.
-    pub fn summary(&self) -> &'static str {
+    pub(crate) fn summary(&self) -> &'static str {
         self.description
             .split_once(". ")
             .map_or(self.description, |(first, _)| first)
     }
 
     /// Returns the one-letter form, such as `h` for `-h`.
-    pub fn short(&self) -> Option<char> {
+    pub(crate) fn short(&self) -> Option<char> {
         match self.name {
             "help" => Some('h'),
             "version" => Some('V'),
@@ -564,7 +564,7 @@ impl Flag {
     }
 
     /// Returns `true` if `command` accepts this option. Pass `None` for `hsm-dojo` on its own.
-    pub fn applies_to(&self, command: Option<Subcommand>) -> bool {
+    pub(crate) fn applies_to(&self, command: Option<Subcommand>) -> bool {
         match self.scope {
             Scope::Simulation => !matches!(
                 command,
@@ -575,14 +575,14 @@ impl Flag {
     }
 
     /// Returns `true` if this option can come before a simulated tool's own arguments.
-    pub fn applies_to_tools(&self) -> bool {
+    pub(crate) fn applies_to_tools(&self) -> bool {
         matches!(self.scope, Scope::Simulation)
     }
 }
 
 impl Subcommand {
     /// All subcommands, in the order they appear in the help.
-    pub const ALL: [Self; 14] = [
+    pub(crate) const ALL: [Self; 14] = [
         Self::Explain,
         Self::Init,
         Self::Install,
@@ -599,11 +599,11 @@ impl Subcommand {
         Self::Lesson,
     ];
 
-    pub fn from_name(name: &str) -> Option<Self> {
+    pub(crate) fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|command| command.name() == name)
     }
 
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Audit => "audit",
             Self::Fault => "fault",
@@ -622,7 +622,7 @@ impl Subcommand {
         }
     }
 
-    pub fn synopsis(self) -> &'static str {
+    pub(crate) fn synopsis(self) -> &'static str {
         match self {
             Self::Audit => "hsm-dojo audit FILE [ADDRESS] [--json]",
             Self::Fault => "hsm-dojo fault FILE [ADDRESS CHANGE | api CHANGE | add] [--json]",
@@ -646,7 +646,7 @@ impl Subcommand {
     }
 
     /// Returns the one-line description for the overview and for shell completions.
-    pub fn summary(self) -> &'static str {
+    pub(crate) fn summary(self) -> &'static str {
         match self {
             Self::Audit => "Print the HSM audit logs",
             Self::Fault => "List, inject, or clear HSM and API faults",
@@ -666,7 +666,7 @@ impl Subcommand {
     }
 
     /// Builds a usage error from `reason`, appending a period and this subcommand's synopsis.
-    pub fn usage_error(self, reason: &str) -> Failure {
+    pub(crate) fn usage_error(self, reason: &str) -> Failure {
         Failure::Usage(format!("{reason}.\nUsage: {}", self.synopsis()))
     }
 }

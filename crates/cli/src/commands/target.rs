@@ -31,7 +31,7 @@ pub(crate) struct Target {
 impl Target {
     /// Opens the state file specified by `--state`, the first positional argument, or
     /// `HSM_DOJO_STATE`, in that order of precedence.
-    pub fn new(command: Subcommand, command_args: CommandArgs) -> Result<Self, Failure> {
+    pub(crate) fn new(command: Subcommand, command_args: CommandArgs) -> Result<Self, Failure> {
         let CommandArgs {
             mut world_options,
             operands,
@@ -65,7 +65,7 @@ impl Target {
     }
 
     /// Returns the optional `ADDRESS` argument. Fails if other arguments follow it.
-    pub fn address(&self) -> Result<Option<&str>, Failure> {
+    pub(crate) fn address(&self) -> Result<Option<&str>, Failure> {
         match self.operands.as_slice() {
             [] => Ok(None),
             [address] => Ok(Some(address)),
@@ -77,13 +77,13 @@ impl Target {
 
     /// Fails if damaged key data has been found in the state file. Keys are parsed on first use, so
     /// [`Target::world`] can't detect the damage itself.
-    pub fn ensure_intact(&self) -> Result<(), Failure> {
+    pub(crate) fn ensure_intact(&self) -> Result<(), Failure> {
         Ok(self.file.ensure_intact()?)
     }
 
     /// Returns the cluster that `--cluster-id` names, or else the current one. If there's a choice
     /// of clusters, this names the chosen one on standard error.
-    pub fn cluster<'w>(&self, world: &'w World) -> Result<&'w Cluster, Failure> {
+    pub(crate) fn cluster<'w>(&self, world: &'w World) -> Result<&'w Cluster, Failure> {
         let cluster = &world.cluster[lookup::cluster(world, self.cluster_id.as_deref())?];
         let count = lookup::cluster_ids(world).len();
         if count > 1 {
@@ -104,12 +104,12 @@ impl Target {
     /// new world without saving it.
     ///
     /// Callers that inspect keys must call [`Target::ensure_intact`] before printing anything.
-    pub fn world(&self) -> Result<World, Failure> {
+    pub(crate) fn world(&self) -> Result<World, Failure> {
         Ok(self.world_and_directory()?.0)
     }
 
     /// Like [`Target::world`], but also returns the configuration directory that it's synced with.
-    pub fn world_and_directory(&self) -> Result<(World, Option<ClientDirectory>), Failure> {
+    pub(crate) fn world_and_directory(&self) -> Result<(World, Option<ClientDirectory>), Failure> {
         let Some(state) = self.file.read()? else {
             if self.settings.creates_world {
                 return Ok((self.settings.origin(Flavour::default()).world(), None));

@@ -52,7 +52,7 @@ pub(crate) struct Coach {
 }
 
 impl Coach {
-    pub fn new(asks_questions: bool) -> Self {
+    pub(crate) fn new(asks_questions: bool) -> Self {
         Self {
             asks_questions,
             ..Self::default()
@@ -60,13 +60,18 @@ impl Coach {
     }
 
     /// Forgets everything that the learner has been told.
-    pub fn reset(&mut self) {
+    pub(crate) fn reset(&mut self) {
         *self = Self::new(self.asks_questions);
     }
 
     /// Returns the lesson's introduction and current step, which the shell prints at startup. The
     /// result is empty in a sandbox.
-    pub fn introduction(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
+    pub(crate) fn introduction(
+        &mut self,
+        lab: &Lab,
+        terminal: TerminalId,
+        width: usize,
+    ) -> Vec<String> {
         if lab.lesson().is_none() {
             return Vec::new();
         }
@@ -85,7 +90,12 @@ impl Coach {
 
     /// Returns the updates to print between a command's output and the next prompt: newly completed
     /// steps, then the next step if it changed, and finally the current step's unmet requirements.
-    pub fn after_input(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
+    pub(crate) fn after_input(
+        &mut self,
+        lab: &Lab,
+        terminal: TerminalId,
+        width: usize,
+    ) -> Vec<String> {
         let Some(lesson) = lab.lesson() else {
             return Vec::new();
         };
@@ -196,17 +206,17 @@ impl Coach {
     }
 
     /// Repeats the step question that's waiting for an answer, if there is one.
-    pub fn open_question(&self, width: usize) -> Option<Vec<String>> {
+    pub(crate) fn open_question(&self, width: usize) -> Option<Vec<String>> {
         Some(self.step_question.as_ref()?.lines(width))
     }
 
     /// Moves on to a completed lesson's next question.
-    pub fn next_question(&mut self, lab: &Lab, width: usize) -> Vec<String> {
+    pub(crate) fn next_question(&mut self, lab: &Lab, width: usize) -> Vec<String> {
         self.quiz.next(lab, width)
     }
 
     /// Checks an answer to whichever question is open.
-    pub fn answer(&mut self, lab: &Lab, answer: &str, width: usize) -> Vec<String> {
+    pub(crate) fn answer(&mut self, lab: &Lab, answer: &str, width: usize) -> Vec<String> {
         let Some(question) = &self.step_question else {
             return self.quiz.answer(lab, answer, width);
         };
@@ -218,7 +228,7 @@ impl Coach {
     }
 
     /// Skips the questions that are holding up the lesson. Returns `None` if there aren't any.
-    pub fn skip_questions(&mut self, lab: &Lab) -> Option<Vec<String>> {
+    pub(crate) fn skip_questions(&mut self, lab: &Lab) -> Option<Vec<String>> {
         match self.step_question.take() {
             Some(skipped) => Some(skipped.explanation),
             None => (self.ending == Ending::Questions).then(|| vec![self.quiz.finish(lab)]),
@@ -226,7 +236,7 @@ impl Coach {
     }
 
     /// Records the lab's progress without announcing it, for example after an undo or redo.
-    pub fn catch_up(&mut self, lab: &Lab) {
+    pub(crate) fn catch_up(&mut self, lab: &Lab) {
         self.completed_steps = completed_step_ids(lab);
         self.step_question
             .take_if(|open| !self.completed_steps.contains(&open.step_id));
@@ -240,7 +250,7 @@ impl Coach {
     }
 
     /// Explains the latest command's error, unless its cause has come up before.
-    pub fn volunteer(&mut self, lab: &Lab, width: usize) -> Vec<String> {
+    pub(crate) fn volunteer(&mut self, lab: &Lab, width: usize) -> Vec<String> {
         let number = lab.last_failure().map(FailedCommand::number);
         if number != self.explained
             && let Some(diagnosis) = self.explainer.volunteer(lab)
@@ -252,7 +262,7 @@ impl Coach {
     }
 
     /// Returns the current step's next hint. Once all hints have been shown, repeats the last hint.
-    pub fn hint(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
+    pub(crate) fn hint(&mut self, lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String> {
         if lab.current_step().is_none() {
             return dojo_reference::why(lab).map_or_else(
                 || vec![no_step_message(lab)],

@@ -35,7 +35,7 @@ impl ConfigFile {
     ///
     /// CMU takes the path as its only argument. CloudHSM CLI uses the default path for the world's
     /// operating system unless `args` specifies a different path.
-    pub fn read(
+    pub(crate) fn read(
         tool: Tool,
         args: &[String],
         world: &World,
@@ -59,7 +59,7 @@ impl ConfigFile {
 
     /// Returns the HSM IP addresses in the configuration file on this computer, or an empty list if
     /// there's no such file.
-    pub fn local_hosts(&self) -> Vec<String> {
+    pub(crate) fn local_hosts(&self) -> Vec<String> {
         self.file
             .text()
             .map_or_else(Vec::new, |text| self.hosts(&text))
@@ -82,7 +82,7 @@ impl ConfigFile {
     }
 
     /// Explains what's wrong with the configured CA certificate, if anything.
-    pub fn explain_trust_anchor(
+    pub(crate) fn explain_trust_anchor(
         &self,
         world: &World,
         directory: Option<&ClientDirectory>,
@@ -115,7 +115,7 @@ impl ConfigFile {
 
     /// Explains the configuration problem that kept the tool from starting. Returns `None` if the
     /// configuration looks correct or the problem has already been explained.
-    pub fn explain(&self, world: &World) -> Option<String> {
+    pub(crate) fn explain(&self, world: &World) -> Option<String> {
         let real_path = self.real_path.display();
         if let LocalFile::Unreadable(error) = &self.file {
             return Some(format!("Can't read {real_path} on this computer: {error}."));

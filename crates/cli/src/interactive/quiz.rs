@@ -18,19 +18,19 @@ pub(super) struct Quiz {
 }
 
 impl Quiz {
-    pub fn is_open(&self) -> bool {
+    pub(super) fn is_open(&self) -> bool {
         self.asked.is_some()
     }
 
     /// Ends the round, and returns the score.
-    pub fn finish(&mut self, lab: &Lab) -> String {
+    pub(super) fn finish(&mut self, lab: &Lab) -> String {
         let Self { score, .. } = std::mem::take(self);
         let total = quiz::questions(lab).len();
         format!("Score: {score} of {total} correct on the first try.")
     }
 
     /// Moves on to the next question, or to the first if none is open, and returns its text.
-    pub fn next(&mut self, lab: &Lab, width: usize) -> Vec<String> {
+    pub(super) fn next(&mut self, lab: &Lab, width: usize) -> Vec<String> {
         let questions = quiz::questions(lab);
         let index = self.position(&questions).map_or(0, |index| index + 1);
         self.asked = questions.get(index).map(|question| question.id.clone());
@@ -64,7 +64,7 @@ impl Quiz {
     }
 
     /// Checks an answer to the open question. A correct one is followed by the next question.
-    pub fn answer(&mut self, lab: &Lab, answer: &str, width: usize) -> Vec<String> {
+    pub(super) fn answer(&mut self, lab: &Lab, answer: &str, width: usize) -> Vec<String> {
         let questions = quiz::questions(lab);
         let Some(question) = self.position(&questions).map(|index| &questions[index]) else {
             return vec!["There's no question to answer. Run :quiz to get one.".to_owned()];

@@ -18,14 +18,14 @@ pub(super) struct StepQuestion {
 }
 
 impl StepQuestion {
-    pub fn lines(&self, width: usize) -> Vec<String> {
+    pub(super) fn lines(&self, width: usize) -> Vec<String> {
         let mut lines = prose::wrap(&prose::plain(&self.question.text), "", width);
         lines.push(HOW_TO_ANSWER.to_owned());
         lines
     }
 
     /// Returns whether `answer` is correct, and the response to print.
-    pub fn check(&self, answer: &str, width: usize) -> (bool, Vec<String>) {
+    pub(super) fn check(&self, answer: &str, width: usize) -> (bool, Vec<String>) {
         let Some(feedback) = quiz::check(&self.question, answer) else {
             return (false, self.lines(width));
         };

@@ -14,7 +14,7 @@ pub(super) struct Explainer {
 
 impl Explainer {
     /// Starts watching the lab's events.
-    pub fn new(lab: &mut Lab) -> Self {
+    pub(super) fn new(lab: &mut Lab) -> Self {
         let is_enabled = stderr().is_terminal();
         if is_enabled {
             lab.collect_events();
@@ -23,7 +23,7 @@ impl Explainer {
     }
 
     /// Returns a notice if `effects` ends the tool with an error and doesn't already have one.
-    pub fn explain(&self, lab: &mut Lab, effects: &[Effect]) -> Option<String> {
+    pub(super) fn explain(&self, lab: &mut Lab, effects: &[Effect]) -> Option<String> {
         let events = self.is_enabled.then(|| lab.collect_events())?;
         let is_explanation = |effect: &Effect| match effect {
             Effect::Notice(text) => !text.starts_with(TIME_SKIPPED),

@@ -24,7 +24,7 @@ use crate::{failure::Failure, terminal::screen};
 const DEFAULT_SPEED: f64 = 12.0;
 
 /// What happens to subnet IDs that the account doesn't have.
-pub enum Subnets {
+pub(super) enum Subnets {
     Rejected,
     Guessed,
     LookedUp(Emulator),
@@ -51,7 +51,7 @@ impl Subnets {
     }
 }
 
-pub struct Backend {
+pub(crate) struct Backend {
     handle: WorldHandle,
     lab: Lab,
     path: PathBuf,
@@ -60,7 +60,7 @@ pub struct Backend {
 
 impl Backend {
     /// Opens the state file, creating it if necessary.
-    pub fn open(settings: Settings, subnets: Subnets) -> Result<Self, Failure> {
+    pub(super) fn open(settings: Settings, subnets: Subnets) -> Result<Self, Failure> {
         let path = settings.state.clone().unwrap_or_default();
         let (handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
         let mut handle = handle.with_backup_contents().without_directory();
@@ -73,13 +73,13 @@ impl Backend {
         })
     }
 
-    pub fn is_strict(&self) -> bool {
+    pub(crate) fn is_strict(&self) -> bool {
         self.handle.is_strict()
     }
 
     /// Fails if the state file is missing or unreadable. This never saves, so it doesn't affect how
     /// fast pending operations finish.
-    pub fn check_health(&self) -> Result<(), Error> {
+    pub(crate) fn check_health(&self) -> Result<(), Error> {
         let read = || -> Result<(), StoreError> {
             let file = StateFile::open(&self.path)?.recent_records_only();
             file.lock()?
@@ -91,7 +91,7 @@ impl Backend {
     }
 
     /// Runs `requests` in order and saves the state once. If the save fails, they all fail.
-    pub fn invoke_all(&mut self, requests: &[ApiRequest]) -> Vec<Result<Value, Error>> {
+    pub(crate) fn invoke_all(&mut self, requests: &[ApiRequest]) -> Vec<Result<Value, Error>> {
         let speed = match self.handle.pace() {
             _ if self.handle.has_fixed_clock() => 0.0,
             Pace::Skip => DEFAULT_SPEED,
@@ -121,7 +121,7 @@ impl Backend {
 
     /// Adds `error` to the record of unsupported calls, if it belongs there. Returns the error to
     /// send, which is a different one if the record can't be saved.
-    pub fn record_if_unsupported(&mut self, error: Error) -> Error {
+    pub(crate) fn record_if_unsupported(&mut self, error: Error) -> Error {
         if !error.is_not_simulated() {
             return error;
         }

@@ -42,7 +42,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(17);
 /// connection, and the client might never see the error.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
 
-pub async fn serve(mut stream: TcpStream, server: Rc<Server>) {
+pub(super) async fn serve(mut stream: TcpStream, server: Rc<Server>) {
     let _ = stream.set_nodelay(true);
     exchange(&mut stream, &server).await;
 

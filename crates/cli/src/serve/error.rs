@@ -8,7 +8,7 @@ use hyper::StatusCode;
 const NOT_SIMULATED: &str = "NotSimulated";
 
 #[derive(Clone, Debug)]
-pub struct Error {
+pub(super) struct Error {
     pub status: StatusCode,
     /// The AWS error code, which SDKs use to choose an exception class.
     pub code: &'static str,
@@ -19,7 +19,7 @@ pub struct Error {
 
 impl Error {
     /// Creates an error that comes from the server instead of a simulated service.
-    pub fn new(status: StatusCode, code: &'static str, message: impl Into<String>) -> Self {
+    pub(super) fn new(status: StatusCode, code: &'static str, message: impl Into<String>) -> Self {
         let message = message.into();
         Self {
             status,
@@ -29,23 +29,23 @@ impl Error {
         }
     }
 
-    pub fn bad_request(code: &'static str, message: impl Into<String>) -> Self {
+    pub(crate) fn bad_request(code: &'static str, message: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, code, message)
     }
 
-    pub fn malformed(message: impl Into<String>) -> Self {
+    pub(super) fn malformed(message: impl Into<String>) -> Self {
         Self::bad_request("SerializationException", message)
     }
 
     /// Reports that `feature` isn't simulated. The status is 400, because clients retry after a 5xx.
-    pub fn not_simulated(feature: &str) -> Self {
+    pub(super) fn not_simulated(feature: &str) -> Self {
         Self::bad_request(
             NOT_SIMULATED,
             format!("{SIMULATOR} doesn't simulate {feature}."),
         )
     }
 
-    pub fn internal(message: impl Into<String>) -> Self {
+    pub(super) fn internal(message: impl Into<String>) -> Self {
         Self::new(
             StatusCode::INTERNAL_SERVER_ERROR,
             "InternalFailure",
@@ -53,7 +53,7 @@ impl Error {
         )
     }
 
-    pub fn is_not_simulated(&self) -> bool {
+    pub(super) fn is_not_simulated(&self) -> bool {
         self.code == NOT_SIMULATED
     }
 }

@@ -13,13 +13,13 @@ use hyper::{
 
 use super::error::Error;
 
-pub struct Guard {
+pub(crate) struct Guard {
     listens_on: IpAddr,
     allowed_hosts: Vec<String>,
 }
 
 impl Guard {
-    pub fn new(listens_on: IpAddr, mut allowed_hosts: Vec<String>) -> Self {
+    pub(super) fn new(listens_on: IpAddr, mut allowed_hosts: Vec<String>) -> Self {
         allowed_hosts.push("localhost".to_owned());
         Self {
             listens_on,
@@ -27,7 +27,7 @@ impl Guard {
         }
     }
 
-    pub fn check(&self, head: &Parts) -> Result<(), Error> {
+    pub(super) fn check(&self, head: &Parts) -> Result<(), Error> {
         let deny = |message| Error::new(StatusCode::FORBIDDEN, "AccessDeniedException", message);
         if head.headers.contains_key(ORIGIN) || head.headers.contains_key("sec-fetch-site") {
             return Err(deny(

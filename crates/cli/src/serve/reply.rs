@@ -14,7 +14,7 @@ use super::{error::Error, request::Protocol};
 /// The CBOR tag for a number of seconds since 1970.
 const EPOCH_TIME: u64 = 1;
 
-pub fn encode(protocol: Protocol, result: Result<Value, Error>) -> Response<Full<Bytes>> {
+pub(super) fn encode(protocol: Protocol, result: Result<Value, Error>) -> Response<Full<Bytes>> {
     let id = request_id();
     let mut response = Response::builder().header("x-amzn-RequestId", &id);
     if let Err(error) = &result {

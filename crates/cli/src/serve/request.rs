@@ -17,7 +17,7 @@ const NAME_LENGTH_MAX: usize = 100;
 
 /// The wire format that a client expects in the response.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Protocol {
+pub(super) enum Protocol {
     Json,
     Cbor,
     /// A form in the request, and XML in the response.
@@ -27,7 +27,7 @@ pub enum Protocol {
 }
 
 impl Protocol {
-    pub fn of(head: &Parts) -> Self {
+    pub(super) fn of(head: &Parts) -> Self {
         if header(head, "smithy-protocol") == "rpc-v2-cbor" {
             return Self::Cbor;
         }
@@ -44,7 +44,7 @@ impl Protocol {
 }
 
 /// A call to an operation that the server offers. Its parameters haven't been validated.
-pub struct ApiRequest {
+pub(super) struct ApiRequest {
     pub service: Service,
     pub operation: &'static str,
     pub region: String,
@@ -52,14 +52,14 @@ pub struct ApiRequest {
 }
 
 /// The names that a request is addressed to. Each is `None` if it's missing or implausible.
-pub struct Destination<'a> {
+pub(crate) struct Destination<'a> {
     service: Option<&'a str>,
     operation: Option<String>,
     region: Option<&'a str>,
 }
 
 impl<'a> Destination<'a> {
-    pub fn of(head: &'a Parts, body: &[u8]) -> Self {
+    pub(super) fn of(head: &'a Parts, body: &[u8]) -> Self {
         let (region, signed_service) = credential_scope(head).unzip();
         let protocol = Protocol::of(head);
         let target = match protocol {
@@ -89,7 +89,7 @@ impl<'a> Destination<'a> {
         }
     }
 
-    pub fn decode(&self, head: &Parts, body: &[u8]) -> Result<ApiRequest, Error> {
+    pub(super) fn decode(&self, head: &Parts, body: &[u8]) -> Result<ApiRequest, Error> {
         let protocol = Protocol::of(head);
         let unknown = |message: &str| Error::bad_request("UnknownOperationException", message);
         let (service, name) = match (self.service, self.operation.as_deref(), protocol) {

@@ -53,7 +53,7 @@ struct LineView<'a> {
 
 impl LineEditor {
     /// Creates an editor that gets its completions and initial history from `lab`.
-    pub fn new(lab: Rc<RefCell<Lab>>) -> Self {
+    pub(crate) fn new(lab: Rc<RefCell<Lab>>) -> Self {
         let mut history = History::default();
         if let Some(session) = lab.borrow().session(FIRST_TERMINAL) {
             for (_, command) in session.remembered_commands() {
@@ -69,12 +69,12 @@ impl LineEditor {
     }
 
     /// Selects the simulated terminal that provides completions.
-    pub fn set_terminal(&mut self, terminal: TerminalId) {
+    pub(crate) fn set_terminal(&mut self, terminal: TerminalId) {
         self.terminal = terminal;
     }
 
     /// Prints a prompt and reads a line. The line can contain newlines if text was pasted.
-    pub fn read(
+    pub(crate) fn read(
         &mut self,
         keyboard: &mut Keyboard,
         screen: &mut Screen,
@@ -99,14 +99,14 @@ impl LineEditor {
     }
 
     /// Adds a command to the history, once the lab has handled the input that `entry` is for.
-    pub fn remember(&mut self, entry: PendingEntry) {
+    pub(crate) fn remember(&mut self, entry: PendingEntry) {
         entry.record(&mut self.history, &self.lab.borrow(), self.terminal);
     }
 
     /// Prints a pager's prompt, reads a single key, and erases the prompt. The key is returned as a
     /// [`KeyboardInput::Line`]. If the key is `/` or `:`, it starts a longer pager command, so the
     /// rest of the line is read too.
-    pub fn read_key(
+    pub(crate) fn read_key(
         &self,
         keyboard: &mut Keyboard,
         screen: &mut Screen,

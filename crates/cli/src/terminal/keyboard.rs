@@ -96,7 +96,7 @@ struct Shared {
 pub(crate) struct SignalFlag(Arc<Shared>);
 
 impl SignalFlag {
-    pub fn is_set(&self) -> bool {
+    pub(crate) fn is_set(&self) -> bool {
         self.0.pending.load(SeqCst)
     }
 }
@@ -195,7 +195,7 @@ pub(crate) struct Keyboard {
 
 impl Keyboard {
     /// Starts the signal thread and installs a panic hook that restores the terminal's settings.
-    pub fn open() -> Result<Self, Failure> {
+    pub(crate) fn open() -> Result<Self, Failure> {
         let shared = Arc::new(Shared::default());
         let (signal_receiver, mut sender) = UnixStream::pair().map_err(Failure::Terminal)?;
         let mut signals = Signals::new(handled_signals()).map_err(Failure::Terminal)?;
@@ -226,7 +226,7 @@ impl Keyboard {
     }
 
     /// Returns `true` if standard input is a terminal rather than a pipe or a file.
-    pub fn is_terminal(&self) -> bool {
+    pub(crate) fn is_terminal(&self) -> bool {
         self.is_terminal
     }
 
@@ -240,7 +240,7 @@ impl Keyboard {
 
     /// Switches to key mode, in which each key (even Ctrl-C) is delivered as it's pressed, without
     /// echo. The mode stays in effect until a method such as `read_line` or `sleep` ends it.
-    pub fn enter_key_mode(&mut self) {
+    pub(crate) fn enter_key_mode(&mut self) {
         if self.key_mode.is_some() {
             self.adjust_settings(|settings| deliver_control_keys(&mut settings.changed));
             return;
@@ -259,7 +259,7 @@ impl Keyboard {
 
     /// Lets the terminal driver handle Ctrl-C and Ctrl-S again without leaving key mode, so that
     /// the user can interrupt or pause a command's output.
-    pub fn restore_control_keys(&self) {
+    pub(crate) fn restore_control_keys(&self) {
         self.adjust_settings(|TerminalSettings { original, changed }| {
             changed.local_modes |= original.local_modes & LocalModes::ISIG;
             changed.input_modes |= original.input_modes & InputModes::IXON;
@@ -268,7 +268,7 @@ impl Keyboard {
 
     /// Shows `^C` and starts a new line after Ctrl-C interrupts a running command. In line mode, the
     /// terminal driver has already echoed the `^C`.
-    pub fn echo_interrupt(&self, screen: &mut Screen) -> Result<(), Failure> {
+    pub(crate) fn echo_interrupt(&self, screen: &mut Screen) -> Result<(), Failure> {
         if self.is_terminal && screen.is_terminal() {
             screen.print(if self.key_mode.is_some() {
                 "^C\n"
@@ -312,12 +312,12 @@ impl Keyboard {
     }
 
     /// Suspends the process as Ctrl-Z would in line mode, and returns when it resumes.
-    pub fn suspend(&self) {
+    pub(crate) fn suspend(&self) {
         self.shared.suspend();
     }
 
     /// Lets another program, such as a text editor, use the terminal for the duration of `run`.
-    pub fn hand_over<T>(&mut self, run: impl FnOnce() -> T) -> T {
+    pub(crate) fn hand_over<T>(&mut self, run: impl FnOnce() -> T) -> T {
         self.enter_line_mode();
         let result = run();
         // Discard signals such as Ctrl-C, which were meant for the other program.
@@ -326,13 +326,13 @@ impl Keyboard {
     }
 
     /// Returns `true` if there's input that can be read without blocking.
-    pub fn has_keys(&self) -> bool {
+    pub(crate) fn has_keys(&self) -> bool {
         !self.keys.is_empty() || stdin_is_ready()
     }
 
     /// Waits for the next byte in key mode. Returns `Err` if a signal arrives or the input ends
     /// first.
-    pub fn key_byte(&mut self) -> Result<u8, KeyboardInput> {
+    pub(crate) fn key_byte(&mut self) -> Result<u8, KeyboardInput> {
         loop {
             if let Some(input) = self.take_signal() {
                 return Err(input);
@@ -348,7 +348,7 @@ impl Keyboard {
     }
 
     /// Pushes `byte` back onto the input, so that [`Self::key_byte`] returns it next.
-    pub fn put_back(&mut self, byte: u8) {
+    pub(crate) fn put_back(&mut self, byte: u8) {
         self.keys.push_front(byte);
     }
 
@@ -363,13 +363,13 @@ impl Keyboard {
     }
 
     /// Queues the remaining lines of a multiline paste, ahead of anything that's typed later.
-    pub fn queue_pasted_lines(&mut self, lines: impl Iterator<Item = String>) {
+    pub(crate) fn queue_pasted_lines(&mut self, lines: impl Iterator<Item = String>) {
         self.lines.extend(lines);
     }
 
     /// Returns the next queued line of a multiline paste, or `None` if there isn't one. Always
     /// returns `None` for a pipe, where queued lines come from reading ahead rather than pasting.
-    pub fn next_pasted_line(&mut self) -> Option<String> {
+    pub(crate) fn next_pasted_line(&mut self) -> Option<String> {
         if self.is_terminal {
             self.lines.pop_front()
         } else {
@@ -377,12 +377,12 @@ impl Keyboard {
         }
     }
 
-    pub fn signal_flag(&self) -> SignalFlag {
+    pub(crate) fn signal_flag(&self) -> SignalFlag {
         SignalFlag(Arc::clone(&self.shared))
     }
 
     /// Takes the pending signal, if there is one. On a terminal, Ctrl-C also discards type-ahead.
-    pub fn take_signal(&mut self) -> Option<KeyboardInput> {
+    pub(crate) fn take_signal(&mut self) -> Option<KeyboardInput> {
         if !self.shared.pending.load(SeqCst) {
             return None;
         }
@@ -413,7 +413,7 @@ impl Keyboard {
     /// On a terminal, a line that may have been truncated is discarded and the prompt is repeated.
     /// With piped input, a line that's too long or contains NUL is an error, because skipping it
     /// would make the script's next line answer the wrong prompt.
-    pub fn read_line(
+    pub(crate) fn read_line(
         &mut self,
         screen: &mut Screen,
         prompt: &Prompt,
@@ -514,7 +514,7 @@ impl Keyboard {
     }
 
     /// Sleeps for `duration`, waking early if a signal arrives. Returns the signal, if any.
-    pub fn sleep(&mut self, duration: Duration) -> Option<KeyboardInput> {
+    pub(crate) fn sleep(&mut self, duration: Duration) -> Option<KeyboardInput> {
         if duration.is_zero() {
             return None;
         }

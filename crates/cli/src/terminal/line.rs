@@ -11,7 +11,7 @@ pub(crate) struct Position {
 }
 
 impl Position {
-    pub fn next_row(self) -> Self {
+    pub(crate) fn next_row(self) -> Self {
         Self {
             row: self.row + 1,
             column: 0,

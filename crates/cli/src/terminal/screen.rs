@@ -51,7 +51,7 @@ pub(crate) struct Screen {
 }
 
 impl Screen {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let is_terminal = io::stdout().is_terminal();
         Self {
             is_terminal,
@@ -64,30 +64,30 @@ impl Screen {
 
     /// Sets whether [`Self::print_effects`] returns an error when a command isn't simulated,
     /// instead of printing a notice and continuing.
-    pub fn strict(self, strict: bool) -> Self {
+    pub(crate) fn strict(self, strict: bool) -> Self {
         Self { strict, ..self }
     }
 
     /// Sets whether the output is machine-readable, such as JSON. When machine-readable output is
     /// redirected, password prompts go to standard error so that they don't corrupt it.
-    pub fn machine_readable(self, machine_readable: bool) -> Self {
+    pub(crate) fn machine_readable(self, machine_readable: bool) -> Self {
         Self {
             machine_readable,
             ..self
         }
     }
 
-    pub fn is_terminal(&self) -> bool {
+    pub(crate) fn is_terminal(&self) -> bool {
         self.is_terminal
     }
 
     /// Returns the terminal's width, or [`DEFAULT_WIDTH`] if it's unknown.
-    pub fn columns(&self) -> usize {
+    pub(crate) fn columns(&self) -> usize {
         columns(io::stdout())
     }
 
     /// Prints and flushes text. On a terminal, bidirectional formatting characters are escaped.
-    pub fn print(&mut self, text: &str) -> Result<(), Failure> {
+    pub(crate) fn print(&mut self, text: &str) -> Result<(), Failure> {
         self.has_unfinished_line = false;
         let text = match text.strip_prefix('\n') {
             Some(rest) if mem::take(&mut self.prompted_on_stderr) => {
@@ -118,7 +118,7 @@ impl Screen {
     }
 
     /// Starts a new line if a program's output didn't end with one.
-    pub fn finish_line(&mut self) -> Result<(), Failure> {
+    pub(crate) fn finish_line(&mut self) -> Result<(), Failure> {
         if self.has_unfinished_line {
             self.print("\n")?;
         }
@@ -126,7 +126,7 @@ impl Screen {
     }
 
     /// Prints text, wrapping long lines if standard output is a terminal.
-    pub fn print_wrapped(&mut self, text: &str) -> Result<(), Failure> {
+    pub(crate) fn print_wrapped(&mut self, text: &str) -> Result<(), Failure> {
         if !self.is_terminal {
             return self.print(text);
         }
@@ -137,13 +137,13 @@ impl Screen {
 
     /// Prints a prompt with control characters escaped, because it may contain names from an
     /// untrusted state file.
-    pub fn print_prompt(&mut self, text: &str) -> Result<(), Failure> {
+    pub(crate) fn print_prompt(&mut self, text: &str) -> Result<(), Failure> {
         self.print(&escape_control(text))
     }
 
     /// Prints a simulated program's prompt, keeping password prompts out of machine-readable
     /// output.
-    pub fn print_program_prompt(&mut self, prompt: &Prompt) -> Result<(), Failure> {
+    pub(crate) fn print_program_prompt(&mut self, prompt: &Prompt) -> Result<(), Failure> {
         self.prompted_on_stderr = self.machine_readable && !self.is_terminal && !prompt.echoes();
         if self.prompted_on_stderr {
             print_stderr(&escape_control(&prompt.text));
@@ -154,7 +154,7 @@ impl Screen {
 
     /// Prints `effects` until the program prompts, sets a timer, or exits. Effects that this method
     /// doesn't handle, such as coach notes, are passed to `on_other`.
-    pub fn print_effects(
+    pub(crate) fn print_effects(
         &mut self,
         effects: &[Effect],
         mut on_other: impl FnMut(&Effect),

@@ -125,20 +125,24 @@ pub(super) fn simulated_globals()
 impl CommandLine {
     /// Returns a global option's value, or `None` if the option is absent. If the option is
     /// repeated, the last value wins. A flag's value is the empty string.
-    pub fn global(&self, name: &str) -> Option<&str> {
+    pub(super) fn global(&self, name: &str) -> Option<&str> {
         self.globals
             .iter()
             .rfind(|option| option.name == name)
             .map(Parsed::value)
     }
 
-    pub fn has(&self, name: &str) -> bool {
+    pub(super) fn has(&self, name: &str) -> bool {
         self.global(name).is_some()
     }
 
     /// Resolves the output format. `setting` is the `output` value from the command line or the
     /// user's configuration.
-    pub fn format(&self, setting: Option<&str>, version: Version) -> Result<Format, Failure> {
+    pub(super) fn format(
+        &self,
+        setting: Option<&str>,
+        version: Version,
+    ) -> Result<Format, Failure> {
         let format = Format::from_name(setting, version)?;
         if format == Format::Table && self.global("color") == Some("on") {
             return Err(Failure::NotSimulated(

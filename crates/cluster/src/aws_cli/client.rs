@@ -35,7 +35,7 @@ struct Before {
 }
 
 impl Client {
-    pub fn new(
+    pub(super) fn new(
         operation: &'static Operation,
         region: Option<String>,
         has_access_key: bool,
@@ -68,7 +68,7 @@ impl Client {
         })
     }
 
-    pub fn send(
+    pub(super) fn send(
         &mut self,
         request: &Request,
         options: &Options,
@@ -151,7 +151,7 @@ impl Client {
 
     /// Prints notices about surprising side effects, such as the lab's clock advancing, and reports
     /// an event if the command succeeded. Call this once, after the last request.
-    pub fn finish(self, has_succeeded: bool, context: &mut Context) {
+    pub(super) fn finish(self, has_succeeded: bool, context: &mut Context) {
         let Some(before) = self.before else { return };
         let Self {
             operation, region, ..

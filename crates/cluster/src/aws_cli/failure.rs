@@ -87,13 +87,13 @@ pub(super) enum Failure {
 }
 
 impl Failure {
-    pub fn other(text: impl Into<String>) -> Self {
+    pub(super) fn other(text: impl Into<String>) -> Self {
         Self::Other(text.into())
     }
 
     /// Marks an error from `version` as [outdated](Self::Outdated) if `succeeds_with` is true for a
     /// current version.
-    pub fn or_outdated(
+    pub(crate) fn or_outdated(
         self,
         version: Version,
         succeeds_with: impl FnOnce(Version) -> bool,
@@ -105,7 +105,7 @@ impl Failure {
         }
     }
 
-    pub fn choice(argument: &str, value: &str, valid: &[&str]) -> Self {
+    pub(super) fn choice(argument: &str, value: &str, valid: &[&str]) -> Self {
         let valid = valid.iter().map(|word| (*word).to_owned()).collect();
         Self::Choice {
             argument: argument.to_owned(),
@@ -116,7 +116,7 @@ impl Failure {
 
     /// Prints the error or notice, reports it as a tool event, and returns the exit status.
     /// `command` is the subcommand to name in the event, such as `create-hsm`.
-    pub fn report(self, command: &str, context: &mut Context) -> Exit {
+    pub(super) fn report(self, command: &str, context: &mut Context) -> Exit {
         let (status, reason) = match &self {
             Self::Outdated(failure) => {
                 let exit = failure.clone().report(command, context);

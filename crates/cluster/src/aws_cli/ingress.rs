@@ -23,7 +23,7 @@ pub(super) enum Shortcut {
 }
 
 impl Shortcut {
-    pub const ALL: [(&str, Self); 5] = [
+    pub(super) const ALL: [(&str, Self); 5] = [
         ("protocol", Self::Protocol),
         ("port", Self::Port),
         ("cidr", Self::Cidr),

@@ -33,14 +33,14 @@ pub(super) enum Meaning {
 
 impl Meaning {
     /// Returns `false` if using the option always results in a "not simulated" notice.
-    pub fn is_simulated(self) -> bool {
+    pub(super) fn is_simulated(self) -> bool {
         self != Self::NotSimulated
             && self
                 .member()
                 .is_none_or(|member| member.missing_feature.is_none())
     }
 
-    pub fn member(self) -> Option<&'static Member> {
+    pub(super) fn member(self) -> Option<&'static Member> {
         match self {
             Self::Member(member) | Self::Negated(member) => Some(member),
             _ => None,

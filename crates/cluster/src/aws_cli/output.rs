@@ -20,10 +20,10 @@ pub(super) enum Format {
 
 impl Format {
     /// The simulated formats that every version of the AWS CLI has.
-    pub const NAMES: &[&str] = &["json", "text", "table"];
+    pub(super) const NAMES: &[&str] = &["json", "text", "table"];
 
     /// Parses an `--output` value. `None` selects the default format, JSON.
-    pub fn from_name(name: Option<&str>, version: Version) -> Result<Self, Failure> {
+    pub(super) fn from_name(name: Option<&str>, version: Version) -> Result<Self, Failure> {
         match name.unwrap_or("json") {
             "json" => Ok(Self::Json),
             "text" => Ok(Self::Text),
@@ -41,7 +41,7 @@ impl Format {
     }
 
     /// Formats an operation's result for standard output. A table uses `operation` as its title.
-    pub fn render(self, operation: &str, result: &Value) -> String {
+    pub(super) fn render(self, operation: &str, result: &Value) -> String {
         match self {
             Self::Off => String::new(),
             Self::Json if result.as_object().is_some_and(|members| members.is_empty()) => {

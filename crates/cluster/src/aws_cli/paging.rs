@@ -29,7 +29,7 @@ pub(super) enum PageOption {
 }
 
 impl PageOption {
-    pub const ALL: [(&str, Arity, Self); 3] = [
+    pub(super) const ALL: [(&str, Arity, Self); 3] = [
         ("starting-token", Arity::One, Self::StartingToken),
         ("page-size", Arity::Integer, Self::PageSize),
         ("max-items", Arity::Integer, Self::MaxItems),
@@ -59,7 +59,7 @@ impl<'a> Paginator<'a> {
     /// Creates a paginator. Returns `None` if the command should make only one call: the operation
     /// isn't paginated, `--no-paginate` is set, or the request sets the API's own page token or
     /// limit.
-    pub fn new(
+    pub(super) fn new(
         operation: &'static Operation,
         options: &'a Options,
         request: &Request,
@@ -96,7 +96,7 @@ impl<'a> Paginator<'a> {
     }
 
     /// Fetches pages with `send` until it reaches the last page or the `--max-items` limit.
-    pub fn collect(
+    pub(super) fn collect(
         &self,
         mut request: Request,
         send: &mut dyn FnMut(&Request) -> Result<Value, Stop>,
@@ -190,7 +190,7 @@ impl Pages {
     }
 
     /// Merges all pages into one response, for JSON and table output.
-    pub fn merged(self) -> Value {
+    pub(super) fn merged(self) -> Value {
         let mut response = self.response(self.pages.concat());
         if let Some(token) = self.resume_token {
             response["NextToken"] = token.into();
@@ -200,7 +200,7 @@ impl Pages {
 
     /// Returns a separate response for each page, plus one for the resume token if there is one.
     /// `--output text` applies the query to each response and prints it separately.
-    pub fn separate(self) -> Vec<Value> {
+    pub(super) fn separate(self) -> Vec<Value> {
         let token = self
             .resume_token
             .as_ref()

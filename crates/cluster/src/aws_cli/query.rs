@@ -58,7 +58,7 @@ impl Error {
 impl Query {
     /// Parses an expression. As in the AWS CLI, unknown functions and invalid arguments aren't
     /// detected until the expression is evaluated.
-    pub fn new(text: &str) -> Result<Self, Failure> {
+    pub(super) fn new(text: &str) -> Result<Self, Failure> {
         if text.len() > LENGTH_MAX {
             return Err(Failure::NotSimulated(format!(
                 "a --query longer than {LENGTH_MAX} bytes"
@@ -75,7 +75,7 @@ impl Query {
 
     /// Fails if the expression reads a field that real AWS returns but the simulator omits, since
     /// the result would be a misleading null. Each entry in `omitted` is a path of member names.
-    pub fn check_fields(&self, omitted: &[Vec<&str>]) -> Result<(), Failure> {
+    pub(crate) fn check_fields(&self, omitted: &[Vec<&str>]) -> Result<(), Failure> {
         match fields::first_read(&self.root, omitted)? {
             Some(name) => Err(Failure::NotSimulated(format!(
                 "the {name} field that this --query reads"
@@ -84,7 +84,7 @@ impl Query {
         }
     }
 
-    pub fn search(&self, response: &Value) -> Result<Value, Failure> {
+    pub(super) fn search(&self, response: &Value) -> Result<Value, Failure> {
         Ok(Evaluator::search(&self.root, response)?)
     }
 }

@@ -33,7 +33,7 @@ pub(super) struct Parsed<T> {
 
 impl<T> Parsed<T> {
     /// Returns the first value, or an empty string if there is none.
-    pub fn value(&self) -> &str {
+    pub(super) fn value(&self) -> &str {
         self.values.first().map_or("", String::as_str)
     }
 }

@@ -64,7 +64,7 @@ impl Connections {
 
     /// Returns the simulated time when an attempt to connect to server `index` would succeed or
     /// fail, assuming it starts now.
-    pub fn connect_finishes_at(&self, index: usize, network: &Network) -> LabTime {
+    pub(crate) fn connect_finishes_at(&self, index: usize, network: &Network) -> LabTime {
         let server = &self.servers[index];
         let delay = network
             .cluster()

@@ -48,7 +48,7 @@ pub enum DaemonError {
 }
 
 /// Which HSMs received a new key or key pair, and whether its creation was rolled back.
-pub struct CreatedKeys {
+pub(crate) struct CreatedKeys {
     /// Each HSM's node ID, paired with the result of storing the keys there.
     pub nodes: NodeResults,
     /// The number of HSMs that should have received the keys.
@@ -247,7 +247,7 @@ impl<'a> DaemonClient<'a> {
     ///
     /// # Errors
     /// Fails if an HSM rejects the command or none responds.
-    pub fn read_first_hsm(&mut self, command: &str) -> Result<(&Hsm, &str), DaemonError> {
+    pub(crate) fn read_first_hsm(&mut self, command: &str) -> Result<(&Hsm, &str), DaemonError> {
         self.read(command)?;
 
         let with_address = |index| {
@@ -267,7 +267,7 @@ impl<'a> DaemonClient<'a> {
     ///
     /// # Errors
     /// Fails if no user is logged in, an HSM rejects the command, or none responds.
-    pub fn read_keys(&mut self, command: &str) -> Result<NodeResults, DaemonError> {
+    pub(crate) fn read_keys(&mut self, command: &str) -> Result<NodeResults, DaemonError> {
         self.require_login()?;
         self.client.network.synchronize_keys();
         let results = self.read(command)?;
@@ -276,7 +276,7 @@ impl<'a> DaemonClient<'a> {
 
     /// Returns the handles of the user's keys that match `filter`, in ascending order, without
     /// contacting an HSM.
-    pub fn key_handles(&self, filter: impl Fn(&Hsm, &Key) -> bool) -> Vec<u32> {
+    pub(crate) fn key_handles(&self, filter: impl Fn(&Hsm, &Key) -> bool) -> Vec<u32> {
         let mut keys = self.client.connections.keys(self.client.network.cluster());
         keys.retain(|found| {
             self.hsm_and_session(found.servers()[0])
@@ -300,7 +300,7 @@ impl<'a> DaemonClient<'a> {
     ///
     /// # Errors
     /// Fails if the key is missing or inaccessible to the user on an HSM that should have it.
-    pub fn check_key_everywhere(&self, handle: u32) -> Result<NodeResults, DaemonError> {
+    pub(crate) fn check_key_everywhere(&self, handle: u32) -> Result<NodeResults, DaemonError> {
         let results = self.locate(handle);
         let nodes = self.node_results(&results);
         match first_success(&results)
@@ -317,7 +317,7 @@ impl<'a> DaemonClient<'a> {
     ///
     /// # Errors
     /// Fails if no HSM responds.
-    pub fn key_creator(&self) -> Result<usize, DaemonError> {
+    pub(crate) fn key_creator(&self) -> Result<usize, DaemonError> {
         let connections = &self.client.connections;
         let candidates =
             connections.key_creation_order(&connections.connected(), self.client.network.cluster());
@@ -331,7 +331,7 @@ impl<'a> DaemonClient<'a> {
     ///
     /// # Errors
     /// Returns [`HsmError::SessionLost`] if the session isn't open.
-    pub fn hsm_and_session(&self, index: usize) -> Result<(&Hsm, SessionHandle), HsmError> {
+    pub(crate) fn hsm_and_session(&self, index: usize) -> Result<(&Hsm, SessionHandle), HsmError> {
         self.server(index)
             .hsm_and_session(self.client.network.cluster())
     }
@@ -344,7 +344,7 @@ impl<'a> DaemonClient<'a> {
     ///
     /// # Errors
     /// Fails if the HSM at `creator` rejects the keys.
-    pub fn create_keys(
+    pub(crate) fn create_keys(
         &mut self,
         creator: usize,
         keys: &mut [Key],
@@ -390,7 +390,7 @@ impl<'a> DaemonClient<'a> {
     ///
     /// # Errors
     /// Fails if the key doesn't exist or its HSM rejects the change.
-    pub fn persist_key(&mut self, handle: u32) -> Result<NodeResults, DaemonError> {
+    pub(crate) fn persist_key(&mut self, handle: u32) -> Result<NodeResults, DaemonError> {
         let index = first_success(&self.locate(handle)).map_err(DaemonError::Rejected)?;
         let operation = Operation::Key(KeyOperation::Change(handle, &Change::Persist));
         self.perform(index, &operation)
@@ -425,7 +425,7 @@ impl<'a> DaemonClient<'a> {
     }
 
     /// Builds a [`DaemonError`] that reports `error` as the result from every connected HSM.
-    pub fn rejected_everywhere(&self, error: HsmError) -> DaemonError {
+    pub(crate) fn rejected_everywhere(&self, error: HsmError) -> DaemonError {
         let results = self
             .client
             .connections

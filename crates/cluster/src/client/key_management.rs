@@ -230,7 +230,7 @@ impl ClusterClient<'_> {
     ///
     /// # Errors
     /// Fails if the key's quorum isn't met or an HSM rejects the change.
-    pub fn set_shared(
+    pub(crate) fn set_shared(
         &mut self,
         found: &FoundKey,
         user: &str,
@@ -296,7 +296,7 @@ impl ClusterClient<'_> {
     /// # Errors
     /// Fails if [`ClusterClient::check_change`] fails, the key's quorum isn't met, or an HSM
     /// rejects the change.
-    pub fn change_key(
+    pub(crate) fn change_key(
         &mut self,
         found: &FoundKey,
         change: &Change,

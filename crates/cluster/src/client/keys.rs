@@ -23,7 +23,7 @@ use crate::{
 const RSA_EXPONENTS: RangeInclusive<u32> = 65_537..=0x7fff_ffff;
 
 /// An operation's per-server results, as `(server index, result)` pairs.
-pub type ServerResults = Vec<(usize, Result<(), HsmError>)>;
+pub(crate) type ServerResults = Vec<(usize, Result<(), HsmError>)>;
 
 /// Every copy of one key in the cluster, as `(server index, key)` pairs. Never empty.
 #[derive(Clone, Debug)]
@@ -145,7 +145,7 @@ impl Connections {
     }
 
     /// Returns `servers` sorted by descending node ID, the order in which key creation tries them.
-    pub fn key_creation_order(&self, servers: &[usize], cluster: &Cluster) -> Vec<usize> {
+    pub(crate) fn key_creation_order(&self, servers: &[usize], cluster: &Cluster) -> Vec<usize> {
         let mut servers = servers.to_vec();
         servers.sort_by_key(|index| {
             Reverse(
@@ -159,7 +159,7 @@ impl Connections {
 
     /// Copies several token keys from the server at index `from` to the others. Each server's
     /// result is its first error, or `Ok` if it now has every key.
-    pub fn distribute_keys(
+    pub(crate) fn distribute_keys(
         &mut self,
         handles: impl IntoIterator<Item = u32>,
         from: usize,
@@ -187,7 +187,7 @@ impl Connections {
 
     /// Copies a token key from the server at index `from` to every connected server that lacks the
     /// key. The results cover only those destination servers.
-    pub fn distribute_key(
+    pub(crate) fn distribute_key(
         &mut self,
         handle: u32,
         from: usize,
@@ -233,7 +233,11 @@ type KeyChangeKind = fn(EventKey) -> HsmChange;
 ///
 /// Call this before performing the operation, because the operation may change or delete the key
 /// that the event describes.
-pub fn key_event(operation: KeyOperation, hsm: &Hsm, origin: &EventOrigin) -> Option<ToolEvent> {
+pub(crate) fn key_event(
+    operation: KeyOperation,
+    hsm: &Hsm,
+    origin: &EventOrigin,
+) -> Option<ToolEvent> {
     let stored = |handle| hsm.key(handle).map(|key| &**key);
     let (change, key): (KeyChangeKind, _) = match operation {
         KeyOperation::Create(keys, Source::Generated | Source::Derived(_)) => {
@@ -271,7 +275,11 @@ pub fn key_event(operation: KeyOperation, hsm: &Hsm, origin: &EventOrigin) -> Op
 }
 
 /// Builds the event for a change to `key`, such as [`HsmChange::KeyDeleted`].
-pub fn key_change_event(change: KeyChangeKind, key: &Key, origin: &EventOrigin) -> ToolEvent {
+pub(crate) fn key_change_event(
+    change: KeyChangeKind,
+    key: &Key,
+    origin: &EventOrigin,
+) -> ToolEvent {
     let class = match key.class {
         Class::Secret => "secret",
         Class::Public => "public",

@@ -27,20 +27,25 @@ mod server;
 mod session;
 
 pub use connections::{Connections, Encryption, OpenError};
-pub use daemon::{CreatedKeys, DaemonClient, DaemonError, DaemonState, NodeResults};
+pub(crate) use daemon::CreatedKeys;
+pub use daemon::{DaemonClient, DaemonError, DaemonState, NodeResults};
 pub use error::ClientError;
 pub use key_use::Prepared;
-pub use keys::{FoundKey, KeySpec, ServerResults, assign_key_handles, key_change_event, key_event};
+pub use keys::{FoundKey, KeySpec, assign_key_handles};
+pub(crate) use keys::{ServerResults, key_change_event, key_event};
 pub(crate) use mutual_tls::check_client_certificate;
-pub use mutual_tls::{client_issuers, mutual_tls_anchors, parse_certificates, passphrase_warning};
+pub(crate) use mutual_tls::parse_certificates;
+pub use mutual_tls::{client_issuers, mutual_tls_anchors, passphrase_warning};
 pub use network::Network;
 pub use probe::{Probe, ProbeError};
 pub use quorum::Approvals;
-pub use responses::{Responses, all_succeeded, succeeded_or_already_applied};
-pub use server::{CMU_PORT, SDK_PORT, Server, is_valid_host};
+pub use responses::Responses;
+pub(crate) use responses::{all_succeeded, succeeded_or_already_applied};
+pub(crate) use server::is_valid_host;
+pub use server::{CMU_PORT, SDK_PORT, Server};
 pub(crate) use session::login_clue;
 pub use session::{ClientOptions, ClusterClient, ConnectError, Login, LoginError, SecondFactors};
 
 /// The simulated round-trip time to a server, in microseconds
 /// (`docs/reference/README.md`, "Data").
-pub const MICROS_PER_SERVER: u64 = 50_000;
+pub(crate) const MICROS_PER_SERVER: u64 = 50_000;

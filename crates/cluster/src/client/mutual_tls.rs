@@ -117,7 +117,7 @@ pub(crate) fn check_client_certificate<T>(
 ///
 /// # Errors
 /// Returns a [`Need`] for the parsing job if it hasn't run yet.
-pub fn parse_certificates<T>(
+pub(crate) fn parse_certificates<T>(
     file: &[u8],
     replay: &mut Replay<RecordedResponse<T>>,
 ) -> Result<Vec<Certificate>, Need> {

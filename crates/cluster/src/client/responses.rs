@@ -9,7 +9,7 @@ pub type Responses = Vec<Result<Reply, HsmError>>;
 ///
 /// # Errors
 /// Returns the first HSM error, or [`HsmError::SessionLost`] if no HSM was contacted.
-pub fn all_succeeded(responses: &Responses) -> Result<(), HsmError> {
+pub(crate) fn all_succeeded(responses: &Responses) -> Result<(), HsmError> {
     if responses.is_empty() {
         return Err(HsmError::SessionLost);
     }
@@ -28,7 +28,7 @@ pub fn all_succeeded(responses: &Responses) -> Result<(), HsmError> {
 /// # Errors
 /// Returns the first error other than `already_applied`. If every HSM returned `already_applied`,
 /// nothing was changed, so that error is returned.
-pub fn succeeded_or_already_applied(
+pub(crate) fn succeeded_or_already_applied(
     responses: &Responses,
     already_applied: HsmError,
 ) -> Result<(), HsmError> {

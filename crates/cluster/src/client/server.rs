@@ -46,7 +46,7 @@ impl Server {
     pub const OWNER_CERT_PATH: &'static str = "/opt/cloudhsm/etc/customerCA.crt";
 
     /// Returns [`Server::OWNER_CERT_PATH`] as a `String`, for use as a serde default.
-    pub fn default_owner_cert_path() -> String {
+    pub(crate) fn default_owner_cert_path() -> String {
         Self::OWNER_CERT_PATH.to_owned()
     }
 
@@ -78,7 +78,7 @@ impl Server {
     }
 
     /// Returns `true` if the session is open but isn't encrypted end to end.
-    pub fn is_unencrypted(&self, cluster: &Cluster) -> bool {
+    pub(crate) fn is_unencrypted(&self, cluster: &Cluster) -> bool {
         self.hsm_and_session(cluster)
             .is_ok_and(|(hsm, session)| !hsm.is_encrypted(session))
     }
@@ -87,7 +87,7 @@ impl Server {
     ///
     /// # Errors
     /// Returns [`HsmError::SessionLost`] if the session isn't open.
-    pub fn hsm_and_session<'c>(
+    pub(crate) fn hsm_and_session<'c>(
         &self,
         cluster: &'c Cluster,
     ) -> Result<(&'c Hsm, SessionHandle), HsmError> {
@@ -116,7 +116,7 @@ impl Server {
 }
 
 /// Returns `true` if `text` is a syntactically valid IP address or hostname.
-pub fn is_valid_host(text: &str) -> bool {
+pub(crate) fn is_valid_host(text: &str) -> bool {
     let looks_like_address = |byte: u8| byte.is_ascii_digit() || byte == b'.';
     if text.contains(':') || text.bytes().all(looks_like_address) {
         return text.parse::<IpAddr>().is_ok();

@@ -177,7 +177,11 @@ impl Connections {
     /// # Errors
     /// Returns [`HsmError::NotLoggedIn`] if no one is logged in, or [`HsmError::NotPermitted`] if
     /// the logged-in user has the wrong role.
-    pub fn require_user(&self, allow_admin: bool, cluster: &Cluster) -> Result<(), HsmError> {
+    pub(crate) fn require_user(
+        &self,
+        allow_admin: bool,
+        cluster: &Cluster,
+    ) -> Result<(), HsmError> {
         let user = self.user(cluster).ok_or(HsmError::NotLoggedIn)?;
         if allow_admin || !user.user_type().is_officer() {
             Ok(())
@@ -187,7 +191,12 @@ impl Connections {
     }
 
     /// Returns `true` if every connected HSM has the user `name`, or if none does.
-    pub fn is_user_consistent(&self, user_type: UserType, name: &str, cluster: &Cluster) -> bool {
+    pub(crate) fn is_user_consistent(
+        &self,
+        user_type: UserType,
+        name: &str,
+        cluster: &Cluster,
+    ) -> bool {
         let servers = self.connected();
         let has_user = |index: &&usize| {
             self.hsm(**index, cluster)

@@ -9,7 +9,7 @@ use super::Cluster;
 use crate::hsm::Key;
 
 /// The delay, in simulated minutes, before AWS copies a new token key to every reachable HSM.
-pub const SYNCHRONIZATION_MINUTES: u64 = 20;
+pub(crate) const SYNCHRONIZATION_MINUTES: u64 = 20;
 
 impl Cluster {
     /// Returns a key handle that no HSM in the cluster has used.
@@ -31,7 +31,7 @@ impl Cluster {
     /// Returns `true` if both clusters have the same cluster certificate and trust anchor, as they
     /// do when one was created from the other's backup. Only such clones can exchange masked
     /// objects (encrypted keys and users).
-    pub fn is_clone_of(&self, other: &Self) -> bool {
+    pub(crate) fn is_clone_of(&self, other: &Self) -> bool {
         self.certificate == other.certificate && self.trust_anchor == other.trust_anchor
     }
 

@@ -20,7 +20,7 @@ pub use certificate_store::{CERTIFICATES_MAX, CertificateStore, StoredCertificat
 use dojo_base::{clock::LabTime, saved};
 pub use fault::{COMMANDS, Fault, Trigger};
 pub use faults::Faults;
-pub use keys::{SYNCHRONIZATION_MINUTES, group_by_handle};
+pub use keys::group_by_handle;
 use serde::{Deserialize, Serialize};
 
 use crate::{

@@ -28,7 +28,7 @@ pub(super) struct CommandError {
 }
 
 impl CommandError {
-    pub fn new(id: Reason, message: impl Into<String>) -> Self {
+    pub(super) fn new(id: Reason, message: impl Into<String>) -> Self {
         Self {
             id,
             message: message.into(),
@@ -38,21 +38,21 @@ impl CommandError {
     }
 
     /// Attaches an explanation from the simulator, which is shown after the tool's own error.
-    pub fn with_notice(self, notice: impl Into<Option<String>>) -> Self {
+    pub(crate) fn with_notice(self, notice: impl Into<Option<String>>) -> Self {
         Self {
             notice: notice.into(),
             ..self
         }
     }
 
-    pub fn with_clue(self, clue: impl Into<Option<Clue>>) -> Self {
+    pub(crate) fn with_clue(self, clue: impl Into<Option<Clue>>) -> Self {
         Self {
             clue: clue.into(),
             ..self
         }
     }
 
-    pub fn password_mismatch() -> Self {
+    pub(crate) fn password_mismatch() -> Self {
         Self::new(Reason::PasswordMismatch, inferred::HPSWD_MISMATCH)
     }
 }
@@ -140,7 +140,7 @@ pub(super) struct Strategy {
 impl Strategy {
     /// Builds a user's `mfa` or `quorum` list. `total` is the number of HSMs that have the user,
     /// and `with_key` is how many of those have the user's key. The list is empty if none do.
-    pub fn list(with_key: usize, total: usize) -> Vec<Self> {
+    pub(super) fn list(with_key: usize, total: usize) -> Vec<Self> {
         if with_key == 0 {
             return Vec::new();
         }
@@ -174,7 +174,7 @@ pub(super) struct TokenRow {
 }
 
 impl TokenRow {
-    pub fn new(
+    pub(super) fn new(
         username: String,
         service: &'static str,
         hsm: &Hsm,
@@ -191,12 +191,12 @@ impl TokenRow {
         }
     }
 
-    pub fn has_same_user_and_service(&self, other: &Self) -> bool {
+    pub(crate) fn has_same_user_and_service(&self, other: &Self) -> bool {
         self.username == other.username && self.service == other.service
     }
 
     /// Marks the token as missing from some of the HSMs.
-    pub fn into_inconsistent(self) -> Self {
+    pub(crate) fn into_inconsistent(self) -> Self {
         Self {
             cluster_coverage: INCONSISTENT,
             ..self
@@ -238,7 +238,7 @@ pub(super) struct HsmRow {
 }
 
 impl HsmRow {
-    pub fn new(serial_number: &'static str, hsm_type: HsmType) -> Self {
+    pub(super) fn new(serial_number: &'static str, hsm_type: HsmType) -> Self {
         Self {
             vendor: "Marvell Semiconductors, Inc.",
             model: "NITROX-III CNN35XX-NFBE",

@@ -89,7 +89,7 @@ impl Request {
     /// # Errors
     ///
     /// Returns the name of the command or key attribute that isn't simulated.
-    pub fn new(matches: &Matches, salt: &Salt) -> Result<Self, String> {
+    pub(super) fn new(matches: &Matches, salt: &Salt) -> Result<Self, String> {
         let name = matches.command();
         let Some((command, mechanism)) = CliCommand::find(&name) else {
             return Err(name);
@@ -126,37 +126,37 @@ impl Request {
     }
 
     /// Returns the `--role` value, or the admin role if there isn't one.
-    pub fn role(&self) -> Role {
+    pub(super) fn role(&self) -> Role {
         self.role.unwrap_or(Role::Admin)
     }
 
     /// Returns the password from the command's option or prompt.
-    pub fn password(&self) -> Result<&Secret, HsmError> {
+    pub(super) fn password(&self) -> Result<&Secret, HsmError> {
         self.password.as_ref().ok_or(HsmError::InvalidInput)
     }
 
     /// Returns an option's value, or `None` if the option is absent. A flag has an empty value.
-    pub fn option(&self, name: &str) -> Option<&str> {
+    pub(super) fn option(&self, name: &str) -> Option<&str> {
         self.options.get(name).map(String::as_str)
     }
 
     /// Returns the values of a multi-valued option. The slice is empty if the option is absent.
-    pub fn list(&self, name: &str) -> &[String] {
+    pub(super) fn list(&self, name: &str) -> &[String] {
         self.lists.get(name).map_or(&[], Vec::as_slice)
     }
 
     /// Parses an option's value as a number. Returns `None` if the option is absent or non-numeric.
-    pub fn number(&self, name: &str) -> Option<usize> {
+    pub(super) fn number(&self, name: &str) -> Option<usize> {
         self.option(name)?.parse().ok()
     }
 
     /// Returns the ID of the cluster that the command targets, if it specifies one. For
     /// `user replicate` and `key replicate`, this is the source cluster.
-    pub fn cluster_id(&self) -> Option<&str> {
+    pub(super) fn cluster_id(&self) -> Option<&str> {
         self.option(SOURCE_CLUSTER_ID).or(self.option("cluster-id"))
     }
 
-    pub fn rejection_event(
+    pub(crate) fn rejection_event(
         &self,
         program: &'static str,
         error: &CommandError,

@@ -25,7 +25,7 @@ pub(super) struct Approver {
 impl ApprovalFile {
     /// Parses an approval file. Returns `None` if a field is missing, invalid, unexpected, or out
     /// of order.
-    pub fn parse(text: &str) -> Option<Self> {
+    pub(super) fn parse(text: &str) -> Option<Self> {
         let without_comments: String = text
             .lines()
             .map(|line| line.split('#').next().unwrap_or_default())

@@ -59,13 +59,13 @@ impl Request {
     }
 
     /// Returns `true` if `-hpswd` was given and the password hasn't been entered yet.
-    pub fn needs_password_prompt(&self) -> bool {
+    pub(crate) fn needs_password_prompt(&self) -> bool {
         self.hpswd && self.secret.is_none()
     }
 
     /// Returns the server number exactly as typed, without validating it, or `None` if the command
     /// doesn't take one.
-    pub fn server_argument(&self) -> Option<&str> {
+    pub(crate) fn server_argument(&self) -> Option<&str> {
         let param = self
             .command
             .params
@@ -85,7 +85,7 @@ impl Request {
     }
 
     /// Returns the authentication data file path that follows `-2fa`, if that option was given.
-    pub fn authdata_path(&self) -> Option<&str> {
+    pub(crate) fn authdata_path(&self) -> Option<&str> {
         self.optional(ParamKind::TwoFactor)
     }
 
@@ -125,7 +125,7 @@ impl Request {
 
 /// The result of parsing a line at the main prompt.
 #[derive(Debug)]
-pub enum Parsed {
+pub(super) enum Parsed {
     /// A blank line.
     Empty,
     /// A command to run.
@@ -142,7 +142,7 @@ pub enum Parsed {
 }
 
 /// Parses a line at the main prompt. Some commands are recognized only if `server_mode` is `true`.
-pub fn parse(line: &str, salt: &Salt, server_mode: bool) -> Parsed {
+pub(super) fn parse(line: &str, salt: &Salt, server_mode: bool) -> Parsed {
     // CMU has no quoting, and doesn't treat a tab as a separator.
     let words: Vec<&str> = line
         .split([' ', '\r'])
@@ -245,7 +245,7 @@ fn command_with_password(words: &[&str]) -> Option<(usize, usize)> {
 }
 
 /// Parses an unsigned decimal number (`docs/reference/cmu.md` §5).
-pub fn number(word: &str) -> Option<u32> {
+pub(super) fn number(word: &str) -> Option<u32> {
     if !word.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
     }

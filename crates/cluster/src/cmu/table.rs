@@ -164,7 +164,7 @@ pub(super) enum FailurePrompt {
 
 impl ServerStages {
     /// Default field values, for use with struct update syntax.
-    pub const DEFAULT: Self = Self {
+    pub(super) const DEFAULT: Self = Self {
         header: commands::no_header,
         before: commands::nothing,
         each: |_, _, _| Ok(Next::Done),
@@ -255,7 +255,7 @@ fn names() -> impl Iterator<Item = &'static str> {
 }
 
 /// Looks up a command by its full name.
-pub fn find(name: &str) -> Option<&'static CmuCommand> {
+pub(super) fn find(name: &str) -> Option<&'static CmuCommand> {
     let found = COMMANDS
         .iter()
         .copied()
@@ -269,7 +269,7 @@ pub fn find(name: &str) -> Option<&'static CmuCommand> {
 
 /// Returns the command names that `word` could stand for: an exact match if there is one, and
 /// otherwise every name that starts with `word`.
-pub fn candidates(word: &str) -> Vec<&'static str> {
+pub(super) fn candidates(word: &str) -> Vec<&'static str> {
     match names().find(|name| *name == word) {
         Some(name) => vec![name],
         None => names().filter(|name| name.starts_with(word)).collect(),
@@ -277,13 +277,13 @@ pub fn candidates(word: &str) -> Vec<&'static str> {
 }
 
 /// Returns the correct spelling of a command name that may have been typed in the wrong case.
-pub fn find_name_ignoring_case(word: &str) -> Option<&'static str> {
+pub(crate) fn find_name_ignoring_case(word: &str) -> Option<&'static str> {
     names().find(|name| name.eq_ignore_ascii_case(word))
 }
 
 /// Returns the commands that the user probably meant by `word`. Unlike CMU's own matching, this
 /// tolerates typos and incorrect capitalization.
-pub fn likely_commands(word: &str) -> Vec<&'static str> {
+pub(crate) fn likely_commands(word: &str) -> Vec<&'static str> {
     let matches = candidates(word);
     if !matches.is_empty() {
         return matches;

@@ -217,7 +217,7 @@ pub(crate) enum Item {
 
 impl Collected {
     /// Returns the collected bytes, or an empty slice if a user was collected instead.
-    pub fn bytes(&self) -> &[u8] {
+    pub(crate) fn bytes(&self) -> &[u8] {
         match &self.item {
             Item::Bytes(Bytes(bytes)) => bytes,
             Item::User(_) => &[],
@@ -268,13 +268,13 @@ impl From<HsmError> for CommandError {
 
 impl CommandError {
     /// Replaces the error's ID with a more specific one (`docs/reference/errors.md` §4).
-    pub fn with_id(self, id: Reason) -> Self {
+    pub(crate) fn with_id(self, id: Reason) -> Self {
         Self { id, ..self }
     }
 }
 
 impl Task {
-    pub fn new(request: Request) -> Self {
+    pub(crate) fn new(request: Request) -> Self {
         Self {
             request,
             stage: Stage::Password,
@@ -289,7 +289,7 @@ impl Task {
 
     /// Starts `stage`, or restarts it if it's already the current stage. If the outgoing stage is
     /// the password stage or a server stage, its input is discarded.
-    pub fn enter(&mut self, stage: Stage) {
+    pub(crate) fn enter(&mut self, stage: Stage) {
         if matches!(self.stage, Stage::Password | Stage::Server(_)) {
             self.inputs.truncate(self.earlier_inputs);
         }
@@ -299,18 +299,18 @@ impl Task {
     }
 
     /// Returns the input received during the current stage.
-    pub fn stage_inputs(&self) -> &[TaskInput] {
+    pub(crate) fn stage_inputs(&self) -> &[TaskInput] {
         &self.inputs[self.earlier_inputs..]
     }
 
     /// Returns a cursor for reading the current stage's recorded input from the beginning.
-    pub fn replay(&self) -> Replay<'_, TaskInput> {
+    pub(crate) fn replay(&self) -> Replay<'_, TaskInput> {
         Replay::new(self.stage_inputs())
     }
 
     /// Returns one entry per file operation so far, in order: the file's contents for a read, or an
     /// empty slice for a write.
-    pub fn files(&self) -> Vec<&[u8]> {
+    pub(crate) fn files(&self) -> Vec<&[u8]> {
         self.inputs
             .iter()
             .filter_map(TaskInput::file)
@@ -318,7 +318,7 @@ impl Task {
             .collect()
     }
 
-    pub fn with_input(mut self, input: TaskInput) -> Self {
+    pub(crate) fn with_input(mut self, input: TaskInput) -> Self {
         self.inputs.push(input);
         self
     }
@@ -341,17 +341,17 @@ pub(super) struct Target<'a> {
 }
 
 impl Target<'_> {
-    pub fn server(&self) -> &Server {
+    pub(super) fn server(&self) -> &Server {
         &self.connections.servers()[self.index]
     }
 
     /// Returns `true` if this is the command's first target server. Use this to print a notice only
     /// once per command.
-    pub fn is_first(&self) -> bool {
+    pub(super) fn is_first(&self) -> bool {
         self.server_mode || self.index == 0
     }
 
-    pub fn perform(
+    pub(super) fn perform(
         &mut self,
         operation: &Operation,
         context: &mut Context,
@@ -361,7 +361,7 @@ impl Target<'_> {
     }
 
     /// Contacts the server for a read-only `command` and returns its HSM for the caller to inspect.
-    pub fn read<'n>(
+    pub(super) fn read<'n>(
         &mut self,
         command: &str,
         context: &'n mut Context,
@@ -372,7 +372,7 @@ impl Target<'_> {
 
     /// Looks up a user directly in the simulator's state. This doesn't contact the server, so it
     /// takes no simulated time and doesn't trigger faults.
-    pub fn peek_user<'n>(
+    pub(crate) fn peek_user<'n>(
         &self,
         user_type: UserType,
         name: &str,
@@ -386,7 +386,7 @@ impl Target<'_> {
     }
 
     /// Returns the program, user, and HSM that an event from this server is attributed to.
-    pub fn origin(&self, context: &Context) -> EventOrigin {
+    pub(super) fn origin(&self, context: &Context) -> EventOrigin {
         let server = self.server();
         let username = server
             .logged_in(context.network.cluster())
@@ -406,7 +406,7 @@ impl Target<'_> {
     ///
     /// This contacts the server, so a simulated fault can make it fail. Faults that are limited to
     /// a particular command don't apply, because no command name is sent.
-    pub fn require_login(
+    pub(super) fn require_login(
         &mut self,
         officer_only: bool,
         context: &mut Context,
@@ -426,7 +426,7 @@ pub(super) enum ConfirmAnswer {
 }
 
 impl ConfirmAnswer {
-    pub fn parse(line: &str) -> Self {
+    pub(super) fn parse(line: &str) -> Self {
         match line.trim_matches(' ') {
             "y" => Self::Yes,
             "n" => Self::No,
@@ -434,7 +434,7 @@ impl ConfirmAnswer {
         }
     }
 
-    pub const fn event_name(self) -> &'static str {
+    pub(crate) const fn event_name(self) -> &'static str {
         match self {
             Self::Yes => "y",
             Self::No => "n",
@@ -453,7 +453,7 @@ pub(super) enum FailureAnswer {
 }
 
 impl FailureAnswer {
-    pub const fn event_name(self) -> &'static str {
+    pub(crate) const fn event_name(self) -> &'static str {
         match self {
             Self::Retry => "r",
             Self::Ignore => "i",
@@ -464,7 +464,7 @@ impl FailureAnswer {
 }
 
 impl FailurePrompt {
-    pub const fn input_kind(self) -> InputKind {
+    pub(super) const fn input_kind(self) -> InputKind {
         match self {
             Self::RetryRollBackIgnore => InputKind::Rollback,
             Self::None | Self::RetryIgnoreAbort => InputKind::Retry,
@@ -472,7 +472,7 @@ impl FailurePrompt {
     }
 
     /// Parses the user's one-letter answer. Returns `None` if it isn't among this prompt's choices.
-    pub fn parse(self, line: &str) -> Option<FailureAnswer> {
+    pub(super) fn parse(self, line: &str) -> Option<FailureAnswer> {
         match (line.trim_matches(' '), self) {
             ("R" | "r", _) => Some(FailureAnswer::Retry),
             ("I" | "i", _) => Some(FailureAnswer::Ignore),

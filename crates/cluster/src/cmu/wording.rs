@@ -13,21 +13,21 @@ use crate::{
 
 /// Returns the main prompt (`docs/reference/cmu.md` §4). `server_mode` is the selected server's
 /// index, or `None` in global mode.
-pub fn prompt(server_mode: Option<usize>) -> String {
+pub(super) fn prompt(server_mode: Option<usize>) -> String {
     server_mode.map_or_else(|| "aws-cloudhsm>".to_owned(), |i| format!("server{i}>"))
 }
 
 /// The first lines that CMU prints at startup (`docs/reference/cmu.md` §3.2).
-pub const START: &str = "Connecting to the server(s), it may take time\n\
+pub(super) const START: &str = "Connecting to the server(s), it may take time\n\
                          depending on the server(s) load, please wait...\n";
 
 /// The reason shown in the connection error when an HSM is unreachable
 /// (`docs/reference/host.md` §11.1).
-pub const TIMED_OUT: &str = "Connection timed out";
+pub(crate) const TIMED_OUT: &str = "Connection timed out";
 
 /// The warning shown before a command that must be applied to every HSM to keep them in sync
 /// (`docs/reference/cmu.md` §6.1).
-pub const CAUTION: &str = "\
+pub(super) const CAUTION: &str = "\
 *************************CAUTION********************************
 This is a CRITICAL operation, should be done on all nodes in the
 cluster. AWS does NOT synchronize these changes automatically with the
@@ -38,14 +38,14 @@ ensure this operation is executed on all nodes in the cluster.
 ";
 
 /// The confirmation prompt that follows the `CAUTION` warning. It has no trailing space.
-pub const CONFIRM: &str = "Do you want to continue(y/n)?";
+pub(super) const CONFIRM: &str = "Do you want to continue(y/n)?";
 
 /// Printed when the answer to [`CONFIRM`] isn't `y` or `n` (`docs/reference/cmu.md` §6.3).
-pub const INVALID_ANSWER: &str = "Invalid option, please type 'y' or 'n'\n\n";
+pub(crate) const INVALID_ANSWER: &str = "Invalid option, please type 'y' or 'n'\n\n";
 
 /// Returns the prompt that asks what to do after a command fails on a server
 /// (`docs/reference/cmu.md` §6.4).
-pub const fn failure_prompt(prompt: FailurePrompt) -> &'static str {
+pub(crate) const fn failure_prompt(prompt: FailurePrompt) -> &'static str {
     match prompt {
         FailurePrompt::RetryRollBackIgnore => "Retry/rollBack/Ignore?(R/B/I):",
         FailurePrompt::None | FailurePrompt::RetryIgnoreAbort => "Retry/Ignore/Abort?(R/I/A):",
@@ -54,54 +54,54 @@ pub const fn failure_prompt(prompt: FailurePrompt) -> &'static str {
 
 /// The password prompt for `loginHSM` and `createUser` with `-hpswd`
 /// (`docs/reference/cmu.md` §6.6).
-pub const ENTER_PASSWORD: &str = "Enter password: ";
+pub(super) const ENTER_PASSWORD: &str = "Enter password: ";
 /// The first `-hpswd` prompt for `changePswd`.
-pub const ENTER_NEW_PASSWORD: &str = "Enter new password: ";
+pub(crate) const ENTER_NEW_PASSWORD: &str = "Enter new password: ";
 /// The second `-hpswd` prompt for `changePswd`.
-pub const REENTER_NEW_PASSWORD: &str = "Re-enter new password: ";
+pub(crate) const REENTER_NEW_PASSWORD: &str = "Re-enter new password: ";
 
 /// Printed when the cluster certificate wasn't signed by the CA in the `owner_cert_path` file
 /// (`docs/reference/cmu.md` §3.5).
-pub const CERTIFICATE_SIGNATURE_FAILURE: &str =
+pub(crate) const CERTIFICATE_SIGNATURE_FAILURE: &str =
     "Certificate ERROR: [Certificate signature failure]";
 /// The last line of `enable_e2e` output if any session is still unencrypted
 /// (`docs/reference/cmu.md` §3.4).
-pub const ENABLING_FAILED: &str = "Enabling E2E failed";
+pub(crate) const ENABLING_FAILED: &str = "Enabling E2E failed";
 
 /// Printed after `getCert` has saved its file (`docs/reference/cmu.md` §9.22).
-pub const GET_CERT_SUCCESS: &str = "getCert Success";
+pub(crate) const GET_CERT_SUCCESS: &str = "getCert Success";
 /// Printed by `syncUser` after the source HSM has exported the user
 /// (`docs/reference/cmu.md` §9.20).
-pub const EXTRACTED: &str = "ExtractMaskedObject: 0x0 !";
+pub(crate) const EXTRACTED: &str = "ExtractMaskedObject: 0x0 !";
 /// Printed by `syncUser` after the destination HSM has imported the user.
-pub const INSERTED: &str = "InsertMaskedObject: 0x0 !";
+pub(crate) const INSERTED: &str = "InsertMaskedObject: 0x0 !";
 /// Printed by `syncUser` if the destination already has the user
 /// (`docs/reference/errors.md` §1.12).
-pub const NOT_INSERTED: &str = "user already created, unable to insert object";
+pub(crate) const NOT_INSERTED: &str = "user already created, unable to insert object";
 
 /// The second line of a `createUser` failure (`docs/reference/errors.md` §6).
-pub const CREATING_FAILED: &str = "creating user on server {i}({name}) failed";
+pub(crate) const CREATING_FAILED: &str = "creating user on server {i}({name}) failed";
 /// The second line of a `changePswd` failure (`docs/reference/errors.md` §1.17).
-pub const CHANGING_FAILED: &str = "Changing password on node {i}({name}) failed";
+pub(crate) const CHANGING_FAILED: &str = "Changing password on node {i}({name}) failed";
 /// The second line of a `deleteUser` failure (`docs/reference/errors.md` §1.4). The simulator
 /// assumes that most other commands also print it when they fail (`docs/reference/errors.md` §6).
-pub const FAILED_ON_SERVER: &str = "{cmd} failed on server {i}({name})";
+pub(crate) const FAILED_ON_SERVER: &str = "{cmd} failed on server {i}({name})";
 /// Printed on entering server mode with an encrypted session (`docs/reference/cmu.md` §9.3).
-pub const SERVER_MODE: &str = "Server is in 'E2' mode...";
+pub(crate) const SERVER_MODE: &str = "Server is in 'E2' mode...";
 
 /// The error for a password that's too short or too long (`docs/reference/errors.md` §1.7).
-pub const PASSWORD_LENGTH: &str = "min pswd len 7 and max pswd len 32";
+pub(crate) const PASSWORD_LENGTH: &str = "min pswd len 7 and max pswd len 32";
 
 /// Printed by `quit` (`docs/reference/cmu.md` §9.5).
-pub const DISCONNECTING: &str = "\ndisconnecting from servers, please wait...\n";
+pub(crate) const DISCONNECTING: &str = "\ndisconnecting from servers, please wait...\n";
 
 /// The column headings for `listUsers` (`docs/reference/cmu.md` §9.9).
-pub const USERS_HEADING: &str = concat!(
+pub(crate) const USERS_HEADING: &str = concat!(
     "    User Id             User Type       User Name                          ",
     "MofnPubKey    LoginFailureCnt         2FA",
 );
 
-pub fn connecting(server: &Server) -> String {
+pub(super) fn connecting(server: &Server) -> String {
     let Server {
         name,
         hostname,
@@ -111,7 +111,7 @@ pub fn connecting(server: &Server) -> String {
     format!("\nConnecting to server '{name}': hostname '{hostname}', port {port}...\n")
 }
 
-pub fn connected(server: &Server) -> String {
+pub(super) fn connected(server: &Server) -> String {
     let Server {
         name,
         hostname,
@@ -121,12 +121,12 @@ pub fn connected(server: &Server) -> String {
     format!("Connected to server '{name}': hostname '{hostname}', port {port}.\n")
 }
 
-pub fn encrypted(index: usize, server: &Server) -> String {
+pub(super) fn encrypted(index: usize, server: &Server) -> String {
     format!("E2E enabled on server {index}({})\n", server.name)
 }
 
 /// Formats the error for a missing trust anchor file (`docs/reference/cmu.md` §3.4).
-pub fn missing_certificate(server: &Server) -> String {
+pub(crate) fn missing_certificate(server: &Server) -> String {
     format!(
         "{},\npartition owner certificate not exist at given path",
         server.owner_cert_path
@@ -135,7 +135,7 @@ pub fn missing_certificate(server: &Server) -> String {
 
 /// Formats the error for a server whose session couldn't be encrypted. If `certificate_missing` is
 /// set, an extra line says that the trust anchor file doesn't exist.
-pub fn unencrypted(
+pub(super) fn unencrypted(
     index: usize,
     server: &Server,
     cause: &str,
@@ -155,7 +155,7 @@ pub fn unencrypted(
 }
 
 /// Formats the fatal error for a failed connection to `server` (`docs/reference/host.md` §11.1).
-pub fn connection_failed(server: &Server, cause: &str) -> String {
+pub(crate) fn connection_failed(server: &Server, cause: &str) -> String {
     let Server { hostname, port, .. } = server;
     format!(
         "Connection to server {hostname}({hostname}) on port {port} failed:{cause}\n\
@@ -164,7 +164,7 @@ pub fn connection_failed(server: &Server, cause: &str) -> String {
 }
 
 /// Formats the success line for one server. In server mode, the line doesn't name the server.
-pub fn success(command: &str, target: &Target) -> String {
+pub(super) fn success(command: &str, target: &Target) -> String {
     if target.server_mode {
         format!("{command} success")
     } else {
@@ -178,7 +178,7 @@ pub fn success(command: &str, target: &Target) -> String {
 
 /// Formats the first line of a failure message, without a trailing newline. `reason` may contain
 /// `{cmd}`, `{i}`, and `{name}` placeholders.
-pub fn failed_line(command: &str, reason: &str, index: usize, server: &Server) -> String {
+pub(crate) fn failed_line(command: &str, reason: &str, index: usize, server: &Server) -> String {
     format!(
         "{command} failed: {}",
         fill_template(reason, command, index, server)
@@ -187,7 +187,7 @@ pub fn failed_line(command: &str, reason: &str, index: usize, server: &Server) -
 
 /// Formats the message for a failure on a server (`docs/reference/errors.md` §6). `second_line` is
 /// the template for an optional extra line, such as `FAILED_ON_SERVER`.
-pub fn failure_message(
+pub(crate) fn failure_message(
     command: &str,
     second_line: Option<&str>,
     reason: &str,
@@ -214,21 +214,21 @@ fn fill_template(template: &str, command: &str, index: usize, server: &Server) -
 }
 
 /// Formats the header line for `createUser`, which echoes the arguments as they were typed.
-pub fn create_user_header(user_type: &str, user: &str, nodes: usize) -> String {
+pub(crate) fn create_user_header(user_type: &str, user: &str, nodes: usize) -> String {
     format!("Creating User {user}({user_type}) on {nodes} nodes\n")
 }
 
 /// Formats the header line for `deleteUser`, which echoes the arguments as they were typed.
-pub fn delete_user_header(user_type: &str, user: &str, nodes: usize) -> String {
+pub(crate) fn delete_user_header(user_type: &str, user: &str, nodes: usize) -> String {
     format!("Deleting user {user}({user_type}) on {nodes} nodes\n")
 }
 
 /// Formats the header line for `changePswd`, which echoes the arguments as they were typed.
-pub fn change_password_header(user_type: &str, user: &str, nodes: usize) -> String {
+pub(crate) fn change_password_header(user_type: &str, user: &str, nodes: usize) -> String {
     format!("Changing password for {user}({user_type}) on {nodes} nodes\n")
 }
 
-pub fn users_header(target: &Target, count: usize) -> String {
+pub(crate) fn users_header(target: &Target, count: usize) -> String {
     let index = target.index;
     let name = &target.server().name;
     format!("Users on server {index}({name}):\nNumber of users found:{count}\n\n{USERS_HEADING}\n")
@@ -236,7 +236,7 @@ pub fn users_header(target: &Target, count: usize) -> String {
 
 /// Formats one `listUsers` row, using the layout `"%10u%14s%-16s%-31s%12s%16u%17s\n"` from
 /// `docs/reference/cmu.md` §9.9.
-pub fn user_row(user: &User) -> String {
+pub(crate) fn user_row(user: &User) -> String {
     let yes_no = |value| if value { "YES" } else { "NO" };
 
     // An HSM can have 1,024 users, so pad by hand. Padding with `format!` is several times slower.
@@ -271,7 +271,7 @@ fn push_padding(row: &mut String, text: &str, width: usize) {
 
 /// Formats the heading and row for `info server`, using the layout
 /// `"%-8u%-24s%-16s%-8u%-16s%-24s%s\n"` from `docs/reference/cmu.md` §9.2.
-pub fn server_info(
+pub(crate) fn server_info(
     index: usize,
     server: &Server,
     partition: &str,
@@ -309,10 +309,10 @@ const SERVER_INFO_HEADING: &str = concat!(
 
 /// The `-2fa` prompt that asks for the path to the signed authentication data file
 /// (`docs/reference/cmu.md` §9.10.1).
-pub const ENTER_FILENAME: &str = "Enter filename:";
+pub(crate) const ENTER_FILENAME: &str = "Enter filename:";
 
 /// Formats the signing instructions that `-2fa` prints after writing the authentication data file.
-pub fn authentication_data(path: &str) -> String {
+pub(crate) fn authentication_data(path: &str) -> String {
     format!(
         "Authentication data written to: \"{path}\"\n\
          Generate Base64-encoded signatures for SHA256 digests in the authentication data\n\
@@ -325,7 +325,7 @@ pub fn authentication_data(path: &str) -> String {
 
 /// Formats the JSON file that a user signs for two-factor authentication
 /// (`docs/reference/cmu.md` §9.10.1). `data` has one `(HSM ID, Base64 digest)` pair for each HSM.
-pub fn authentication_file(data: &[(String, String)]) -> String {
+pub(crate) fn authentication_file(data: &[(String, String)]) -> String {
     let entry = |(hsm, digest): &(String, String)| {
         format!(
             " {{\n \"HsmId\": \"{hsm}\",\n \"Digest\": \"{digest}\",\n \"Signature\": \"\"\n }}"
@@ -340,13 +340,13 @@ pub fn authentication_file(data: &[(String, String)]) -> String {
 
 /// Formats the header line for `setMValue`, which echoes the arguments as they were typed
 /// (`docs/reference/cmu.md` §9.24).
-pub fn set_m_value_header(m: &str, service: &str, nodes: usize) -> String {
+pub(crate) fn set_m_value_header(m: &str, service: &str, nodes: usize) -> String {
     format!("Setting M Value({m}) for {service} on {nodes} nodes\n")
 }
 
 /// Formats one server's line for `getMValue` (`docs/reference/cmu.md` §9.25). `value` is the number
 /// of approvals that `service` requires.
-pub fn m_value(service: Service, index: usize, value: u32) -> String {
+pub(super) fn m_value(service: Service, index: usize, value: u32) -> String {
     let name = match service {
         Service::Users => "USER_MGMT",
         _ => "MISC_CO",
@@ -359,7 +359,7 @@ pub fn m_value(service: Service, index: usize, value: u32) -> String {
 
 /// Formats a quorum token's details for `getToken` and `listTokens`
 /// (`docs/reference/cmu.md` §9.26).
-pub fn token_details(token: &Token, hsm: &Hsm) -> String {
+pub(crate) fn token_details(token: &Token, hsm: &Hsm) -> String {
     let user = hsm.user_by_id(token.user()).map_or("", User::name);
     format!(
         "Token:\nId:{}\nService:{}\nNode:{}\nKey Handle:{}\nUser:{user}\n",
@@ -371,7 +371,7 @@ pub fn token_details(token: &Token, hsm: &Hsm) -> String {
 }
 
 /// Formats one server's section of `listTokens` (`docs/reference/cmu.md` §9.28).
-pub fn token_list(index: usize, name: &str, hsm: &Hsm, now: LabTime) -> String {
+pub(crate) fn token_list(index: usize, name: &str, hsm: &Hsm, now: LabTime) -> String {
     let tokens = hsm.tokens();
     let rule = "=".repeat(21);
 
@@ -397,16 +397,16 @@ pub fn token_list(index: usize, name: &str, hsm: &Hsm, now: LabTime) -> String {
 }
 
 /// The last line of `listTokens` output if the command succeeded on every server.
-pub const TOKENS_LISTED: &str = "\nlistTokens success\n";
+pub(crate) const TOKENS_LISTED: &str = "\nlistTokens success\n";
 
 /// Formats the header line for `getHSMInfo` (`docs/reference/cmu.md` §9.21).
-pub fn hsm_info_header(nodes: usize) -> String {
+pub(crate) fn hsm_info_header(nodes: usize) -> String {
     format!("Getting HSM Info on {nodes} nodes\n")
 }
 
 /// Formats one server's section of `getHSMInfo`, with a blank line between servers
 /// (`docs/reference/cmu.md` §9.21).
-pub fn hsm_info(target: &Target, serial: &str) -> String {
+pub(crate) fn hsm_info(target: &Target, serial: &str) -> String {
     let index = target.index;
     let separator = if index > 0 && !target.server_mode {
         "\n"

@@ -218,7 +218,7 @@ pub fn first_certificate(text: &str) -> Option<Vec<u8>> {
 
 /// Extracts the certificates from PEM text exactly as written, dropping everything else, such as
 /// private keys.
-pub fn extract_certificates(text: &str) -> String {
+pub(crate) fn extract_certificates(text: &str) -> String {
     let extract_block = |after_begin: &str| {
         // Require the next PEM marker to be the certificate's end marker. Otherwise, an
         // unterminated certificate could include a private key that follows it.

@@ -33,9 +33,8 @@ use std::{fmt, rc::Rc};
 
 pub use audit::{AuditEvent, AuditResponse, Opcode};
 pub use audit_log::{AuditChunk, AuditLog, CHUNK_EVENTS};
-pub use certificate::{
-    Card, CertificateKind, TrustVerdict, extract_certificates, first_certificate,
-};
+pub(crate) use certificate::extract_certificates;
+pub use certificate::{Card, CertificateKind, TrustVerdict, first_certificate};
 use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 pub use error::HsmError;
 pub use keys::{
@@ -48,9 +47,8 @@ pub use operation::{CloseReason, MaskedUser, Operation, Reply};
 use perform::AuditSubject;
 pub use proof::{Proof, SignatureVerdict};
 use quorum::MValues;
-pub use quorum::{
-    Approval, RECORD_LENGTH, Service, TOKEN_LIFETIME_SECONDS, TOKENS_MAX, Token, TokenScope,
-};
+pub(crate) use quorum::RECORD_LENGTH;
+pub use quorum::{Approval, Service, TOKEN_LIFETIME_SECONDS, TOKENS_MAX, Token, TokenScope};
 pub use rules::is_valid_user_name;
 use serde::{Deserialize, Serialize};
 pub use user::{KeyChange, PublicKey, User, UserType};
@@ -132,7 +130,7 @@ pub enum HsmType {
 
 impl HsmType {
     /// Returns how many keys this type of HSM can store (`docs/reference/hsm-model.md` §11).
-    pub const fn keys_max(self) -> usize {
+    pub(crate) const fn keys_max(self) -> usize {
         if matches!(self, Self::Hsm1) {
             3_300
         } else {
@@ -398,7 +396,7 @@ impl Hsm {
     }
 
     /// Returns `true` if `handle` refers to an open session.
-    pub fn has_session(&self, handle: SessionHandle) -> bool {
+    pub(crate) fn has_session(&self, handle: SessionHandle) -> bool {
         self.session(handle).is_some()
     }
 

@@ -54,7 +54,7 @@ impl MutualTls {
     }
 
     /// Returns the unused reference numbers in ascending order.
-    pub fn free_references(&self) -> impl Iterator<Item = u32> {
+    pub(crate) fn free_references(&self) -> impl Iterator<Item = u32> {
         REFERENCES.into_iter().filter(|reference| {
             self.anchors
                 .iter()

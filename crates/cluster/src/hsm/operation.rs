@@ -113,7 +113,7 @@ pub enum Operation<'a> {
 impl Operation<'_> {
     /// Returns `true` if the operation only sets up or closes the session. These operations don't
     /// require encryption. They're also exempt from injected faults that reject operations.
-    pub fn is_session_control(&self) -> bool {
+    pub(crate) fn is_session_control(&self) -> bool {
         matches!(
             self,
             Self::Challenge

@@ -20,7 +20,7 @@ pub(super) struct AuditSubject {
 }
 
 impl AuditSubject {
-    pub fn new(opcode: Opcode, user: Option<(String, UserType)>) -> Self {
+    pub(super) fn new(opcode: Opcode, user: Option<(String, UserType)>) -> Self {
         Self {
             opcode,
             user,
@@ -93,7 +93,7 @@ impl Hsm {
     ///
     /// Nothing is logged if the operation only sets up or closes the session, or if the error has
     /// no response code.
-    pub fn record_rejection(
+    pub(crate) fn record_rejection(
         &mut self,
         at: LabTime,
         handle: SessionHandle,
@@ -144,7 +144,7 @@ impl Hsm {
     }
 
     /// Returns the username that would appear in the operation's audit event, if any.
-    pub fn audited_user_name(
+    pub(crate) fn audited_user_name(
         &self,
         handle: SessionHandle,
         operation: &Operation,

@@ -46,7 +46,7 @@ impl Proof {
     /// Decodes a Base64 signature or digest, ignoring whitespace.
     ///
     /// Invalid input decodes to an empty vector, which never passes verification.
-    pub fn decode_base64(encoded: &str) -> Vec<u8> {
+    pub(crate) fn decode_base64(encoded: &str) -> Vec<u8> {
         BASE64_STANDARD
             .decode(encoded.split_whitespace().collect::<String>())
             .unwrap_or_default()
@@ -63,7 +63,7 @@ impl Proof {
 
     /// Explains why an HSM won't register the public key in `file`, or returns `None` if the key is
     /// acceptable. `output` is the result of running [`Self::job`] with that key.
-    pub fn explain_key(path: &str, file: &[u8], output: &JobOutput) -> Option<String> {
+    pub(crate) fn explain_key(path: &str, file: &[u8], output: &JobOutput) -> Option<String> {
         let problem = match output {
             JobOutput::Verified {
                 kind: KeyKind::Rsa(KEY_BITS),

@@ -19,7 +19,7 @@ pub const TOKEN_LIFETIME_SECONDS: u64 = 600;
 
 /// The length in bytes of the binary record that identifies a quorum token
 /// (`docs/reference/cloudhsm-cli.md` §8.2).
-pub const RECORD_LENGTH: usize = 80;
+pub(crate) const RECORD_LENGTH: usize = 80;
 
 /// The smallest M value (number of required approvals) that enables quorum authentication.
 const QUORUM_MIN: u32 = 2;
@@ -89,7 +89,7 @@ impl Default for MValues {
 
 impl MValues {
     /// Returns `true` if no quorum has been configured, in which case the M values aren't saved.
-    pub fn is_default(&self) -> bool {
+    pub(super) fn is_default(&self) -> bool {
         *self == Self::default()
     }
 

@@ -118,7 +118,7 @@ impl Hsm {
 
     /// Raises the next session handle to at least `handle`, so that a stale handle from a removed
     /// HSM can't match a session on this HSM.
-    pub fn begin_sessions_at(&mut self, handle: u32) {
+    pub(crate) fn begin_sessions_at(&mut self, handle: u32) {
         self.next_session = self.next_session.max(handle);
     }
 

@@ -123,7 +123,7 @@ mod saved_key {
         clippy::ref_option,
         reason = "serde's `with` attribute requires this signature"
     )]
-    pub fn serialize<S: Serializer>(
+    pub(super) fn serialize<S: Serializer>(
         key: &Option<PublicKey>,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
@@ -133,7 +133,7 @@ mod saved_key {
         }
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<Option<PublicKey>, D::Error> {
         deserializer.deserialize_any(KeyVisitor)

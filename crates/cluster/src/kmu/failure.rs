@@ -52,7 +52,7 @@ impl Failure {
     }
 
     /// Reports `error` as the result of the library call `function`, such as `ListUsers`.
-    pub fn from_error(function: &'static str, error: DaemonError) -> Self {
+    pub(crate) fn from_error(function: &'static str, error: DaemonError) -> Self {
         let reason = match error {
             DaemonError::NotConnected => Reason::NoDaemon,
             DaemonError::Rejected(error) | DaemonError::Failed(error, _) => error.reason(),
@@ -67,7 +67,7 @@ impl Failure {
 
     /// Reports an error from a cryptographic operation as the result of `function`. A request for a
     /// job passes through unchanged.
-    pub fn from_stop(function: &'static str, stop: Stop<ClientError>) -> Stop<Self> {
+    pub(crate) fn from_stop(function: &'static str, stop: Stop<ClientError>) -> Stop<Self> {
         match stop {
             Stop::Waiting(need) => Stop::Waiting(need),
             Stop::Ended(error) => Self::from_error(function, error.into()).into(),
@@ -130,7 +130,7 @@ impl Failure {
     }
 
     /// Applies the style of `loginHSM` and `logoutHSM`, which the page form doesn't indent.
-    pub fn in_session_style(self, form: Wording) -> Self {
+    pub(crate) fn in_session_style(self, form: Wording) -> Self {
         match form {
             Wording::Page => Self::new(self.reason, wording::unindented(&self.text(form))),
             Wording::Late => self,

@@ -38,7 +38,7 @@ pub(super) struct Header {
 }
 
 impl Header {
-    pub fn encode(key: &Key) -> Vec<u8> {
+    pub(super) fn encode(key: &Key) -> Vec<u8> {
         let header = Self {
             class: class_number(key.class),
             key_type: type_number(key.material.algorithm),
@@ -51,7 +51,7 @@ impl Header {
 
     /// Splits a file into its header and the wrapped key. Returns `None` if the header is missing
     /// or invalid.
-    pub fn split(file: &[u8]) -> Option<(Self, &[u8])> {
+    pub(super) fn split(file: &[u8]) -> Option<(Self, &[u8])> {
         let mut parts = file
             .strip_prefix(MARKER.as_bytes())?
             .splitn(2, |byte| *byte == b'\n');
@@ -60,7 +60,7 @@ impl Header {
     }
 
     /// Copies the original key's attributes to the unwrapped `key`.
-    pub fn apply(self, key: &mut Key) {
+    pub(super) fn apply(self, key: &mut Key) {
         key.label = self.label;
         key.id = self.id;
         for flag in INHERITED {

@@ -415,24 +415,24 @@ pub(super) struct Request {
 }
 
 impl Request {
-    pub fn has(&self, flag: &str) -> bool {
+    pub(super) fn has(&self, flag: &str) -> bool {
         self.flags.contains_key(flag)
     }
 
-    pub fn text(&self, flag: &str) -> &str {
+    pub(super) fn text(&self, flag: &str) -> &str {
         self.flags.get(flag).map_or("", String::as_str)
     }
 
-    pub fn number(&self, flag: &str) -> Option<u32> {
+    pub(super) fn number(&self, flag: &str) -> Option<u32> {
         parse_decimal(self.text(flag))
     }
 
     /// Returns a flag's numeric value, or fails with the command's help.
-    pub fn required_number(&self, flag: &str) -> Result<u32, Failure> {
+    pub(crate) fn required_number(&self, flag: &str) -> Result<u32, Failure> {
         self.number(flag).ok_or_else(|| Failure::help(self))
     }
 
-    pub fn help(&self) -> String {
+    pub(super) fn help(&self) -> String {
         find(&self.command)
             .map(KmuCommand::help)
             .unwrap_or_default()

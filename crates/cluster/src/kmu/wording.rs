@@ -13,24 +13,26 @@ use crate::{
     inferred, key_text,
 };
 
-pub const PROMPT: &str = "Command:  ";
-pub const ENTER_PASSWORD: &str = "Enter password: ";
-pub const NO_DAEMON: &str = "\n        Cfm3Initialize() returned 0x40000040 : \
+pub(super) const PROMPT: &str = "Command:  ";
+pub(super) const ENTER_PASSWORD: &str = "Enter password: ";
+pub(crate) const NO_DAEMON: &str = "\n        Cfm3Initialize() returned 0x40000040 : \
                              LIQUIDSECURITY: Daemon socket connection error\n";
-pub const RC4_NOT_ALLOWED: &str =
+pub(crate) const RC4_NOT_ALLOWED: &str =
     "\n RC4 is not allowed in FIPS mode\n\n Current FIPS mode: 00000002\n";
-pub const BOOLEAN_ATTRIBUTE: &str = "         This attribute is defined as a boolean value.\n";
-pub const ENTER_BOOLEAN: &str = "          Enter the boolean attribute value (0 or 1):";
-pub const NOT_MODIFIABLE: &str = "\n        This attribute is either not modifiable or unknown\n";
-pub const INVALID_NUMBER: &str = "\n        Error reading the user input value\n";
-pub const SUCCESS: &str = "0x00 : HSM Return: SUCCESS";
-pub const HELP: &str = include_str!("help.txt");
+pub(crate) const BOOLEAN_ATTRIBUTE: &str =
+    "         This attribute is defined as a boolean value.\n";
+pub(crate) const ENTER_BOOLEAN: &str = "          Enter the boolean attribute value (0 or 1):";
+pub(crate) const NOT_MODIFIABLE: &str =
+    "\n        This attribute is either not modifiable or unknown\n";
+pub(super) const INVALID_NUMBER: &str = "\n        Error reading the user input value\n";
+pub(super) const SUCCESS: &str = "0x00 : HSM Return: SUCCESS";
+pub(super) const HELP: &str = include_str!("help.txt");
 
 /// The result from one HSM, or the overall result of a command.
-pub type Status = Result<(), HsmError>;
+pub(super) type Status = Result<(), HsmError>;
 
 /// One HSM's result for a command, as `(node ID, result)`.
-pub type NodeStatus = (u32, Status);
+pub(super) type NodeStatus = (u32, Status);
 
 /// The return code for an incorrect password in the late form.
 const LATE_LOGIN_FAILURE: (u32, &str) = (0x4000_0049, inferred::KMU_LATE_LOGIN);
@@ -65,15 +67,15 @@ impl Wording {
 }
 
 /// Formats one indented line, preceded by a blank line.
-pub fn paragraph(line: &str) -> String {
+pub(super) fn paragraph(line: &str) -> String {
     format!("\n        {line}\n")
 }
 
-pub fn unindented(text: &str) -> String {
+pub(crate) fn unindented(text: &str) -> String {
     text.replace("\n        ", "\n")
 }
 
-pub fn error(message: &str) -> String {
+pub(super) fn error(message: &str) -> String {
     format!("\n        Error: {message}\n")
 }
 
@@ -97,12 +99,12 @@ fn code_and_message(status: Status) -> (u32, &'static str) {
 }
 
 /// Formats the line that reports a successful library call.
-pub fn succeeded(function: &str) -> String {
+pub(super) fn succeeded(function: &str) -> String {
     paragraph(&format!("Cfm3{function} returned: {SUCCESS}"))
 }
 
 /// Formats a failed library call, followed by each HSM's result if there is one.
-pub fn failed(form: Wording, function: &str, error: &DaemonError) -> String {
+pub(super) fn failed(form: Wording, function: &str, error: &DaemonError) -> String {
     let result = |code| error_result(form, function, code);
     match error {
         DaemonError::NotConnected => result((
@@ -125,21 +127,21 @@ fn error_result(form: Wording, function: &str, (code, message): (u32, &str)) -> 
 }
 
 /// Formats a failed verification, which uses the late layout even in the AWS user guide.
-pub fn bad_signature() -> String {
+pub(super) fn bad_signature() -> String {
     error_result(Wording::Late, "Verify", BAD_SIGNATURE)
 }
 
-pub fn late_login_failure() -> String {
+pub(crate) fn late_login_failure() -> String {
     error_result(Wording::Late, "LoginHSM", LATE_LOGIN_FAILURE)
 }
 
-pub fn late_delete_failure(nodes: &[NodeStatus]) -> String {
+pub(crate) fn late_delete_failure(nodes: &[NodeStatus]) -> String {
     error_result(Wording::Late, "DeleteKey", LATE_DELETE_FAILURE)
         + &cluster_status(Wording::Late, nodes)
 }
 
 /// Formats the block that lists each HSM's result, one per line.
-pub fn cluster_status(form: Wording, nodes: &[NodeStatus]) -> String {
+pub(crate) fn cluster_status(form: Wording, nodes: &[NodeStatus]) -> String {
     let (heading, label) = match form {
         Wording::Page => ("Cluster Error Status", "and err state"),
         Wording::Late => ("Cluster Status:", "status:"),
@@ -151,12 +153,12 @@ pub fn cluster_status(form: Wording, nodes: &[NodeStatus]) -> String {
     paragraph(heading) + &nodes.iter().map(line).collect::<String>()
 }
 
-pub fn success(form: Wording, function: &str, nodes: &[NodeStatus]) -> String {
+pub(super) fn success(form: Wording, function: &str, nodes: &[NodeStatus]) -> String {
     succeeded(function) + &cluster_status(form, nodes)
 }
 
 /// Formats the [`success`] message that `loginHSM` and `logoutHSM` print.
-pub fn session_success(form: Wording, function: &str, nodes: &[NodeStatus]) -> String {
+pub(crate) fn session_success(form: Wording, function: &str, nodes: &[NodeStatus]) -> String {
     let text = success(form, function, nodes);
     match form {
         Wording::Page => unindented(&text).replace("Cluster Error Status", "Cluster Status"),
@@ -166,7 +168,7 @@ pub fn session_success(form: Wording, function: &str, nodes: &[NodeStatus]) -> S
 
 /// Formats the result of key generation. `keys` is either one symmetric key or a public key
 /// followed by its private key.
-pub fn generated(function: &str, keys: &[Key]) -> String {
+pub(super) fn generated(function: &str, keys: &[Key]) -> String {
     let handles = match keys {
         [public, private] => {
             format!(
@@ -183,7 +185,7 @@ pub fn generated(function: &str, keys: &[Key]) -> String {
 }
 
 /// Formats the warning printed when `-min_srv` exceeds the number of HSMs in the cluster.
-pub fn too_few_servers(servers: usize) -> String {
+pub(crate) fn too_few_servers(servers: usize) -> String {
     format!(
         "\n Not a valid min_srv count, please check the number of servers in cluster !!\n \
          Key generation succesful in all servers {servers} present in the cluster\n"
@@ -192,13 +194,13 @@ pub fn too_few_servers(servers: usize) -> String {
 
 /// Formats the error printed when a new key is rolled back because it was synchronized to fewer
 /// than `-min_srv` HSMs.
-pub fn rolled_back(servers: usize) -> String {
+pub(super) fn rolled_back(servers: usize) -> String {
     format!("\n        Couldn't verify key sync on {servers} servers\n\n        Rolling back\n")
         + &succeeded("DeleteKey")
 }
 
 /// Formats the output of `findKey`.
-pub fn key_list(form: Wording, handles: &[u32], nodes: &[NodeStatus]) -> String {
+pub(super) fn key_list(form: Wording, handles: &[u32], nodes: &[NodeStatus]) -> String {
     const LATE_HANDLES_PER_LINE: usize = 15;
 
     let count = handles.len();
@@ -230,7 +232,7 @@ pub fn key_list(form: Wording, handles: &[u32], nodes: &[NodeStatus]) -> String 
 }
 
 /// Formats the `getKeyInfo` lines that show a key's owner, shared users, and quorum.
-pub fn key_info(form: Wording, key: &Key, hsm: &Hsm) -> String {
+pub(crate) fn key_info(form: Wording, key: &Key, hsm: &Hsm) -> String {
     let lines = key_text::key_info_lines(key, hsm);
     match form {
         Wording::Page => lines,
@@ -241,7 +243,7 @@ pub fn key_info(form: Wording, key: &Key, hsm: &Hsm) -> String {
 }
 
 /// Formats the output of `listUsers`.
-pub fn users(form: Wording, hsm: &Hsm) -> String {
+pub(super) fn users(form: Wording, hsm: &Hsm) -> String {
     let (found, name_width) = match form {
         Wording::Page => ("found", 20),
         Wording::Late => ("Found:", 35),
@@ -273,13 +275,13 @@ pub fn users(form: Wording, hsm: &Hsm) -> String {
 
 /// Formats KMU's `getHSMInfo` output from `lines`, which is CMU's output for the same command. The
 /// two differ only in their blank lines.
-pub fn hardware(lines: &str) -> String {
+pub(super) fn hardware(lines: &str) -> String {
     format!("\n{}", lines.replacen("\n\n", "\n", 1))
 }
 
 /// Formats the output of `Error2String` for the error code `word`. Returns the command's help text
 /// if `word` isn't a `0x`-prefixed hex number.
-pub fn error_to_string(form: Wording, word: &str) -> String {
+pub(crate) fn error_to_string(form: Wording, word: &str) -> String {
     let Some(number) = word
         .strip_prefix("0x")
         .and_then(|digits| u32::from_str_radix(digits, 16).ok())
@@ -320,7 +322,7 @@ pub fn error_to_string(form: Wording, word: &str) -> String {
 }
 
 /// Formats the output of `listAttributes`.
-pub fn attributes(form: Wording) -> String {
+pub(super) fn attributes(form: Wording) -> String {
     const LISTED: [u32; 18] = [
         0, 1, 2, 3, 256, 260, 261, 262, 263, 264, 266, 355, 288, 289, 290, 353, 354, 371,
     ];
@@ -341,7 +343,7 @@ pub fn attributes(form: Wording) -> String {
 
 /// Formats the file that `getAttribute` writes, given each attribute's name and value. An RSA
 /// modulus is wrapped at 80 columns.
-pub fn attribute_file(values: &[(String, String)]) -> String {
+pub(crate) fn attribute_file(values: &[(String, String)]) -> String {
     let lines = |(name, value): &(String, String)| {
         let width = if name == "OBJ_ATTR_MODULUS" {
             80
@@ -360,7 +362,7 @@ pub fn attribute_file(values: &[(String, String)]) -> String {
 
 /// Formats the message that `getAttribute` prints after writing its file. `count` is the number of
 /// attributes if all of them were requested, and `None` for a single attribute.
-pub fn attributes_dumped(form: Wording, count: Option<usize>, path: &str) -> String {
+pub(crate) fn attributes_dumped(form: Wording, count: Option<usize>, path: &str) -> String {
     let mut text = "\n".to_owned();
     if let Some(count) = count {
         // The byte sizes for 17, 19, 20, and 26 attributes come from the AWS docs. Otherwise, the

@@ -52,4 +52,4 @@ pub use cluster_set::{ClusterIndex, Clusters};
 pub use image::ClusterImage;
 pub use kms::{KMS_USER, KeyStore};
 pub use operation::{Service, invoke};
-pub use progress::{POLL_STEP_MICROS, PendingChange};
+pub use progress::PendingChange;

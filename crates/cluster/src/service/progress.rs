@@ -31,7 +31,7 @@ pub(super) const BACKUP_RECOVERY_PERIOD: u64 = 7 * DAY;
 
 /// The maximum time that one describe call can add to the lab's clock, in microseconds. Every
 /// change takes longer than this, so the first poll always sees it in progress.
-pub const POLL_STEP_MICROS: u64 = 110 * SECOND;
+pub(crate) const POLL_STEP_MICROS: u64 = 110 * SECOND;
 
 /// An in-progress change to a cluster, an HSM, or a key store. Changes sort by due time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -47,46 +47,48 @@ const fn list(item: &'static Shape) -> Shape {
 pub(super) mod cloudhsm {
     use super::{Bounds, Member, Pattern, STRINGS, Shape, matching, pattern};
 
-    pub const CLUSTER_ID: Shape = pattern("cluster-[2-7a-zA-Z]{11,16}");
-    pub const BACKUP_ID: Shape = pattern("backup-[2-7a-zA-Z]{11,16}");
-    pub const HSM_ID: Shape = pattern("hsm-[2-7a-zA-Z]{11,16}");
-    pub const ENI_ID: Shape = pattern("eni-[0-9a-fA-F]{8,17}");
-    pub const RESOURCE_ID: Shape = pattern("(?:cluster|backup)-[2-7a-zA-Z]{11,16}");
-    pub const BACKUP_ID_OR_ARN: Shape = pattern(concat!(
+    pub(crate) const CLUSTER_ID: Shape = pattern("cluster-[2-7a-zA-Z]{11,16}");
+    pub(crate) const BACKUP_ID: Shape = pattern("backup-[2-7a-zA-Z]{11,16}");
+    pub(crate) const HSM_ID: Shape = pattern("hsm-[2-7a-zA-Z]{11,16}");
+    pub(crate) const ENI_ID: Shape = pattern("eni-[0-9a-fA-F]{8,17}");
+    pub(crate) const RESOURCE_ID: Shape = pattern("(?:cluster|backup)-[2-7a-zA-Z]{11,16}");
+    pub(crate) const BACKUP_ID_OR_ARN: Shape = pattern(concat!(
         "^(arn:aws(-(us-gov))?:cloudhsm:",
         "([a-z]{2}(-(gov|isob|iso))?-(east|west|north|south|central){1,2}-[0-9]{1})",
         ":[0-9]{12}:backup/)?backup-[2-7a-zA-Z]{11,16}",
     ));
-    pub const ARN: Shape = pattern(concat!(
+    pub(crate) const ARN: Shape = pattern(concat!(
         "arn:aws(-(us-gov))?:cloudhsm:",
         "([a-z]{2}(-(gov|isob|iso))?-(east|west|north|south|central){1,2}-[0-9]{1})",
         ":[0-9]{12}:(backup/backup|cluster/cluster|hsm/hsm)-[2-7a-zA-Z]{11,16}",
     ));
-    pub const REGION: Shape = pattern(r"[a-z]{2}(-(gov))?-(east|west|north|south|central){1,2}-\d");
-    pub const ZONE: Shape =
+    pub(crate) const REGION: Shape =
+        pattern(r"[a-z]{2}(-(gov))?-(east|west|north|south|central){1,2}-\d");
+    pub(crate) const ZONE: Shape =
         pattern(r"[a-z]{2}(-(gov))?-(east|west|north|south|central){1,2}-\d[a-z]");
-    pub const IP_ADDRESS: Shape = pattern(r"\d{1,3}\.\d{1,3}\.\d{1,3}\.\d{1,3}");
-    pub const HSM_TYPE: Shape = matching(Bounds::at_most(32), r"((p|)hsm[0-9][a-z.]*\.[a-zA-Z]+)");
-    pub const CERTIFICATE: Shape = matching(Bounds::at_most(20_000), r"[a-zA-Z0-9+-/=\s]*");
-    pub const NEXT_TOKEN: Shape = matching(Bounds::at_most(256), ".*");
-    pub const SUBNET_IDS: Shape = Shape::List {
+    pub(crate) const IP_ADDRESS: Shape = pattern(r"\d{1,3}\.\d{1,3}\.\d{1,3}\.\d{1,3}");
+    pub(crate) const HSM_TYPE: Shape =
+        matching(Bounds::at_most(32), r"((p|)hsm[0-9][a-z.]*\.[a-zA-Z]+)");
+    pub(crate) const CERTIFICATE: Shape = matching(Bounds::at_most(20_000), r"[a-zA-Z0-9+-/=\s]*");
+    pub(crate) const NEXT_TOKEN: Shape = matching(Bounds::at_most(256), ".*");
+    pub(crate) const SUBNET_IDS: Shape = Shape::List {
         item: &pattern("subnet-[0-9a-fA-F]{8,17}"),
         length: Bounds::between(1, 10),
     };
-    pub const FILTERS: Shape = Shape::Map {
+    pub(crate) const FILTERS: Shape = Shape::Map {
         key: &pattern("[a-zA-Z0-9_-]+"),
         value: &STRINGS,
         length: Bounds::at_most(30),
     };
-    pub const RETENTION_POLICY: Shape = Shape::Structure(&[
+    pub(crate) const RETENTION_POLICY: Shape = Shape::Structure(&[
         Member::optional("Type", Shape::Enum(&["DAYS"])),
         Member::optional("Value", matching(Bounds::between(1, 3), "[0-9]+")),
     ]);
-    pub const TAG_KEYS: Shape = Shape::List {
+    pub(crate) const TAG_KEYS: Shape = Shape::List {
         item: &TAG_KEY,
         length: Bounds::between(1, 50),
     };
-    pub const TAGS: Shape = Shape::List {
+    pub(crate) const TAGS: Shape = Shape::List {
         item: &Shape::Structure(&[
             Member::required("Key", TAG_KEY),
             Member::required("Value", tag_text(0, 256)),
@@ -108,20 +110,22 @@ pub(super) mod cloudhsm {
 pub(super) mod ec2 {
     use super::{INTEGER, Member, STRING, STRINGS, Shape, list};
 
-    pub const DEFAULT_VPC: &str = "referring to a security group by name instead of by ID";
+    pub(crate) const DEFAULT_VPC: &str = "referring to a security group by name instead of by ID";
     const VPC_PEERING: &str = "VPC peering";
 
-    pub const FILTERS: Shape = list(&Shape::Structure(&[
+    pub(crate) const FILTERS: Shape = list(&Shape::Structure(&[
         Member::optional("Name", STRING),
         Member::optional("Values", STRINGS),
     ]));
-    pub const BOOLEAN_ATTRIBUTE: Shape =
+    pub(crate) const BOOLEAN_ATTRIBUTE: Shape =
         Shape::Structure(&[Member::optional("Value", Shape::Boolean)]);
-    pub const STRING_ATTRIBUTE: Shape = Shape::Structure(&[Member::optional("Value", STRING)]);
-    pub const BLOB_ATTRIBUTE: Shape = Shape::Structure(&[Member::optional("Value", Shape::Blob)]);
-    pub const ENCLAVE_OPTIONS: Shape =
+    pub(crate) const STRING_ATTRIBUTE: Shape =
+        Shape::Structure(&[Member::optional("Value", STRING)]);
+    pub(crate) const BLOB_ATTRIBUTE: Shape =
+        Shape::Structure(&[Member::optional("Value", Shape::Blob)]);
+    pub(crate) const ENCLAVE_OPTIONS: Shape =
         Shape::Structure(&[Member::optional("Enabled", Shape::Boolean)]);
-    pub const ATTRIBUTE_NAME: Shape = Shape::Enum(&[
+    pub(crate) const ATTRIBUTE_NAME: Shape = Shape::Enum(&[
         "instanceType",
         "kernel",
         "ramdisk",
@@ -139,7 +143,7 @@ pub(super) mod ec2 {
         "enclaveOptions",
         "disableApiStop",
     ]);
-    pub const BLOCK_DEVICE_MAPPINGS: Shape = list(&Shape::Structure(&[
+    pub(crate) const BLOCK_DEVICE_MAPPINGS: Shape = list(&Shape::Structure(&[
         Member::optional("DeviceName", STRING),
         Member::optional("Ebs", EBS_VOLUME),
         Member::optional("VirtualName", STRING),
@@ -147,12 +151,12 @@ pub(super) mod ec2 {
     ]));
     /// The shape of the tags to apply to a new EC2 resource. The handler checks
     /// `ResourceType`, so this accepts any string instead of the model's hundred or so values.
-    pub const TAG_SPECIFICATIONS: Shape = list(&Shape::Structure(&[
+    pub(crate) const TAG_SPECIFICATIONS: Shape = list(&Shape::Structure(&[
         Member::optional("ResourceType", STRING),
         Member::optional("Tags", TAGS),
     ]));
-    pub const TAGS: Shape = list(&TAG);
-    pub const IP_PERMISSIONS: Shape = list(&Shape::Structure(&[
+    pub(crate) const TAGS: Shape = list(&TAG);
+    pub(crate) const IP_PERMISSIONS: Shape = list(&Shape::Structure(&[
         Member::optional("IpProtocol", STRING),
         Member::optional("FromPort", INTEGER),
         Member::optional("ToPort", INTEGER),
@@ -190,40 +194,41 @@ pub(super) mod ec2 {
 pub(super) mod kms {
     use super::{Bounds, Member, Pattern, Shape, list, matching, string};
 
-    pub const STORE_ID: Shape = string(1, 64);
-    pub const STORE_NAME: Shape = string(1, 256);
-    pub const STORE_TYPE: Shape = Shape::Enum(&["AWS_CLOUDHSM", "EXTERNAL_KEY_STORE"]);
-    pub const CLUSTER_ID: Shape = matching(Bounds::between(19, 24), "cluster-[2-7a-zA-Z]{11,16}");
-    pub const PASSWORD: Shape = Shape::String {
+    pub(crate) const STORE_ID: Shape = string(1, 64);
+    pub(crate) const STORE_NAME: Shape = string(1, 256);
+    pub(crate) const STORE_TYPE: Shape = Shape::Enum(&["AWS_CLOUDHSM", "EXTERNAL_KEY_STORE"]);
+    pub(crate) const CLUSTER_ID: Shape =
+        matching(Bounds::between(19, 24), "cluster-[2-7a-zA-Z]{11,16}");
+    pub(crate) const PASSWORD: Shape = Shape::String {
         length: Bounds::between(7, 32),
         pattern: None,
         is_sensitive: true,
     };
-    pub const MARKER: Shape = matching(Bounds::between(1, 1_024), r"[\u0020-\u00FF]*");
-    pub const POLICY: Shape = matching(
+    pub(crate) const MARKER: Shape = matching(Bounds::between(1, 1_024), r"[\u0020-\u00FF]*");
+    pub(crate) const POLICY: Shape = matching(
         Bounds::between(1, 131_072),
         r"[\u0009\u000A\u000D\u0020-\u00FF]+",
     );
-    pub const GRANT_TOKENS: Shape = Shape::List {
+    pub(crate) const GRANT_TOKENS: Shape = Shape::List {
         item: &string(1, 8_192),
         length: Bounds::between(0, 10),
     };
-    pub const TAGS: Shape = list(&Shape::Structure(&[
+    pub(crate) const TAGS: Shape = list(&Shape::Structure(&[
         Member::required("TagKey", string(1, 128)),
         Member::required("TagValue", string(0, 256)),
     ]));
-    pub const ORIGIN: Shape =
+    pub(crate) const ORIGIN: Shape =
         Shape::Enum(&["AWS_KMS", "EXTERNAL", "AWS_CLOUDHSM", "EXTERNAL_KEY_STORE"]);
-    pub const KEY_USAGE: Shape = Shape::Enum(&[
+    pub(crate) const KEY_USAGE: Shape = Shape::Enum(&[
         "SIGN_VERIFY",
         "ENCRYPT_DECRYPT",
         "GENERATE_VERIFY_MAC",
         "KEY_AGREEMENT",
     ]);
-    pub const KEY_SPEC: Shape = Shape::Enum(KEY_SPECS);
+    pub(crate) const KEY_SPEC: Shape = Shape::Enum(KEY_SPECS);
     /// The shape of `CustomerMasterKeySpec`, the deprecated predecessor of `KeySpec`. It doesn't
     /// accept the last four values in `KEY_SPECS`.
-    pub const CUSTOMER_MASTER_KEY_SPEC: Shape =
+    pub(crate) const CUSTOMER_MASTER_KEY_SPEC: Shape =
         Shape::Enum(KEY_SPECS.split_at(KEY_SPECS.len() - 4).0);
 
     const KEY_SPECS: &[&str] = &[
@@ -246,19 +251,21 @@ pub(super) mod kms {
         "ECC_NIST_EDWARDS25519",
     ];
 
-    pub const XKS_KEY_ID: Shape = matching(Bounds::between(1, 128), "^[a-zA-Z0-9-_.]+$");
-    pub const XKS_ENDPOINT: Shape = matching(Bounds::between(10, 128), "^https://[a-zA-Z0-9.-]+$");
-    pub const XKS_PATH: Shape = matching(
+    pub(crate) const XKS_KEY_ID: Shape = matching(Bounds::between(1, 128), "^[a-zA-Z0-9-_.]+$");
+    pub(crate) const XKS_ENDPOINT: Shape =
+        matching(Bounds::between(10, 128), "^https://[a-zA-Z0-9.-]+$");
+    pub(crate) const XKS_PATH: Shape = matching(
         Bounds::between(10, 128),
         r"^(/[a-zA-Z0-9\/_-]+/kms/xks/v\d{1,2})$|^(/kms/xks/v\d{1,2})$",
     );
-    pub const XKS_SERVICE_NAME: Shape = matching(
+    pub(crate) const XKS_SERVICE_NAME: Shape = matching(
         Bounds::between(20, 64),
         r"^(com|eu)\.amazonaws\.vpce\.([a-z]+-){2,3}\d+\.vpce-svc-[0-9a-z]+$",
     );
-    pub const XKS_SERVICE_OWNER: Shape = matching(Bounds::between(12, 12), "[0-9]{12}");
-    pub const XKS_CONNECTIVITY: Shape = Shape::Enum(&["PUBLIC_ENDPOINT", "VPC_ENDPOINT_SERVICE"]);
-    pub const XKS_CREDENTIAL: Shape = Shape::Structure(&[
+    pub(crate) const XKS_SERVICE_OWNER: Shape = matching(Bounds::between(12, 12), "[0-9]{12}");
+    pub(crate) const XKS_CONNECTIVITY: Shape =
+        Shape::Enum(&["PUBLIC_ENDPOINT", "VPC_ENDPOINT_SERVICE"]);
+    pub(crate) const XKS_CREDENTIAL: Shape = Shape::Structure(&[
         Member::required(
             "AccessKeyId",
             credential(Bounds::between(20, 30), "^[A-Z2-7]+$"),

@@ -280,7 +280,7 @@ impl Exercise {
     ///
     /// # Errors
     /// Fails if `text` isn't a lesson.
-    pub fn read_embedded(self, text: &'static str) -> Result<Lesson, LessonMismatch> {
+    pub(crate) fn read_embedded(self, text: &'static str) -> Result<Lesson, LessonMismatch> {
         Entry::read_trusted(text).map(|lesson| self.instantiate(lesson))
     }
 

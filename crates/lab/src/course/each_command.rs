@@ -31,7 +31,7 @@ pub(super) struct EarlierCommands {
 
 impl EarlierCommands {
     /// Takes all of an input's `events`, and returns what the earlier commands don't account for.
-    pub fn unseen(&self, events: &[ToolEvent]) -> Vec<MatchableEvent> {
+    pub(super) fn unseen(&self, events: &[ToolEvent]) -> Vec<MatchableEvent> {
         let convert = |event: &ToolEvent| match event {
             ToolEvent::Printed { text } => printed(text.get(self.printed..)?),
             event => Some(event.into()),

@@ -36,8 +36,8 @@ pub use courses::{COURSES, Course, CourseLesson};
 pub use goal::{MatchableEvent, Scene};
 pub use guide::Guide;
 pub use hint::{Hint, HintLadder, Hints};
-pub use placeholders::{
-    PASSWORD_PLACEHOLDER, expand_document, expand_placeholders, expand_sentence,
-};
-pub use progress::{InputSource, Observation, Progress, StepState};
+pub(crate) use placeholders::expand_document;
+pub use placeholders::{PASSWORD_PLACEHOLDER, expand_placeholders, expand_sentence};
+pub(crate) use progress::{InputSource, Observation};
+pub use progress::{Progress, StepState};
 pub use tally::{Counter, Tally};

@@ -143,7 +143,7 @@ fn correct_password<'a>(name: &str, candidates: &[&'a str], scene: &Scene) -> &'
 }
 
 /// Expands the placeholders in every block of a document, including code listings.
-pub fn expand_document(document: &Document, scene: &Scene) -> Document {
+pub(crate) fn expand_document(document: &Document, scene: &Scene) -> Document {
     let expand_each = |sentences: &[Vec<Inline>]| {
         sentences
             .iter()

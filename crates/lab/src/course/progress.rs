@@ -90,7 +90,7 @@ impl StepState {
 
 /// Where an input came from. This determines whether it counts as an attempt at the current step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum InputSource {
+pub(crate) enum InputSource {
     /// The learner typed the input.
     Learner,
     /// **Show me** typed the input for the learner.
@@ -103,7 +103,7 @@ pub enum InputSource {
 
 /// How one input affected the lesson, such as which steps it completed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Observation {
+pub(crate) struct Observation {
     /// The IDs of the steps that the input completed.
     pub completed: Vec<String>,
     /// The IDs of the coach notes that the input triggered.
@@ -293,7 +293,7 @@ impl Progress {
     }
 
     /// Skips to the end of every audit log, so that existing events aren't credited to the learner.
-    pub fn mark_audit_read(&mut self, scene: &Scene) {
+    pub(crate) fn mark_audit_read(&mut self, scene: &Scene) {
         self.new_audit_events(scene);
     }
 

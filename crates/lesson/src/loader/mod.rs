@@ -27,11 +27,11 @@ use toml::{
     de::{DeTable, Deserializer, ValueDeserializer},
 };
 
+pub use self::raw::RawRoute as Route;
 #[cfg(any(test, feature = "schema"))]
 pub use self::schema::schema;
 pub use self::{
     problems::{LessonError, Problems},
-    raw::RawRoute as Route,
     shape::SCHEMA,
 };
 use self::{raw::RawLesson, source::Source};

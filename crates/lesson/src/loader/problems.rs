@@ -16,7 +16,7 @@ pub struct LessonError {
 impl LessonError {
     /// Appends a note to the message saying that the error is in the `host` version of the lesson.
     #[must_use]
-    pub fn on_host(mut self, host: &str) -> Self {
+    pub(crate) fn on_host(mut self, host: &str) -> Self {
         self.message = format!("{} (in the {host} version of the lesson)", self.message);
         self
     }

@@ -20,7 +20,7 @@ pub(super) struct Spanned<T>(toml::Spanned<T>);
 
 impl<T> Spanned<T> {
     /// Gives a derived `value` this value's position, so that its errors are reported there.
-    pub fn with<U>(&self, value: U) -> Spanned<U> {
+    pub(super) fn with<U>(&self, value: U) -> Spanned<U> {
         Spanned(toml::Spanned::new(self.span(), value))
     }
 }
@@ -137,7 +137,7 @@ pub(super) struct RawLesson {
 
 impl RawLesson {
     /// Iterates over the IDs of the steps and their checkpoints.
-    pub fn progress_ids(&self) -> impl Iterator<Item = &Spanned<String>> {
+    pub(crate) fn progress_ids(&self) -> impl Iterator<Item = &Spanned<String>> {
         self.steps.iter().flat_map(|step| {
             let checkpoints = step.checkpoints.iter().map(|checkpoint| &checkpoint.id);
             [&step.id].into_iter().chain(checkpoints)

@@ -24,7 +24,7 @@ pub(super) struct Source<'a> {
 }
 
 impl<'a> Source<'a> {
-    pub fn new(file: &'a str, text: &'a str) -> Self {
+    pub(super) fn new(file: &'a str, text: &'a str) -> Self {
         Self {
             file,
             text,
@@ -36,7 +36,7 @@ impl<'a> Source<'a> {
     }
 
     /// Parses the file. If it isn't valid TOML, reports the syntax errors and returns `None`.
-    pub fn parse(&self) -> Option<toml::Spanned<DeTable<'a>>> {
+    pub(super) fn parse(&self) -> Option<toml::Spanned<DeTable<'a>>> {
         let (tree, mut errors) = DeTable::parse_recoverable(self.text);
         if errors.is_empty() {
             return Some(tree);
@@ -59,23 +59,26 @@ impl<'a> Source<'a> {
     }
 
     /// Deserializes `tree`, which must come from this file. Reports an error on failure.
-    pub fn deserialize<T: DeserializeOwned>(&self, tree: toml::Spanned<DeTable>) -> Option<T> {
+    pub(super) fn deserialize<T: DeserializeOwned>(
+        &self,
+        tree: toml::Spanned<DeTable>,
+    ) -> Option<T> {
         T::deserialize(Deserializer::from(tree))
             .inspect_err(|error| self.toml_error(error))
             .ok()
     }
 
-    pub fn error(&self, span: Range<usize>, message: &str) {
+    pub(super) fn error(&self, span: Range<usize>, message: &str) {
         let error = self.problem(self.line_number(span), message);
         self.errors.borrow_mut().push(error);
     }
 
-    pub fn warn(&self, span: Range<usize>, message: &str) {
+    pub(super) fn warn(&self, span: Range<usize>, message: &str) {
         let warning = self.problem(self.line_number(span), message);
         self.warnings.borrow_mut().push(warning);
     }
 
-    pub fn problem(&self, line: usize, message: &str) -> LessonError {
+    pub(super) fn problem(&self, line: usize, message: &str) -> LessonError {
         LessonError {
             file: self.file.to_owned(),
             line,
@@ -84,7 +87,7 @@ impl<'a> Source<'a> {
     }
 
     /// Returns the 1-based line number where `span` starts, or 0 for [`STAND_IN`].
-    pub fn line_number(&self, span: Range<usize>) -> usize {
+    pub(super) fn line_number(&self, span: Range<usize>) -> usize {
         if span == STAND_IN {
             return 0;
         }
@@ -92,13 +95,13 @@ impl<'a> Source<'a> {
     }
 
     /// Moves the start of `span` to the first occurrence of `needle` in it, if there is one.
-    pub fn narrow(&self, span: Range<usize>, needle: &str) -> Range<usize> {
+    pub(crate) fn narrow(&self, span: Range<usize>, needle: &str) -> Range<usize> {
         let written = self.text.get(span.clone()).unwrap_or_default();
         span.start + written.find(needle).unwrap_or(0)..span.end
     }
 
     /// Returns the file's line number for each line of `value`, the string written at `span`.
-    pub fn lines_of_string(&self, span: Range<usize>, value: &str) -> Vec<usize> {
+    pub(crate) fn lines_of_string(&self, span: Range<usize>, value: &str) -> Vec<usize> {
         let written = self.text.get(span.clone()).unwrap_or_default();
         let mut lines = written.split('\n').zip(self.line_number(span)..).peekable();
         // TOML drops a line break that comes right after the opening quotes.

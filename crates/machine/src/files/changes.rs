@@ -13,7 +13,7 @@ const STICKY: u16 = 0o1000;
 impl Files {
     /// Returns the approximate number of bytes that count toward [`QUOTA`]. This excludes the
     /// contents of executables and of unmodified built-in files.
-    pub fn used_bytes(&self) -> usize {
+    pub(crate) fn used_bytes(&self) -> usize {
         let size = |entry: &Entry| match &entry.contents {
             Contents::Bytes(bytes) => ENTRY_OVERHEAD + bytes.len(),
             _ => ENTRY_OVERHEAD,
@@ -34,7 +34,7 @@ impl Files {
     /// # Errors
     /// Fails if the path is the root or has an invalid name, if its parent isn't a directory that
     /// the user can write to, or if the parent's sticky bit protects the entry.
-    pub fn check_can_modify(&self, path: &Path, user: &str) -> Result<(), FileError> {
+    pub(crate) fn check_can_modify(&self, path: &Path, user: &str) -> Result<(), FileError> {
         if self.is_root(path) || !self.has_valid_names(path) {
             return Err(FileError::Denied);
         }
@@ -65,7 +65,7 @@ impl Files {
     ///
     /// # Errors
     /// Fails if [`Files::check_can_modify`] fails or the disk is full.
-    pub fn create_directory(
+    pub(crate) fn create_directory(
         &mut self,
         path: &Path,
         mode: u16,
@@ -122,7 +122,7 @@ impl Files {
     /// # Errors
     /// Returns [`FileError::IsADirectory`] if the directory isn't empty. Also fails if the entry
     /// can't be found or [`Files::check_can_modify`] fails.
-    pub fn remove_as(&mut self, path: &Path, user: &str) -> Result<(), FileError> {
+    pub(crate) fn remove_as(&mut self, path: &Path, user: &str) -> Result<(), FileError> {
         let is_directory = self.find(path, user)?.is_directory();
         if is_directory && !self.descendants(path).is_empty() {
             return Err(FileError::IsADirectory);

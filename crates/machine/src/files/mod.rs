@@ -399,7 +399,7 @@ impl Files {
     }
 
     /// Returns `true` if `user` has permission to overwrite or create a file at `path`.
-    pub fn can_write(&self, path: &Path, user: &str) -> bool {
+    pub(crate) fn can_write(&self, path: &Path, user: &str) -> bool {
         match self.find(path, user) {
             Ok(entry) => entry.allows(user, WRITE),
             // `/` has no entry, so treat it as owned by root with mode 755.
@@ -427,7 +427,7 @@ impl Files {
     }
 
     /// Sets the modification time of every entry.
-    pub fn set_all_modified(&mut self, time: LabTime) {
+    pub(crate) fn set_all_modified(&mut self, time: LabTime) {
         for entry in Rc::make_mut(&mut self.entries).values_mut() {
             entry.modified = time;
         }
@@ -494,7 +494,7 @@ impl Files {
     /// Corrects the capitalization of `path` to match the stored file and directory names.
     /// Components that don't exist are left unchanged.
     #[must_use]
-    pub fn with_stored_case(&self, path: &Path) -> Path {
+    pub(crate) fn with_stored_case(&self, path: &Path) -> Path {
         let stored_name = |depth: usize| {
             let entry = self
                 .entries

@@ -36,7 +36,7 @@ const LEARNER_UID: u32 = 1000;
 
 /// A program's request to start other programs. The session carries it out after the program has
 /// handled the current event.
-pub enum Launch {
+pub(crate) enum Launch {
     /// Runs a pipeline of one or more child processes, which the requesting program waits for.
     Programs(Vec<PipelineStage>),
     /// Replaces the requesting program with a login shell on the given machine.
@@ -46,7 +46,7 @@ pub enum Launch {
 }
 
 /// One command in a pipeline, with everything needed to start its process.
-pub struct PipelineStage {
+pub(crate) struct PipelineStage {
     pub program: Program,
     /// The arguments, not including the program name.
     pub arguments: Vec<String>,
@@ -58,7 +58,7 @@ pub struct PipelineStage {
     pub variables: Vec<(String, String)>,
 }
 
-pub type Variables = BTreeMap<String, String>;
+pub(crate) type Variables = BTreeMap<String, String>;
 
 /// Gives a program access to its streams, environment, and machine while it handles an event.
 pub struct ProgramContext<'a> {
@@ -137,7 +137,7 @@ impl ProgramContext<'_> {
     }
 
     /// Returns a user's UID, or `None` if there's no such user.
-    pub fn uid_of(&self, user: &str) -> Option<u32> {
+    pub(crate) fn uid_of(&self, user: &str) -> Option<u32> {
         let account = ACCOUNTS
             .iter()
             .chain(self.world.extension().accounts)
@@ -343,7 +343,7 @@ impl ProgramContext<'_> {
 
     /// Returns `true` if the program `name` is installed on the other machine (the laptop or the
     /// instance) but not on this one.
-    pub fn is_on_other_machine(&self, name: &str) -> bool {
+    pub(crate) fn is_on_other_machine(&self, name: &str) -> bool {
         let other = match self.machine {
             MachineId::Instance => MachineId::Laptop,
             MachineId::Laptop => MachineId::Instance,
@@ -377,7 +377,7 @@ impl ProgramContext<'_> {
 
     /// Like [`Self::report_unsupported`], for a program that might have produced some output
     /// already.
-    pub fn report_unsupported_midway(&mut self, feature: &str) -> i32 {
+    pub(crate) fn report_unsupported_midway(&mut self, feature: &str) -> i32 {
         self.console.not_simulated(format!(
             "{SIMULATOR} doesn't simulate {feature}. The output might be incomplete."
         ));
@@ -389,7 +389,7 @@ impl ProgramContext<'_> {
     ///
     /// Call this before decoding input lossily, to warn the learner that the output may differ from
     /// the real program's. `reader` is the program name to use in the notice.
-    pub fn report_invalid_utf_8(&mut self, reader: &str, bytes: &[u8]) -> bool {
+    pub(crate) fn report_invalid_utf_8(&mut self, reader: &str, bytes: &[u8]) -> bool {
         let is_invalid = str::from_utf8(bytes).is_err();
         if is_invalid {
             self.console.not_simulated(format!(
@@ -402,7 +402,7 @@ impl ProgramContext<'_> {
 
     /// Shows a notice that the program `name` is available only on the laptop. Returns 127, which
     /// the caller should use as its exit status.
-    pub fn report_other_machine(&mut self, name: &str) -> i32 {
+    pub(crate) fn report_other_machine(&mut self, name: &str) -> i32 {
         self.console.not_simulated(format!(
             "In {SIMULATOR}, {name} is only available on your local computer, but you're \
              currently on the client instance. Nothing was run."

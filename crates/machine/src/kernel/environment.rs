@@ -59,7 +59,7 @@ impl ProgramContext<'_> {
 
     /// Returns the operating system's default value for a variable, ignoring any value that was set
     /// explicitly.
-    pub fn system_variable(&self, name: &str) -> Option<String> {
+    pub(crate) fn system_variable(&self, name: &str) -> Option<String> {
         self.system_variables()
             .into_iter()
             .find(|(key, _)| *key == name)
@@ -67,7 +67,7 @@ impl ProgramContext<'_> {
     }
 
     /// Returns the program's entire environment, including the operating system's defaults.
-    pub fn all_variables(&self) -> Variables {
+    pub(crate) fn all_variables(&self) -> Variables {
         let mut variables: Variables = self
             .system_variables()
             .into_iter()

@@ -93,7 +93,7 @@ impl InstalledProgram {
     }
 
     /// Excludes the program from tab completion.
-    pub const fn without_completion(mut self) -> Self {
+    pub(crate) const fn without_completion(mut self) -> Self {
         self.tab_completes = false;
         self
     }
@@ -186,7 +186,7 @@ const MISSING_CMDLETS: &str = "add-type clc clear-content clear-variable compare
     where-object write-error write-verbose write-warning";
 
 /// Returns `true` if `name` is a real PowerShell command that isn't simulated.
-pub fn is_missing_cmdlet(name: &str) -> bool {
+pub(crate) fn is_missing_cmdlet(name: &str) -> bool {
     MISSING_CMDLETS
         .split_ascii_whitespace()
         .any(|cmdlet| cmdlet.eq_ignore_ascii_case(name))
@@ -200,7 +200,7 @@ const fn names(flavour: Flavour) -> &'static Names {
 }
 
 /// Returns `true` if `name` is a shell built-in on the given operating system.
-pub fn is_built_in(flavour: Flavour, name: &str) -> bool {
+pub(crate) fn is_built_in(flavour: Flavour, name: &str) -> bool {
     is_listed(names(flavour).built_ins, name)
 }
 
@@ -215,7 +215,7 @@ fn is_listed(names: &str, name: &str) -> bool {
 
 /// Finds a program by command name. Set `quoted` if the name was typed in quotes, because cmd
 /// doesn't recognize its built-ins when they're quoted.
-pub fn find(
+pub(crate) fn find(
     extension: &Extension,
     name: &str,
     flavour: Flavour,
@@ -231,14 +231,14 @@ pub fn find(
 }
 
 /// Finds the program for an executable file. `name` is the program name stored in the file.
-pub fn find_file(extension: &Extension, name: &str) -> Option<&'static InstalledProgram> {
+pub(crate) fn find_file(extension: &Extension, name: &str) -> Option<&'static InstalledProgram> {
     extension
         .installed()
         .find(|program| matches!(program.lookup, Lookup::File(stored) if stored == name))
 }
 
 /// Returns the sorted names of all programs, aliases, and built-ins for an operating system.
-pub fn available_names(extension: &Extension, flavour: Flavour) -> Vec<&'static str> {
+pub(crate) fn available_names(extension: &Extension, flavour: Flavour) -> Vec<&'static str> {
     let mut available: Vec<&str> = extension
         .installed()
         .flat_map(|program| program.names(flavour))
@@ -250,7 +250,11 @@ pub fn available_names(extension: &Extension, flavour: Flavour) -> Vec<&'static 
 }
 
 /// Returns the sorted tab completions for a partial command name. Aliases aren't included.
-pub fn completions(extension: &Extension, flavour: Flavour, prefix: &str) -> Vec<&'static str> {
+pub(crate) fn completions(
+    extension: &Extension,
+    flavour: Flavour,
+    prefix: &str,
+) -> Vec<&'static str> {
     let mut candidates: Vec<&str> = extension
         .installed()
         .filter(|program| program.tab_completes)
@@ -263,7 +267,7 @@ pub fn completions(extension: &Extension, flavour: Flavour, prefix: &str) -> Vec
 }
 
 /// Returns `true` if the command `name` exists on a real machine but isn't simulated.
-pub fn is_unsupported(flavour: Flavour, name: &str) -> bool {
+pub(crate) fn is_unsupported(flavour: Flavour, name: &str) -> bool {
     is_listed(names(flavour).missing, name)
         || (flavour == Flavour::Linux && is_listed(MISSING_BASH_BUILT_INS, name))
 }

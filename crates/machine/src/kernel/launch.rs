@@ -25,7 +25,7 @@ const NAME_BYTES_MAX: usize = 255;
 
 /// Why a command couldn't be started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LaunchError {
+pub(crate) enum LaunchError {
     /// No program matches the command name.
     NotFound,
     /// The command's path doesn't refer to a file that the user can execute. Holds the reason.
@@ -40,7 +40,7 @@ pub enum LaunchError {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum UnsupportedPart {
+pub(crate) enum UnsupportedPart {
     Program,
     /// The interpreter or an option in a script's `#!` line.
     Interpreter,
@@ -48,7 +48,7 @@ pub enum UnsupportedPart {
 
 impl UnsupportedPart {
     /// Names this part of `command` for a notice.
-    pub fn describe(self, command: &str) -> String {
+    pub(crate) fn describe(self, command: &str) -> String {
         match self {
             Self::Program => command.to_owned(),
             Self::Interpreter => format!("the #! line in {command}"),
@@ -58,7 +58,7 @@ impl UnsupportedPart {
 
 impl LaunchError {
     /// Returns the exit status that a shell reports for this error (`docs/reference/host.md` §4).
-    pub fn status(self) -> i32 {
+    pub(crate) fn status(self) -> i32 {
         match self {
             Self::File(FileError::Denied | FileError::IsADirectory | FileError::NotADirectory)
             | Self::InvalidFormat => STATUS_NOT_EXECUTABLE,
@@ -67,7 +67,7 @@ impl LaunchError {
     }
 
     /// Returns this error's `strerror` text, for the parent program to print.
-    pub fn message(self) -> &'static str {
+    pub(crate) fn message(self) -> &'static str {
         match self {
             Self::File(error) => wording::linux_error(error),
             Self::InvalidFormat => "Exec format error",
@@ -76,7 +76,7 @@ impl LaunchError {
     }
 
     /// Returns the reason code for this error's rejection event. Lessons can match on the code.
-    pub fn reason(self) -> Reason {
+    pub(crate) fn reason(self) -> Reason {
         match self {
             Self::NotFound => Reason::CommandNotFound,
             Self::File(FileError::Denied) | Self::InvalidFormat => Reason::PermissionDenied,
@@ -92,7 +92,7 @@ impl LaunchError {
 ///
 /// Returns 0 if the launch was requested or `command` is empty. Otherwise, reports the error and
 /// returns its exit status. `format_error` builds the error message from the command name.
-pub fn start(
+pub(crate) fn start(
     command: &[String],
     user: Option<String>,
     variables: Vec<(String, String)>,
@@ -133,7 +133,11 @@ pub fn start(
 
 /// Loads a program for `user` to run. `command` is a path or the name of a standard program, since
 /// this doesn't search `PATH`.
-pub fn load(command: &str, user: &str, context: &ProgramContext) -> Result<Program, LaunchError> {
+pub(crate) fn load(
+    command: &str,
+    user: &str,
+    context: &ProgramContext,
+) -> Result<Program, LaunchError> {
     // Standard programs have no files in the emulated file system, so look up a path such as
     // `/usr/bin/ls` by its name, `ls`.
     let name = search_path::system_name(command).unwrap_or(command);

@@ -8,16 +8,16 @@
 //! Programs never block. Between events, a program keeps all its state in serializable fields, so a
 //! session can be saved or cloned at any point.
 
-pub mod context;
+pub(crate) mod context;
 pub(crate) mod environment;
-pub mod installed;
-pub mod launch;
+pub(crate) mod installed;
+pub(crate) mod launch;
 mod open_files;
 mod output;
-pub mod process;
-pub mod program;
-pub mod run;
+pub(crate) mod process;
+pub(crate) mod program;
+pub(crate) mod run;
 pub(crate) mod search_path;
-pub mod session;
-pub mod streams;
+pub(crate) mod session;
+pub(crate) mod streams;
 pub(crate) mod system_paths;

@@ -17,7 +17,7 @@ use crate::files::Path;
 const COMPARED_BYTES: usize = 256;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct OpenFiles {
+pub(crate) struct OpenFiles {
     /// The path and original size of each file that was copied into a pipe.
     inputs: BTreeMap<PipeId, (Path, usize)>,
     /// The files that Bash opened with `>` instead of `>>`.
@@ -25,36 +25,36 @@ pub struct OpenFiles {
 }
 
 impl OpenFiles {
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.inputs.is_empty() && self.truncated.is_empty()
     }
 
-    pub fn add_input(&mut self, pipe: PipeId, path: Path, size: usize) {
+    pub(crate) fn add_input(&mut self, pipe: PipeId, path: Path, size: usize) {
         self.inputs.insert(pipe, (path, size));
     }
 
     /// Returns the path and original size of the file that `pipe` is a copy of.
-    pub fn input(&self, pipe: PipeId) -> Option<&(Path, usize)> {
+    pub(crate) fn input(&self, pipe: PipeId) -> Option<&(Path, usize)> {
         self.inputs.get(&pipe)
     }
 
     /// Stops watching `path` for changes.
-    pub fn forget_input(&mut self, path: &Path) {
+    pub(crate) fn forget_input(&mut self, path: &Path) {
         self.inputs.retain(|_, (source, _)| source != path);
     }
 
-    pub fn add_truncated(&mut self, path: Path) {
+    pub(crate) fn add_truncated(&mut self, path: Path) {
         if !self.truncated.contains(&path) {
             self.truncated.push(path);
         }
     }
 
-    pub fn forget_output(&mut self, path: &Path) {
+    pub(crate) fn forget_output(&mut self, path: &Path) {
         self.truncated.retain(|other| other != path);
     }
 
     /// Forgets the files that are no longer open.
-    pub fn retain(
+    pub(crate) fn retain(
         &mut self,
         has_reader: impl Fn(PipeId) -> bool,
         has_writer: impl Fn(&Path) -> bool,

@@ -15,7 +15,7 @@ pub(super) const BLOCK_SIZE: usize = 4096;
 /// A process's unfinished writes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct PendingOutput {
+pub(crate) struct PendingOutput {
     /// Standard output that doesn't fill a block yet, or `None` if the program is unbuffered.
     buffer: Option<Bytes>,
     /// The pipes that the process has overfilled. It can't run until their readers catch up.
@@ -111,7 +111,7 @@ impl ProgramContext<'_> {
 
     /// Writes an error message with the shell's prefix, such as `-bash: `. Use this in programs
     /// that imitate Bash built-ins.
-    pub fn print_shell_error(&mut self, message: &str) {
+    pub(crate) fn print_shell_error(&mut self, message: &str) {
         self.print_error_line(&format!("{}: {message}", self.shell_prefix));
     }
 

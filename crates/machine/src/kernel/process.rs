@@ -10,14 +10,14 @@ use super::{
 use crate::{migrate, shell::Shell, system::flavour::Flavour};
 
 /// Identifies a process within a session. A new process gets a higher ID than any running one.
-pub type ProcessId = u32;
+pub(crate) type ProcessId = u32;
 
 /// Far above any real ID, and low enough that the IDs of later processes can't overflow.
 const MAX_SAVED_ID: ProcessId = ProcessId::MAX / 2;
 
 /// A running program, along with its user, streams, and environment.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Process {
+pub(crate) struct Process {
     pub id: ProcessId,
     /// The process that started this one and is waiting for it to exit, or `None` for the root.
     pub parent: Option<ProcessId>,
@@ -43,29 +43,29 @@ pub struct Process {
 }
 
 impl Process {
-    pub fn as_bash(&self) -> Option<&Shell> {
+    pub(crate) fn as_bash(&self) -> Option<&Shell> {
         self.program
             .as_shell()
             .filter(|shell| shell.flavour() == Flavour::Linux)
     }
 
-    pub fn is_exiting(&self) -> bool {
+    pub(crate) fn is_exiting(&self) -> bool {
         matches!(self.pending_event, Some(PendingEvent::Exiting(_)))
     }
 
     /// Returns `true` if the process is waiting on its output, so its program can't take events.
-    pub fn is_suspended(&self) -> bool {
+    pub(crate) fn is_suspended(&self) -> bool {
         self.is_exiting() || self.output.is_blocked()
     }
 
     /// Returns `true` if stopping the process now could affect more than its output and exit
     /// status.
-    pub fn has_side_effects(&self) -> bool {
+    pub(crate) fn has_side_effects(&self) -> bool {
         !self.is_exiting() && self.program.interactive().has_side_effects()
     }
 
     /// Returns `true` if the process writes to `pipe`, or will when a redirection ends.
-    pub fn writes_to(&self, pipe: PipeId) -> bool {
+    pub(crate) fn writes_to(&self, pipe: PipeId) -> bool {
         self.streams.writes_to(pipe)
             || self
                 .program
@@ -77,7 +77,7 @@ impl Process {
 /// An event that's waiting to be delivered to a process.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum PendingEvent {
+pub(crate) enum PendingEvent {
     /// The process was started with these arguments.
     Started(Vec<String>),
     /// The process's child pipeline finished with this exit status. The event isn't delivered until
@@ -90,39 +90,39 @@ pub enum PendingEvent {
 
 /// A session's processes, sorted by ID. The first one is the root of the tree.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Processes(pub Vec<Process>);
+pub(crate) struct Processes(pub Vec<Process>);
 
 impl Processes {
-    pub fn next_id(&self) -> ProcessId {
+    pub(crate) fn next_id(&self) -> ProcessId {
         self.0.last().map_or(1, |last| last.id + 1)
     }
 
-    pub fn index(&self, id: ProcessId) -> Option<usize> {
+    pub(crate) fn index(&self, id: ProcessId) -> Option<usize> {
         self.0.binary_search_by_key(&id, |process| process.id).ok()
     }
 
-    pub fn get(&self, id: ProcessId) -> Option<&Process> {
+    pub(crate) fn get(&self, id: ProcessId) -> Option<&Process> {
         self.index(id).map(|index| &self.0[index])
     }
 
-    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Process> {
+    pub(crate) fn iter(&self) -> impl DoubleEndedIterator<Item = &Process> {
         self.0.iter()
     }
 
     /// Returns the processes that process `id` is waiting for.
-    pub fn children(&self, id: ProcessId) -> impl DoubleEndedIterator<Item = &Process> {
+    pub(crate) fn children(&self, id: ProcessId) -> impl DoubleEndedIterator<Item = &Process> {
         self.iter()
             .filter(move |process| process.parent == Some(id) && process.background_pipe.is_none())
     }
 
     /// Returns `true` if process `id` or one of its ancestors runs alongside its parent.
-    pub fn is_in_background(&self, id: ProcessId) -> bool {
+    pub(crate) fn is_in_background(&self, id: ProcessId) -> bool {
         self.lineage(id)
             .any(|process| process.background_pipe.is_some())
     }
 
     /// Returns `true` if any process is writing to `sink`, or will when a redirection ends.
-    pub fn has_sink(&self, sink: &Sink) -> bool {
+    pub(crate) fn has_sink(&self, sink: &Sink) -> bool {
         self.iter().any(|process| {
             let mut saved = process
                 .program
@@ -134,7 +134,7 @@ impl Processes {
     }
 
     /// Returns `true` if process `id` stands in for a built-in of the Bash shell that started it.
-    pub fn is_built_in(&self, id: ProcessId) -> bool {
+    pub(crate) fn is_built_in(&self, id: ProcessId) -> bool {
         let mut lineage = self.lineage(id);
         match (lineage.next(), lineage.next().and_then(Process::as_bash)) {
             (Some(process), Some(shell)) => shell.is_running_built_in(process.program.name()),
@@ -142,7 +142,7 @@ impl Processes {
         }
     }
 
-    pub fn bash_mut(&mut self, id: ProcessId) -> Option<&mut Shell> {
+    pub(crate) fn bash_mut(&mut self, id: ProcessId) -> Option<&mut Shell> {
         let index = self.index(id)?;
         match &mut self.0[index].program {
             Program::Shell(shell) if shell.flavour() == Flavour::Linux => Some(shell),
@@ -151,7 +151,7 @@ impl Processes {
     }
 
     /// Records Ctrl-C in the ancestors of process `id` that should react to it.
-    pub fn interrupt_ancestors(&mut self, id: ProcessId) {
+    pub(crate) fn interrupt_ancestors(&mut self, id: ProcessId) {
         let mut affected = Vec::new();
         let mut is_caught = false;
         for process in self.lineage(id) {
@@ -179,23 +179,23 @@ impl Processes {
     }
 
     /// Makes the parent of each background process that reads one of `pipes` wait for it.
-    pub fn join(&mut self, pipes: &[PipeId]) {
+    pub(crate) fn join(&mut self, pipes: &[PipeId]) {
         for process in &mut self.0 {
             process.background_pipe.take_if(|pipe| pipes.contains(pipe));
         }
     }
 
-    pub fn has_children(&self, id: ProcessId) -> bool {
+    pub(crate) fn has_children(&self, id: ProcessId) -> bool {
         self.children(id).next().is_some()
     }
 
     /// Returns the processes that aren't waiting for children.
-    pub fn leaves(&self) -> impl DoubleEndedIterator<Item = &Process> {
+    pub(crate) fn leaves(&self) -> impl DoubleEndedIterator<Item = &Process> {
         self.iter().filter(|process| !self.has_children(process.id))
     }
 
     /// Returns the running shells, oldest first.
-    pub fn shells(&self) -> impl Iterator<Item = &Shell> {
+    pub(crate) fn shells(&self) -> impl Iterator<Item = &Shell> {
         self.iter().filter_map(|process| process.program.as_shell())
     }
 
@@ -203,7 +203,7 @@ impl Processes {
     ///
     /// The search descends from the root. At each level, it picks the first child whose standard
     /// input is the terminal, or the newest child if there isn't one.
-    pub fn foreground(&self) -> Option<&Process> {
+    pub(crate) fn foreground(&self) -> Option<&Process> {
         let mut process = self.0.first()?;
         loop {
             let child = self
@@ -218,18 +218,18 @@ impl Processes {
     }
 
     /// Returns process `id` followed by its ancestors, nearest first.
-    pub fn lineage(&self, id: ProcessId) -> impl Iterator<Item = &Process> {
+    pub(crate) fn lineage(&self, id: ProcessId) -> impl Iterator<Item = &Process> {
         std::iter::successors(self.get(id), |process| self.get(process.parent?))
     }
 
     /// Returns the nearest shell, starting at process `id` and walking up through its ancestors.
-    pub fn shell_of(&self, id: ProcessId) -> Option<&Shell> {
+    pub(crate) fn shell_of(&self, id: ProcessId) -> Option<&Shell> {
         self.lineage(id)
             .find_map(|process| process.program.as_shell())
     }
 
     /// Removes a process and all its descendants. Returns the removed process.
-    pub fn remove(&mut self, id: ProcessId) -> Option<Process> {
+    pub(crate) fn remove(&mut self, id: ProcessId) -> Option<Process> {
         let children: Vec<_> = self
             .iter()
             .filter(|process| process.parent == Some(id))
@@ -242,12 +242,12 @@ impl Processes {
     }
 
     /// Returns `true` if any process may still write to `pipe`.
-    pub fn has_writer(&self, pipe: PipeId) -> bool {
+    pub(crate) fn has_writer(&self, pipe: PipeId) -> bool {
         self.iter().any(|process| process.writes_to(pipe))
     }
 
     /// Returns `true` if any process may still read from `pipe`.
-    pub fn has_reader(&self, pipe: PipeId) -> bool {
+    pub(crate) fn has_reader(&self, pipe: PipeId) -> bool {
         self.iter()
             .any(|process| process.streams.input == Source::Pipe(pipe))
             || self.shells().any(|shell| shell.reads_from(pipe))
@@ -259,7 +259,7 @@ impl Processes {
 /// A session doesn't save these if its processes form a simple stack, where each process was
 /// started by the previous one and every stream is connected to the terminal.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct SavedProcess {
+pub(crate) struct SavedProcess {
     id: ProcessId,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     parent: Option<ProcessId>,
@@ -349,7 +349,7 @@ impl SavedProcess {
 impl Processes {
     /// Returns a record for each process, to be saved along with the programs. If `from_saved` can
     /// infer every record from the order of the programs, this returns an empty list instead.
-    pub fn to_saved(&self) -> Vec<SavedProcess> {
+    pub(crate) fn to_saved(&self) -> Vec<SavedProcess> {
         let records: Vec<_> = self.iter().map(SavedProcess::from_process).collect();
         let is_simple = records
             .iter()
@@ -363,7 +363,7 @@ impl Processes {
     /// # Errors
     /// Fails if there isn't one record per program, if an ID is implausibly large, or if the
     /// records don't form a tree that's sorted by ID.
-    pub fn from_saved(
+    pub(crate) fn from_saved(
         programs: Vec<Program>,
         mut records: Vec<SavedProcess>,
     ) -> Result<Self, &'static str> {

@@ -154,7 +154,7 @@ impl Program {
     }
 
     /// Returns `true` if the program can't start because its code hasn't loaded.
-    pub fn lacks_code(&self, extension: &Extension) -> bool {
+    pub(crate) fn lacks_code(&self, extension: &Extension) -> bool {
         match self {
             Self::Other(installed, None) => (extension.code)(installed.id).is_none(),
             _ => false,
@@ -166,7 +166,7 @@ impl Program {
         matches!(self, Self::Other(installed, _) if extension.programs.iter().any(|other| other.id == installed.id))
     }
 
-    pub fn as_shell(&self) -> Option<&Shell> {
+    pub(crate) fn as_shell(&self) -> Option<&Shell> {
         match self {
             Self::Shell(shell) => Some(shell),
             Self::Other(..) => None,
@@ -174,7 +174,7 @@ impl Program {
     }
 
     /// Returns the program's state if it has type `T`. A shell never matches.
-    pub fn downcast<T: Any>(&self) -> Option<&T> {
+    pub(crate) fn downcast<T: Any>(&self) -> Option<&T> {
         let Self::Other(_, Some(state)) = self else {
             return None;
         };

@@ -17,7 +17,7 @@ use super::context::ProgramContext;
 use crate::{Machine, World};
 
 /// The exit status of a program that was stopped with Ctrl-C (128 + `SIGINT`).
-pub const INTERRUPTED: i32 = 130;
+pub(crate) const INTERRUPTED: i32 = 130;
 
 /// The exit status of a program that writes to a closed pipe (128 + `SIGPIPE`).
 pub(crate) const BROKEN_PIPE: i32 = 141;

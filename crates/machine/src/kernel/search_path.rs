@@ -28,7 +28,7 @@ impl Default for SearchPath {
 
 impl SearchPath {
     /// Parses a `PATH` value. An empty entry means the working directory.
-    pub fn new(value: &str) -> Self {
+    pub(crate) fn new(value: &str) -> Self {
         let directories = value.split(':').map(|directory| match directory {
             "" => ".",
             _ => directory.trim_end_matches('/'),
@@ -37,7 +37,7 @@ impl SearchPath {
     }
 
     /// Replaces each directory's leading `~` with `home`. Bash does this, but `env` doesn't.
-    pub fn expand_tildes(mut self, home: &str) -> Self {
+    pub(crate) fn expand_tildes(mut self, home: &str) -> Self {
         for directory in &mut self.0 {
             if directory == "~" || directory.starts_with("~/") {
                 directory.replace_range(..1, home);
@@ -48,7 +48,12 @@ impl SearchPath {
 
     /// Finds a program that `user` can execute. Standard programs are always found, even if no
     /// system directory is listed.
-    pub fn find_program(&self, name: &str, user: &str, context: &ProgramContext) -> Option<String> {
+    pub(crate) fn find_program(
+        &self,
+        name: &str,
+        user: &str,
+        context: &ProgramContext,
+    ) -> Option<String> {
         if name.contains('/') {
             let exists = context.is_standard_path(name) || context.is_executable(name, user);
             return exists.then(|| name.to_owned());
@@ -62,7 +67,12 @@ impl SearchPath {
 
     /// Like [`Self::find_program`], but falls back to a file that isn't executable, so that running
     /// it fails with "Permission denied".
-    pub fn find_command(&self, name: &str, user: &str, context: &ProgramContext) -> Option<String> {
+    pub(crate) fn find_command(
+        &self,
+        name: &str,
+        user: &str,
+        context: &ProgramContext,
+    ) -> Option<String> {
         self.find_program(name, user, context).or_else(|| {
             self.candidates(name)
                 .find(|path| context.regular_file(path, user).is_some())
@@ -70,7 +80,7 @@ impl SearchPath {
     }
 
     /// Finds a readable file called `name`.
-    pub fn find_script(&self, name: &str, context: &ProgramContext) -> Option<String> {
+    pub(crate) fn find_script(&self, name: &str, context: &ProgramContext) -> Option<String> {
         self.candidates(name)
             .find(|path| context.read(path).is_ok())
     }
@@ -87,7 +97,7 @@ impl SearchPath {
 impl ProgramContext<'_> {
     /// Returns the path that `which` reports for a Linux command, or `None` if there's no such
     /// program.
-    pub fn program_path(&self, name: &str) -> Option<String> {
+    pub(crate) fn program_path(&self, name: &str) -> Option<String> {
         self.search_path().find_program(name, &self.user, self)
     }
 

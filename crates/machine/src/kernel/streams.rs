@@ -12,12 +12,12 @@ use super::open_files::OpenFiles;
 use crate::files::Path;
 
 /// Identifies a pipe within a session. IDs start at 1 and are never reused.
-pub type PipeId = u32;
+pub(crate) type PipeId = u32;
 
 /// Where standard input comes from.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Source {
+pub(crate) enum Source {
     /// Input comes from the terminal, one line at a time.
     #[default]
     Terminal,
@@ -28,7 +28,7 @@ pub enum Source {
 /// Where standard output or standard error goes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Sink {
+pub(crate) enum Sink {
     #[default]
     Terminal,
     /// The front end's own standard error, for a program that runs without a shell.
@@ -44,7 +44,7 @@ pub enum Sink {
 
 /// A program's standard input, output, and error. All three default to the terminal.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Streams {
+pub(crate) struct Streams {
     #[serde(default)]
     pub input: Source,
     #[serde(default)]
@@ -55,7 +55,7 @@ pub struct Streams {
 
 impl Streams {
     /// Returns `true` if standard output or standard error is connected to `pipe`.
-    pub fn writes_to(&self, pipe: PipeId) -> bool {
+    pub(crate) fn writes_to(&self, pipe: PipeId) -> bool {
         self.has_sink(&Sink::Pipe(pipe))
     }
 
@@ -150,7 +150,7 @@ pub(super) fn chunk_end(bytes: &[u8], limit: usize) -> usize {
 
 /// A session's open pipes. A pipe stays open at least as long as it has a reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pipes {
+pub(crate) struct Pipes {
     #[serde(rename = "last")]
     last_id: PipeId,
     open: BTreeMap<PipeId, Pipe>,
@@ -168,7 +168,7 @@ pub struct Pipes {
 
 impl Pipes {
     /// Opens a pipe that's prefilled with `bytes`.
-    pub fn open(&mut self, bytes: Vec<u8>) -> PipeId {
+    pub(crate) fn open(&mut self, bytes: Vec<u8>) -> PipeId {
         self.last_id += 1;
         let buffer = Pipe {
             bytes,
@@ -245,20 +245,20 @@ impl Pipes {
     }
 
     /// Opens a pipe that supplies endless random bytes, like `/dev/urandom`.
-    pub fn open_random(&mut self) -> PipeId {
+    pub(crate) fn open_random(&mut self) -> PipeId {
         let pipe = self.open(Vec::new());
         self.random.insert(pipe, 0);
         pipe
     }
 
     /// Returns `true` if `pipe` supplies endless random bytes. See [`Pipes::open_random`].
-    pub fn is_random(&self, pipe: PipeId) -> bool {
+    pub(crate) fn is_random(&self, pipe: PipeId) -> bool {
         self.random.contains_key(&pipe)
     }
 
     /// Adds more random bytes to `pipe`, if it was opened with `open_random`. `random_bytes` must
     /// always return the same bytes for a given label.
-    pub fn refill(&mut self, pipe: PipeId, random_bytes: impl Fn(&str) -> [u8; 32]) {
+    pub(crate) fn refill(&mut self, pipe: PipeId, random_bytes: impl Fn(&str) -> [u8; 32]) {
         let Some(refills) = self.random.get_mut(&pipe) else {
             return;
         };
@@ -273,7 +273,7 @@ impl Pipes {
     ///
     /// A single write is allowed to overshoot [`PIPE_MAX`], so a program that writes all its output
     /// at once doesn't lose any.
-    pub fn write(&mut self, pipe: PipeId, bytes: &[u8]) -> bool {
+    pub(crate) fn write(&mut self, pipe: PipeId, bytes: &[u8]) -> bool {
         match self.open.get_mut(&pipe) {
             Some(buffer) if buffer.unread().len() <= PIPE_MAX => {
                 buffer.bytes.extend_from_slice(bytes);
@@ -284,19 +284,19 @@ impl Pipes {
     }
 
     /// Returns `true` if `pipe` has passed the simulator's memory limit, [`PIPE_MAX`].
-    pub fn exceeds_limit(&self, pipe: PipeId) -> bool {
+    pub(crate) fn exceeds_limit(&self, pipe: PipeId) -> bool {
         self.open
             .get(&pipe)
             .is_some_and(|buffer| buffer.unread().len() > PIPE_MAX)
     }
 
     /// Returns a pipe's unread bytes without consuming them.
-    pub fn unread(&self, pipe: PipeId) -> &[u8] {
+    pub(crate) fn unread(&self, pipe: PipeId) -> &[u8] {
         self.open.get(&pipe).map_or(&[], Pipe::unread)
     }
 
     /// Consumes and returns all of a pipe's unread bytes.
-    pub fn take(&mut self, pipe: PipeId) -> Vec<u8> {
+    pub(crate) fn take(&mut self, pipe: PipeId) -> Vec<u8> {
         self.open
             .get_mut(&pipe)
             .map(|buffer| buffer.take(buffer.unread().len()))
@@ -328,7 +328,7 @@ impl Pipes {
 
     /// Consumes and returns one line, including its newline. If there's no newline, this takes all
     /// the unread bytes.
-    pub fn take_line(&mut self, pipe: PipeId) -> Vec<u8> {
+    pub(crate) fn take_line(&mut self, pipe: PipeId) -> Vec<u8> {
         let Some(buffer) = self.open.get_mut(&pipe) else {
             return Vec::new();
         };
@@ -341,7 +341,7 @@ impl Pipes {
     }
 
     /// Discards up to `length` of a pipe's unread bytes.
-    pub fn skip(&mut self, pipe: PipeId, length: usize) {
+    pub(crate) fn skip(&mut self, pipe: PipeId, length: usize) {
         if let Some(buffer) = self.open.get_mut(&pipe) {
             buffer.take(length.min(buffer.unread().len()));
         }
@@ -349,7 +349,7 @@ impl Pipes {
 
     /// Gives `pipe` a path such as `/dev/fd/63`, which works until both ends are closed. As in
     /// Bash, the numbers count down.
-    pub fn path_for(&mut self, pipe: PipeId) -> String {
+    pub(crate) fn path_for(&mut self, pipe: PipeId) -> String {
         let path = (3..=63)
             .rev()
             .chain(64..=u32::MAX)
@@ -361,11 +361,11 @@ impl Pipes {
     }
 
     /// Returns the pipe at `path`. See [`Pipes::path_for`].
-    pub fn find_path(&self, path: &str) -> Option<PipeId> {
+    pub(crate) fn find_path(&self, path: &str) -> Option<PipeId> {
         self.paths.get(path).copied()
     }
 
-    pub fn open_ids(&self) -> impl Iterator<Item = PipeId> {
+    pub(crate) fn open_ids(&self) -> impl Iterator<Item = PipeId> {
         self.open.keys().copied()
     }
 
@@ -396,7 +396,7 @@ impl Pipes {
 
     /// Returns `true` if there's nothing to save. Even if every pipe has been closed, the last ID
     /// must be saved to keep it from being reused.
-    pub fn is_unused(&self) -> bool {
+    pub(crate) fn is_unused(&self) -> bool {
         self.last_id == 0 && self.files.is_empty()
     }
 }

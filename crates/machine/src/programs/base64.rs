@@ -14,7 +14,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Base64 {
+pub(crate) struct Base64 {
     decodes: bool,
     #[serde(rename = "ignores_others")]
     ignores_garbage: bool,

@@ -11,7 +11,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Basename;
+pub(crate) struct Basename;
 
 impl SimpleProgram for Basename {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
@@ -53,7 +53,7 @@ impl SimpleProgram for Basename {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Dirname;
+pub(crate) struct Dirname;
 
 impl SimpleProgram for Dirname {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

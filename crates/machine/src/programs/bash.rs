@@ -20,7 +20,7 @@ use crate::{
 
 /// A launcher that starts a [`Shell`] as a child process and exits with its status.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Bash {
+pub(crate) struct Bash {
     /// The script read from standard input so far. It runs once the input ends.
     script: Bytes,
     /// The positional parameters for a script read from standard input.
@@ -36,7 +36,7 @@ pub struct Bash {
 
 /// `sh`, which is the same as `bash --posix`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Sh(Bash);
+pub(crate) struct Sh(Bash);
 
 impl Interactive for Sh {
     fn has_side_effects(&self) -> bool {

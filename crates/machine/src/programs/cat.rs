@@ -11,7 +11,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Cat {
+pub(crate) struct Cat {
     numbers_all: bool,
     #[serde(rename = "numbers_text")]
     numbers_nonblank: bool,

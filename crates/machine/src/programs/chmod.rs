@@ -12,7 +12,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Chmod {
+pub(crate) struct Chmod {
     /// The mode as typed, such as `600` or `u+x`.
     mode: String,
     verbose: bool,

@@ -14,7 +14,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Chown {
+pub(crate) struct Chown {
     owner: String,
     verbose: bool,
 }

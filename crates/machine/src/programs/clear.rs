@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Clear;
+pub(crate) struct Clear;
 
 impl SimpleProgram for Clear {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -19,7 +19,7 @@ use crate::{
 const EXIT_ERROR: i32 = 2;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Cmp {
+pub(crate) struct Cmp {
     is_silent: bool,
     /// Whether to list every differing byte instead of only the first (`-l`).
     #[serde(rename = "lists")]

@@ -14,7 +14,7 @@ use crate::{
 const UNSUPPORTED_OPTIONS: &str = "cox columns fillrows output-separator";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Column {
+pub(crate) struct Column {
     /// The characters that separate cells in the input (`-s`).
     #[serde(rename = "dividers")]
     separators: String,

@@ -21,7 +21,7 @@ const UNSUPPORTED_OPTIONS: &str = "\
     strip-trailing-slashes suffix symbolic-link update";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Cp {
+pub(crate) struct Cp {
     target: Target,
     recursive: bool,
     /// Whether to preserve each file's mode and modification time (`-p`). When root runs the

@@ -20,7 +20,7 @@ const UNSUPPORTED_OPTIONS: &str = "\
     upload-file user user-agent verbose write-out";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Curl;
+pub(crate) struct Curl;
 
 const METADATA_URL: &str = "http://169.254.169.254/latest/";
 

@@ -11,7 +11,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Cut {
+pub(crate) struct Cut {
     /// The unit for positions in `ranges`: `b` for bytes, `c` for characters, or `f` for fields.
     unit: char,
     /// The selected positions, as sorted, inclusive, 1-based ranges.

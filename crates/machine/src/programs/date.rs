@@ -20,7 +20,7 @@ const PRECISIONS: [(&str, &str); 5] = [
 ];
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Date;
+pub(crate) struct Date;
 
 impl SimpleProgram for Date {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

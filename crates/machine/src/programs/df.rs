@@ -17,7 +17,7 @@ const UNSUPPORTED_OPTIONS: &str =
     "aBilmPtx all block-size exclude-type inodes local output portability total type";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Df;
+pub(crate) struct Df;
 
 impl SimpleProgram for Df {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -29,7 +29,7 @@ const UNSUPPORTED_OPTIONS: &str = "\
     strip-trailing-cr suppress-common-lines width";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Diff {
+pub(crate) struct Diff {
     /// The number of unchanged lines to show around each change in the unified format. `None`
     /// selects the normal format.
     #[serde(rename = "context")]

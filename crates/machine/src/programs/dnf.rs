@@ -28,7 +28,7 @@ const UNSUPPORTED_OPTIONS: &str = "cCdeRvx allowerasing disablerepo enablerepo n
 
 /// A `dnf` transaction that's waiting for the user's confirmation.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Dnf {
+pub(crate) struct Dnf {
     removes: bool,
     /// The names of the packages to install or remove, separated by spaces.
     #[serde(rename = "package")]

@@ -8,7 +8,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Echo;
+pub(crate) struct Echo;
 
 impl SimpleProgram for Echo {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

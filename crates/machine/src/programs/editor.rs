@@ -23,14 +23,14 @@ const VIM: char = 'v';
 const NANO: char = 'n';
 const NOTEPAD: char = 'w';
 
-pub type Vim = Editor<VIM>;
-pub type Nano = Editor<NANO>;
-pub type Notepad = Editor<NOTEPAD>;
+pub(crate) type Vim = Editor<VIM>;
+pub(crate) type Nano = Editor<NANO>;
+pub(crate) type Notepad = Editor<NOTEPAD>;
 
 /// An editing session, which lasts until the learner closes the editor. `KIND`
 /// selects the program to imitate.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Editor<const KIND: char> {
+pub(crate) struct Editor<const KIND: char> {
     /// The absolute path of the file being edited.
     path: String,
     /// The unsaved text, or `None` if the learner hasn't typed anything yet.

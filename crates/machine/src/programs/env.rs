@@ -14,7 +14,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Env;
+pub(crate) struct Env;
 
 impl SimpleProgram for Env {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -25,7 +25,7 @@ const OPERATORS: [&[&str]; 6] = [
 const SYNTAX_ERROR: &str = "syntax error";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Expr;
+pub(crate) struct Expr;
 
 impl SimpleProgram for Expr {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

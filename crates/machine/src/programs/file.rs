@@ -36,7 +36,7 @@ const SIGNATURES: [(&str, &str); 5] = [
 const LONG_LINE_THRESHOLD: usize = 300;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct File;
+pub(crate) struct File;
 
 impl SimpleProgram for File {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -25,7 +25,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Find {
+pub(crate) struct Find {
     /// The arguments that follow the starting paths. They're parsed again each time `find` resumes
     /// after an `-exec` command.
     expression: Vec<String>,

@@ -11,7 +11,7 @@ use crate::{
 const UNSUPPORTED_OPTIONS: &str = "clsw count seconds si wide";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Free;
+pub(crate) struct Free;
 
 /// Total, used, free, shared, cached, and available memory, in KiB. The values are typical of a
 /// small instance.

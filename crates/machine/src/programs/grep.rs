@@ -33,7 +33,7 @@ const EXCLUDE_DIR: char = '/';
 const LINE_BUFFERED: char = '|';
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Grep {
+pub(crate) struct Grep {
     /// All of the patterns, combined into one regular expression in `regex-lite` syntax.
     #[serde(rename = "expression")]
     regex_source: String,
@@ -559,7 +559,7 @@ fn has_bare_character_class(pattern: &str) -> bool {
 
 /// An alias that runs `grep` with an extra option: `egrep` adds `-E`, and `fgrep` adds `-F`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct GrepAlias<const OPTION: char>;
+pub(crate) struct GrepAlias<const OPTION: char>;
 
 impl<const OPTION: char> SimpleProgram for GrepAlias<OPTION> {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -17,7 +17,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Head {
+pub(crate) struct Head {
     #[serde(rename = "extent")]
     range: HeadTailRange,
     /// The number of lines or bytes left to print from the current input.

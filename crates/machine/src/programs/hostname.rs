@@ -8,7 +8,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Hostname;
+pub(crate) struct Hostname;
 
 impl SimpleProgram for Hostname {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -8,7 +8,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Id;
+pub(crate) struct Id;
 
 /// The learner's supplementary groups on Amazon Linux 2, as `(name, GID)` pairs.
 const SUPPLEMENTARY_GROUPS: [(&str, u32); 3] =

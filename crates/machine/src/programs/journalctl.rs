@@ -22,7 +22,7 @@ const HEADER_TIME_FORMAT: &str = "%a %F %T UTC";
 
 /// The `journalctl` program. With `-f`, it runs until it's interrupted but prints no new entries.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Journalctl;
+pub(crate) struct Journalctl;
 
 impl Interactive for Journalctl {}
 

@@ -28,7 +28,7 @@ const UNSUPPORTED_OPTIONS: &str = "\
     time-style width";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Ls;
+pub(crate) struct Ls;
 
 const SCREEN_WIDTH: usize = 80;
 

@@ -8,7 +8,7 @@ use crate::kernel::{context::ProgramContext, installed::is_bash_built_in, run::S
 const EXIT_NOT_FOUND: i32 = 16;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Man;
+pub(crate) struct Man;
 
 impl SimpleProgram for Man {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -15,7 +15,7 @@ use crate::{
 const DEFAULT_MODE: u16 = 0o755;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Mkdir {
+pub(crate) struct Mkdir {
     /// The mode from `-m`. It doesn't apply to the parent directories that `-p` creates.
     mode: Option<u16>,
     with_parents: bool,

@@ -11,7 +11,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Mktemp;
+pub(crate) struct Mktemp;
 
 impl SimpleProgram for Mktemp {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -16,7 +16,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Mstsc;
+pub(crate) struct Mstsc;
 
 impl Run for Mstsc {
     /// Logs in to the instance if `/v:` specifies its IP address. Otherwise, shows a notice in

@@ -21,7 +21,7 @@ const UNSUPPORTED_OPTIONS: &str =
 const WRITE_PERMISSION: u16 = 0o2;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Mv {
+pub(crate) struct Mv {
     target: Target,
     force: bool,
     verbose: bool,

@@ -32,7 +32,7 @@ const SSH_PORT: u16 = 22;
 /// A running `nc` process. If the host doesn't respond, the process waits until `deadline` and then
 /// fails with a timeout.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Nc {
+pub(crate) struct Nc {
     #[serde(rename = "until")]
     deadline: LabTime,
     is_verbose: bool,

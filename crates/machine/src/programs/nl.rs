@@ -18,7 +18,7 @@ const UNSUPPORTED_OPTIONS: &str =
 const MAX_WIDTH: usize = 1000;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Nl {
+pub(crate) struct Nl {
     /// Which lines to number: `a` for all, `t` for nonempty lines, or `n` for none.
     style: char,
     /// How numbers are aligned: `ln` (left), `rn` (right), or `rz` (right, with leading zeros).

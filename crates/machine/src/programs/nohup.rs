@@ -13,7 +13,7 @@ use crate::kernel::{
 const EXIT_ERROR: i32 = 125;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Nohup;
+pub(crate) struct Nohup;
 
 impl SimpleProgram for Nohup {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -16,7 +16,7 @@ const UNSUPPORTED_OPTIONS: &str = "aDefFhHiIlLOsSwX strings traditional width";
 const BYTES_PER_LINE: usize = 16;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Od {
+pub(crate) struct Od {
     /// The offset column's radix (`-A`): `o` (octal), `x` (hex), `d` (decimal), or `n` (no column).
     radix: char,
     #[serde(rename = "forms")]

@@ -37,7 +37,7 @@ const PAGE_ROWS: usize = SCREEN_ROWS - 1;
 /// A running pager: `more` if `IS_MORE` is true, and `less` otherwise. It reads all of its input
 /// before it shows the first page.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Pager<const IS_MORE: bool> {
+pub(crate) struct Pager<const IS_MORE: bool> {
     #[serde(rename = "reads")]
     reader: FilterProgram<Pages<IS_MORE>>,
 }

@@ -14,7 +14,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Paste {
+pub(crate) struct Paste {
     /// The characters to cycle through as column separators (`-d`).
     #[serde(rename = "dividers")]
     delimiters: String,

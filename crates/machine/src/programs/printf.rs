@@ -18,7 +18,7 @@ use crate::{
 const USAGE: &str = "printf: usage: printf [-v var] format [arguments]";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Printf;
+pub(crate) struct Printf;
 
 impl SimpleProgram for Printf {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
@@ -29,7 +29,7 @@ impl SimpleProgram for Printf {
 }
 
 /// Returns the output and exit status of `printf`, and prints any errors.
-pub fn format(arguments: &[String], context: &mut ProgramContext) -> (Vec<u8>, i32) {
+pub(crate) fn format(arguments: &[String], context: &mut ProgramContext) -> (Vec<u8>, i32) {
     let (format, arguments) = match arguments {
         [dashes, format, rest @ ..] if dashes == "--" => (format, rest),
         [option, ..] if option == "-v" => {

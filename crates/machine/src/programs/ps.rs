@@ -10,7 +10,7 @@ use crate::{
 const PS_PID: u32 = 3412;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Ps;
+pub(crate) struct Ps;
 
 impl SimpleProgram for Ps {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

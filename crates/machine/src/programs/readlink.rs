@@ -19,7 +19,7 @@ const UNSUPPORTED_OPTIONS: &str = "LPvz relative-to relative-base verbose zero";
 /// The `realpath` program if `IS_REALPATH` is true, and `readlink` otherwise. If a path can't be
 /// resolved, `realpath` prints an error, while `readlink` fails silently.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Readlink<const IS_REALPATH: bool>;
+pub(crate) struct Readlink<const IS_REALPATH: bool>;
 
 impl<const IS_REALPATH: bool> SimpleProgram for Readlink<IS_REALPATH> {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -17,7 +17,7 @@ macro_rules! registry {
         $($id:literal => $type:ty, $constructor:ident($names:expr)$(.$modifier:ident())*;)+
     })+) => {
         /// Every program in this crate, including those whose code hasn't been downloaded yet.
-        pub static INSTALLED: &[InstalledProgram] = &[
+        pub(crate) static INSTALLED: &[InstalledProgram] = &[
             $($(InstalledProgram::$constructor($id, $names)$(.$modifier())*,)+)+
         ];
 
@@ -170,7 +170,7 @@ registry! {
 ///
 /// # Panics
 /// Panics if the ID isn't in the registry.
-pub fn by_id(id: &str) -> &'static InstalledProgram {
+pub(crate) fn by_id(id: &str) -> &'static InstalledProgram {
     INSTALLED
         .iter()
         .find(|installed| installed.id == id)

@@ -13,7 +13,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Rev;
+pub(crate) struct Rev;
 
 impl Filter for Rev {
     const NAME: &'static str = "rev";

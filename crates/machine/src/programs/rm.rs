@@ -15,7 +15,7 @@ use crate::{
 const WRITE_PERMISSION: u16 = 0o2;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Rm {
+pub(crate) struct Rm {
     recursive: bool,
     force: bool,
     #[serde(rename = "asks")]

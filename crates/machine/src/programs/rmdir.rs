@@ -13,7 +13,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Rmdir {
+pub(crate) struct Rmdir {
     with_parents: bool,
     verbose: bool,
 }

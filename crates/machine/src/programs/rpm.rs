@@ -9,7 +9,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Rpm;
+pub(crate) struct Rpm;
 
 impl SimpleProgram for Rpm {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

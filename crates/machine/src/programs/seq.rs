@@ -23,7 +23,7 @@ const MAX_DECIMAL_PLACES: usize = 9;
 /// A running `seq` process. To avoid rounding errors, `next`, `step`, and `last` are integers
 /// scaled by 10^`decimal_places`. With two decimal places, 1.25 is stored as 125.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Seq {
+pub(crate) struct Seq {
     next: i64,
     step: i64,
     last: i64,

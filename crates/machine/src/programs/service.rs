@@ -9,7 +9,7 @@ const USAGE: &str =
     "Usage: service < option > | --status-all | [ service_name [ command | --full-restart ] ]";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Service;
+pub(crate) struct Service;
 
 impl SimpleProgram for Service {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

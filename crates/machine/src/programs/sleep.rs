@@ -19,7 +19,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Sleep {
+pub(crate) struct Sleep {
     until: LabTime,
 }
 

@@ -49,7 +49,7 @@ const UNSUPPORTED_OPTIONS: &str = "\
     month-sort parallel random-sort random-source sort temporary-directory zero-terminated";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Sort {
+pub(crate) struct Sort {
     keys: Vec<Key>,
     /// The field separator (`-t`). If it's `None`, fields are separated by spaces and tabs.
     separator: Option<u8>,

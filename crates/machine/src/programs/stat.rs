@@ -18,7 +18,7 @@ use crate::{
 const UNSUPPORTED_OPTIONS: &str = "fLt dereference file-system terse";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Stat;
+pub(crate) struct Stat;
 
 impl SimpleProgram for Stat {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

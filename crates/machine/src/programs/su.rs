@@ -21,7 +21,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Su;
+pub(crate) struct Su;
 
 impl Interactive for Su {
     fn waiting(&self, _view: View) -> Waiting {

@@ -19,7 +19,7 @@ use crate::{
 const UNSUPPORTED_OPTIONS: &str = "AbCeghKlpPrtTUV group list";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Sudo;
+pub(crate) struct Sudo;
 
 const USAGE: &str = "\
 usage: sudo -h | -K | -k | -V

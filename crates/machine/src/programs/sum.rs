@@ -18,7 +18,7 @@ const MD5_BITS: usize = 128;
 
 /// The `md5sum` program if `BITS` is 128, and `sha256sum` if it's 256.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Sum<const BITS: usize> {
+pub(crate) struct Sum<const BITS: usize> {
     /// Whether the input is a list of checksums to verify (`-c`).
     checks: bool,
     /// Whether to omit the `OK` line for files that match (`--quiet`).

@@ -15,7 +15,7 @@ use crate::{
 const UNSUPPORTED_OPTIONS: &str = "HMnoprs state failed";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Systemctl;
+pub(crate) struct Systemctl;
 
 const EXIT_NOT_RUNNING: i32 = 3;
 const EXIT_STATUS_UNKNOWN: i32 = 4;

@@ -16,7 +16,7 @@ use crate::{
 const UNSUPPORTED_OPTIONS: &str = "brs before regex separator";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Tac {
+pub(crate) struct Tac {
     #[serde(rename = "kept")]
     buffer: BufferedInput,
 }

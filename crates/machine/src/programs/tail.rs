@@ -26,7 +26,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Tail {
+pub(crate) struct Tail {
     #[serde(rename = "reads")]
     reader: FilterProgram<TailFilter>,
     /// Whether the initial output is done and the program is now watching for new data.

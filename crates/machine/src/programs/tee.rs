@@ -12,7 +12,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Tee {
+pub(crate) struct Tee {
     sinks: Vec<Sink>,
     /// Whether an output file failed to open.
     has_failed: bool,

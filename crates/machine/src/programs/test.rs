@@ -35,7 +35,7 @@ const WRITE_PERMISSION: u16 = 2;
 const EXECUTE_PERMISSION: u16 = 1;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Test;
+pub(crate) struct Test;
 
 impl SimpleProgram for Test {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
@@ -45,7 +45,7 @@ impl SimpleProgram for Test {
 
 /// The `[` command, which is `test` with a required closing `]`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Bracket;
+pub(crate) struct Bracket;
 
 impl SimpleProgram for Bracket {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
@@ -61,7 +61,11 @@ impl SimpleProgram for Bracket {
 
 /// Evaluates a condition and returns the exit status: 0 if it's true, 1 if it's false, or 2 if it's
 /// invalid. `name` is the command name to show in error messages.
-pub fn evaluate_condition(name: &str, arguments: &[String], context: &mut ProgramContext) -> i32 {
+pub(crate) fn evaluate_condition(
+    name: &str,
+    arguments: &[String],
+    context: &mut ProgramContext,
+) -> i32 {
     if let [.., operator, path] = arguments
         && matches!(operator.as_str(), "-c" | "-e" | "-r" | "-w")
         && context.is_unsupported_device(path)

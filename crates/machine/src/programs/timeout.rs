@@ -22,7 +22,7 @@ use crate::{
 const UNSUPPORTED_OPTIONS: &str = " foreground preserve-status";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Timeout {
+pub(crate) struct Timeout {
     until: LabTime,
 }
 

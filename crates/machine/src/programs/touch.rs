@@ -18,7 +18,7 @@ const UNSUPPORTED_OPTIONS: &str = "dhrt date no-dereference reference time";
 const WRITE_PERMISSION: u16 = 0o2;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Touch {
+pub(crate) struct Touch {
     #[serde(rename = "creates_none")]
     no_create: bool,
 }

@@ -15,7 +15,7 @@ use crate::{
 const MAX_REPEAT: usize = 256;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Tr {
+pub(crate) struct Tr {
     /// A 256-entry table that maps each byte to its replacement. Empty if nothing is translated.
     table: Bytes,
     #[serde(rename = "removed")]

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct True;
+pub(crate) struct True;
 
 impl SimpleProgram for True {
     fn run(&self, _arguments: &[String], _context: &mut ProgramContext) -> i32 {
@@ -14,7 +14,7 @@ impl SimpleProgram for True {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct False;
+pub(crate) struct False;
 
 impl SimpleProgram for False {
     fn run(&self, _arguments: &[String], _context: &mut ProgramContext) -> i32 {

@@ -9,7 +9,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Uname;
+pub(crate) struct Uname;
 
 impl SimpleProgram for Uname {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

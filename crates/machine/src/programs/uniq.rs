@@ -17,7 +17,7 @@ use crate::{
 const UNSUPPORTED_OPTIONS: &str = "Dz all-repeated zero-terminated";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Uniq {
+pub(crate) struct Uniq {
     #[serde(rename = "counts")]
     shows_counts: bool,
     ignores_case: bool,

@@ -17,7 +17,7 @@ const EXIT_NOT_FOUND: i32 = 9;
 const EXIT_WRITE_ERROR: i32 = 50;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Unzip;
+pub(crate) struct Unzip;
 
 impl SimpleProgram for Unzip {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

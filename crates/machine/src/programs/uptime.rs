@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Uptime;
+pub(crate) struct Uptime;
 
 /// How long a machine has already been running when the lab starts.
 const INITIAL_UPTIME_MINUTES: u64 = 21;

@@ -23,7 +23,7 @@ use crate::{
 const UNSUPPORTED_OPTIONS: &str = "bcegptx chgexit errexit exec no-title";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Watch {
+pub(crate) struct Watch {
     command: String,
     /// The delay between the end of one run and the start of the next.
     #[serde(rename = "interval")]

@@ -23,7 +23,7 @@ const DEFAULT_WIDTH: usize = 7;
 const TAB_WIDTH: usize = 8;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Wc {
+pub(crate) struct Wc {
     /// Which counts to print, with one flag for each entry in `COUNT_OPTIONS`.
     #[serde(rename = "shown")]
     selected: [bool; 5],

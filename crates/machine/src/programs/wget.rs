@@ -24,7 +24,7 @@ const EXIT_IO_ERROR: i32 = 3;
 const EXIT_SERVER_ERROR: i32 = 8;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Wget;
+pub(crate) struct Wget;
 
 impl SimpleProgram for Wget {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Which;
+pub(crate) struct Which;
 
 impl SimpleProgram for Which {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

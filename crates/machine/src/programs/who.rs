@@ -8,7 +8,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Who;
+pub(crate) struct Who;
 
 impl SimpleProgram for Who {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {

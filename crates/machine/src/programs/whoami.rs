@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Whoami;
+pub(crate) struct Whoami;
 
 impl SimpleProgram for Whoami {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

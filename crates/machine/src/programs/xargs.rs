@@ -38,7 +38,7 @@ const MAX_COMMAND_LEN: usize = 131_072;
 const ONE_LINE_PER_BATCH: usize = 0;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Xargs {
+pub(crate) struct Xargs {
     command: Vec<String>,
     /// The maximum number of arguments per invocation (`-n`), or [`ONE_LINE_PER_BATCH`] for `-L 1`.
     #[serde(rename = "count")]

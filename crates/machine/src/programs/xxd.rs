@@ -23,7 +23,7 @@ const DEFAULT_PLAIN_COLUMNS: usize = 30;
 const DEFAULT_GROUP_SIZE: usize = 2;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Xxd {
+pub(crate) struct Xxd {
     /// Whether the dump has only hex digits, without offsets or text (`-p`).
     is_plain: bool,
     /// Whether to convert a dump back to bytes (`-r`).

@@ -12,7 +12,7 @@ use crate::kernel::{
 const BYTES_PER_TURN: usize = 2048;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Yes {
+pub(crate) struct Yes {
     line: String,
 }
 

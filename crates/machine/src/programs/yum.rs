@@ -31,7 +31,7 @@ const UNSUPPORTED_OPTIONS: &str =
 
 /// A `yum` transaction that's waiting for the user's confirmation.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Yum {
+pub(crate) struct Yum {
     removes: bool,
     packages: Vec<String>,
 }

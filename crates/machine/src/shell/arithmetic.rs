@@ -8,26 +8,26 @@ use brush_parser::ast::{
 };
 
 /// The maximum number of opening parentheses and brackets in an expression.
-pub const PARENTHESES_MAX: usize = 12;
+pub(crate) const PARENTHESES_MAX: usize = 12;
 
 /// The maximum number of punctuation characters in an expression and the ones that refer to it.
 /// Parsing and evaluation recurse for each operator, so this limit prevents a stack overflow.
 const PUNCTUATION_MAX: usize = 150;
 
-pub enum ParseError {
+pub(super) enum ParseError {
     TooManyParentheses,
     TooManyOperators,
     Syntax,
 }
 
-pub enum MathError {
+pub(super) enum MathError {
     DivisionByZero,
     NegativeExponent,
 }
 
 /// Parses an expression. If it's the value of a variable, `outer_punctuation` is the total
 /// [`count_punctuation`] of the expressions that are still being evaluated.
-pub fn parse(text: &str, outer_punctuation: usize) -> Result<ArithmeticExpr, ParseError> {
+pub(super) fn parse(text: &str, outer_punctuation: usize) -> Result<ArithmeticExpr, ParseError> {
     if text.matches(['(', '[']).count() > PARENTHESES_MAX {
         return Err(ParseError::TooManyParentheses);
     }
@@ -41,7 +41,7 @@ pub fn parse(text: &str, outer_punctuation: usize) -> Result<ArithmeticExpr, Par
     brush_parser::arithmetic::parse(&separate_signs(text)).map_err(|_| ParseError::Syntax)
 }
 
-pub fn count_punctuation(text: &str) -> usize {
+pub(crate) fn count_punctuation(text: &str) -> usize {
     text.bytes().filter(u8::is_ascii_punctuation).count()
 }
 
@@ -66,7 +66,7 @@ fn separate_signs(text: &str) -> String {
 }
 
 /// Evaluates expressions using one shell's variables.
-pub trait Evaluator {
+pub(super) trait Evaluator {
     type Error;
 
     fn convert_error(&self, error: MathError) -> Self::Error;

@@ -10,7 +10,7 @@ use regex_lite::Regex;
 use crate::support::regex_tokens::{join, reverse, tokenize};
 
 /// A regex that finds the leftmost, longest match. A `.` matches any character, even a newline.
-pub struct LongestRegex {
+pub(crate) struct LongestRegex {
     first: Regex,
     forward: SuffixRegex,
     backward: SuffixRegex,
@@ -19,7 +19,7 @@ pub struct LongestRegex {
 impl LongestRegex {
     /// Compiles `source`, which is in `regex-lite` syntax but has no flags or lazy repetitions.
     /// Returns `None` if it's invalid or too large.
-    pub fn new(source: &str) -> Option<Self> {
+    pub(super) fn new(source: &str) -> Option<Self> {
         let first = compile(source)?;
         let reversed = join(&reverse(&tokenize(source)));
         Some(Self {
@@ -30,7 +30,7 @@ impl LongestRegex {
     }
 
     /// Returns the first match that starts at or after byte `offset`.
-    pub fn find_at(&self, text: &str, offset: usize) -> Option<Range<usize>> {
+    pub(crate) fn find_at(&self, text: &str, offset: usize) -> Option<Range<usize>> {
         let start = self.first.find_at(text, offset)?.start();
         let reversed: String = text.chars().rev().collect();
         let (regex, prefix) = self.backward.ending_at(&reversed, text.len() - start);
@@ -38,7 +38,7 @@ impl LongestRegex {
     }
 
     /// Returns the first match, followed by each of its groups. An unused group is empty.
-    pub fn captures<'t>(&self, text: &'t str) -> Option<Vec<&'t str>> {
+    pub(super) fn captures<'t>(&self, text: &'t str) -> Option<Vec<&'t str>> {
         let range = self.find_at(text, 0)?;
         // glibc prefers alternatives that don't end with an anchor. Repeating the match's last
         // character keeps `$` and word boundaries from matching there, so try that first.
@@ -81,6 +81,6 @@ impl SuffixRegex {
 }
 
 /// Compiles an ordinary regex in which `.` also matches a newline.
-pub fn compile(source: &str) -> Option<Regex> {
+pub(super) fn compile(source: &str) -> Option<Regex> {
     Regex::new(&format!("(?s:{source})")).ok()
 }

@@ -26,11 +26,9 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::bash::{Version as BashVersion, quoting};
+pub use self::bash::{last_word, statement_lines};
+pub(crate) use self::pattern::Pattern;
 use self::{bash::Bash, cmd::Cmd};
-pub use self::{
-    bash::{last_word, statement_lines},
-    pattern::Pattern,
-};
 use crate::{
     ProgramCode, World,
     files::{FileError, Path},
@@ -82,10 +80,10 @@ pub struct Shell {
 }
 
 /// The entry point of the Bash interpreter.
-pub const BASH: ProgramCode = ProgramCode::shell(Flavour::Linux, bash::handle);
+pub(crate) const BASH: ProgramCode = ProgramCode::shell(Flavour::Linux, bash::handle);
 
 /// The entry point of the cmd interpreter, which also runs PowerShell.
-pub const CMD: ProgramCode = ProgramCode::shell(Flavour::Windows, cmd::handle);
+pub(crate) const CMD: ProgramCode = ProgramCode::shell(Flavour::Windows, cmd::handle);
 
 impl Interactive for Shell {
     fn has_side_effects(&self) -> bool {
@@ -147,21 +145,21 @@ impl Shell {
     }
 
     /// Creates a Bash shell that runs the script `text` and exits. `name` becomes `$0`.
-    pub fn for_script(name: &str, text: &str, context: &ProgramContext) -> Self {
+    pub(crate) fn for_script(name: &str, text: &str, context: &ProgramContext) -> Self {
         let mut shell = Self::child_of(context);
         shell.bash.become_script(name, text);
         shell
     }
 
     /// Like [`Shell::for_script`], for the command string in `bash -c`.
-    pub fn for_command_string(name: &str, text: &str, context: &ProgramContext) -> Self {
+    pub(crate) fn for_command_string(name: &str, text: &str, context: &ProgramContext) -> Self {
         let mut shell = Self::for_script(name, text, context);
         shell.bash.runs_command_string = true;
         shell
     }
 
     /// Replaces Bash's `set` options. Each letter enables one option, as in `"ex"` for `bash -ex`.
-    pub fn set_options(&mut self, letters: String) {
+    pub(crate) fn set_options(&mut self, letters: String) {
         self.bash.options = letters;
     }
 
@@ -186,7 +184,7 @@ impl Shell {
     }
 
     /// Creates a login shell for switching users on the same machine, as `su -` does.
-    pub fn user_login(context: &ProgramContext) -> Self {
+    pub(crate) fn user_login(context: &ProgramContext) -> Self {
         let mut shell = Self::child_of(context);
         shell.bash.become_user_login();
         shell
@@ -281,19 +279,19 @@ impl Shell {
     }
 
     /// Removes a Bash variable, returning `true` if it was set.
-    pub fn remove_variable(&mut self, name: &str) -> bool {
+    pub(crate) fn remove_variable(&mut self, name: &str) -> bool {
         self.bash.variables.remove(name).is_some()
     }
 
     /// Takes the child process's user name so that the caller can move it to the child. Only older
     /// saves stored this name on the shell, so any other shell returns `None`.
-    pub fn take_program_user(&mut self) -> Option<String> {
+    pub(crate) fn take_program_user(&mut self) -> Option<String> {
         self.program_user.take()
     }
 
     /// Returns `true` if the shell is capturing output through `pipe`, or will resume reading from
     /// `pipe` when an active redirection ends.
-    pub fn reads_from(&self, pipe: PipeId) -> bool {
+    pub(crate) fn reads_from(&self, pipe: PipeId) -> bool {
         self.bash.captures(pipe)
             || self.cmd.captures(pipe)
             || self
@@ -307,7 +305,7 @@ impl Shell {
     }
 
     /// Returns `true` if the shell will resume writing to `pipe` when an active redirection ends.
-    pub fn will_write_to(&self, pipe: PipeId) -> bool {
+    pub(crate) fn will_write_to(&self, pipe: PipeId) -> bool {
         self.bash.feeds(pipe) || self.saved_streams().any(|streams| streams.writes_to(pipe))
     }
 
@@ -322,7 +320,7 @@ impl Shell {
 
     /// Prints the blank line before cmd's next prompt, if one is pending. The line is skipped if
     /// the screen was just cleared.
-    pub fn print_pending_newline(&mut self, console: &mut Console) {
+    pub(crate) fn print_pending_newline(&mut self, console: &mut Console) {
         if !self.cmd.is_idle() {
             return;
         }

@@ -4,15 +4,15 @@ use serde::{Deserialize, Serialize};
 
 use crate::kernel::streams::{Sink, Streams};
 
-pub const STDIN: u8 = 0;
-pub const STDOUT: u8 = 1;
-pub const STDERR: u8 = 2;
+pub(crate) const STDIN: u8 = 0;
+pub(crate) const STDOUT: u8 = 1;
+pub(crate) const STDERR: u8 = 2;
 
 /// A parsed I/O redirection. Streams are identified by file descriptor, and any variables in file
 /// names or text haven't been expanded yet.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Redirection {
+pub(super) enum Redirection {
     /// Reads standard input from a file, as in `< file`.
     Read(String),
     /// Sends output to a file, as in `> file` or `>> file`. For `&> file`, `streams` has both
@@ -50,7 +50,7 @@ impl Redirection {
 
 /// Returns the destination of an output stream. Every descriptor except [`STDERR`] is treated as
 /// standard output.
-pub fn sink_mut(streams: &mut Streams, descriptor: u8) -> &mut Sink {
+pub(crate) fn sink_mut(streams: &mut Streams, descriptor: u8) -> &mut Sink {
     if descriptor == STDERR {
         &mut streams.errors
     } else {

@@ -15,7 +15,7 @@ const GROUP_DECODER: GeneralPurpose = GeneralPurpose::new(
 
 /// Encodes `bytes` as newline-terminated lines of `width` characters. If `width` is 0, the output
 /// has no newlines at all.
-pub fn encode(bytes: &[u8], width: usize) -> Vec<u8> {
+pub(crate) fn encode(bytes: &[u8], width: usize) -> Vec<u8> {
     let encoded = BASE64_STANDARD.encode(bytes).into_bytes();
     if width == 0 {
         encoded
@@ -32,7 +32,7 @@ pub fn encode(bytes: &[u8], width: usize) -> Vec<u8> {
 ///
 /// Newlines are always skipped. If `ignore_garbage` is `true`, so are other non-Base64 characters.
 /// Decoding continues after `=` padding.
-pub fn decode(input: &[u8], ignore_garbage: bool) -> (Vec<u8>, bool) {
+pub(crate) fn decode(input: &[u8], ignore_garbage: bool) -> (Vec<u8>, bool) {
     let encoded: Vec<u8> = input
         .iter()
         .copied()

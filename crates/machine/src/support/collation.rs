@@ -7,7 +7,7 @@ use crate::kernel::context::ProgramContext;
 
 /// A sort key that orders strings as an English locale does. The fields are compared in order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct CollationKey {
+pub(crate) struct CollationKey {
     /// The string in lowercase, keeping only its letters, digits, and non-ASCII characters.
     folded: String,
     /// Whether each character in `folded` was originally uppercase.
@@ -18,7 +18,7 @@ pub struct CollationKey {
 impl CollationKey {
     /// Returns `false` if the order depends on punctuation or non-ASCII characters, which the key
     /// only approximates.
-    pub fn compares_exactly_with(&self, other: &Self) -> bool {
+    pub(crate) fn compares_exactly_with(&self, other: &Self) -> bool {
         // Unlike other punctuation, `$` isn't ignored.
         if self.text.contains('$') || other.text.contains('$') {
             return self == other;
@@ -37,7 +37,7 @@ impl CollationKey {
 }
 
 /// Returns the key for sorting `text` in an English locale.
-pub fn collation_key(text: &str) -> CollationKey {
+pub(crate) fn collation_key(text: &str) -> CollationKey {
     let significant = text
         .chars()
         .filter(|c| c.is_ascii_alphanumeric() || !c.is_ascii());
@@ -52,12 +52,12 @@ pub fn collation_key(text: &str) -> CollationKey {
 }
 
 /// Returns `true` if the environment selects the C or POSIX locale, which sorts by byte value.
-pub fn uses_byte_order(context: &ProgramContext) -> bool {
+pub(crate) fn uses_byte_order(context: &ProgramContext) -> bool {
     is_byte_order_locale(&select_locale("LC_COLLATE", |name| context.variable(name)))
 }
 
 /// Returns the locale for a `category` such as `LC_COLLATE`, using `variable` to read the settings.
-pub fn select_locale(category: &str, variable: impl Fn(&str) -> Option<String>) -> String {
+pub(crate) fn select_locale(category: &str, variable: impl Fn(&str) -> Option<String>) -> String {
     ["LC_ALL", category, "LANG"]
         .into_iter()
         .filter_map(variable)
@@ -66,7 +66,7 @@ pub fn select_locale(category: &str, variable: impl Fn(&str) -> Option<String>) 
 }
 
 /// Returns `true` for `C`, `POSIX`, and variants such as `C.UTF-8`.
-pub fn is_byte_order_locale(locale: &str) -> bool {
+pub(crate) fn is_byte_order_locale(locale: &str) -> bool {
     locale == "POSIX" || locale.split('.').next() == Some("C")
 }
 

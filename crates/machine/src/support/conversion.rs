@@ -8,11 +8,11 @@ const WIDTH_MAX: usize = 4096;
 const DEFAULT_PRECISION: usize = 6;
 
 /// The feature description to report as unsupported if [`Conversion::is_too_wide`] returns `true`.
-pub const TOO_WIDE: &str = "formats with a width or precision over 4096";
+pub(crate) const TOO_WIDE: &str = "formats with a width or precision over 4096";
 
 /// A parsed conversion specification: `%[flags][width][.precision]specifier`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Conversion {
+pub(crate) struct Conversion {
     /// The conversion's flag characters, which can be any of `-`, `+`, space, `0`, `#`, and `'`.
     flags: String,
     /// The minimum field width, in characters.
@@ -26,7 +26,7 @@ pub struct Conversion {
 impl Conversion {
     /// Parses the text that follows a `%`, returning the conversion and the remaining text.
     /// `next_argument` supplies any width or precision that's written as `*`.
-    pub fn parse(text: &str, mut next_argument: impl FnMut() -> i64) -> (Self, &str) {
+    pub(crate) fn parse(text: &str, mut next_argument: impl FnMut() -> i64) -> (Self, &str) {
         let flags_end = text.find(|c| !"-+ 0#'".contains(c)).unwrap_or(text.len());
         let mut flags = text[..flags_end].to_owned();
         let mut rest = &text[flags_end..];
@@ -60,17 +60,17 @@ impl Conversion {
 
     /// Returns `true` if the width or precision is over `WIDTH_MAX`. Callers must reject such a
     /// conversion, because parsing caps the value and the output would be shorter than requested.
-    pub fn is_too_wide(&self) -> bool {
+    pub(crate) fn is_too_wide(&self) -> bool {
         self.width.max(self.precision.unwrap_or(0)) > WIDTH_MAX
     }
 
     /// Returns `true` for a conversion such as `%'d`, whose separators depend on the locale.
-    pub fn groups_digits(&self) -> bool {
+    pub(crate) fn groups_digits(&self) -> bool {
         self.flags.contains('\'')
     }
 
     /// Formats a string as `%s` does.
-    pub fn format_str(&self, text: &str) -> String {
+    pub(crate) fn format_str(&self, text: &str) -> String {
         let end = self
             .precision
             .and_then(|precision| text.char_indices().nth(precision))
@@ -79,7 +79,7 @@ impl Conversion {
     }
 
     /// Like [`Self::format_str`], but the width and precision count bytes, as they do in Bash.
-    pub fn format_bytes(&self, bytes: &[u8]) -> Vec<u8> {
+    pub(crate) fn format_bytes(&self, bytes: &[u8]) -> Vec<u8> {
         let bytes = &bytes[..bytes.len().min(self.precision.unwrap_or(usize::MAX))];
         let padding = vec![b' '; self.width.saturating_sub(bytes.len())];
         if self.flags.contains('-') {
@@ -90,7 +90,7 @@ impl Conversion {
     }
 
     /// Formats an integer for a `%d`, `%i`, `%u`, `%x`, `%X`, or `%o` conversion.
-    pub fn format_integer(&self, number: i64) -> String {
+    pub(crate) fn format_integer(&self, number: i64) -> String {
         // Unsigned conversions show a negative number in two's complement.
         let bits = number as u64;
         let digits = match self.specifier {
@@ -116,7 +116,7 @@ impl Conversion {
     }
 
     /// Formats a number as `%f` does.
-    pub fn format_decimal(&self, number: Decimal) -> String {
+    pub(crate) fn format_decimal(&self, number: Decimal) -> String {
         let text = decimal::format(number, self.precision.unwrap_or(DEFAULT_PRECISION));
         self.pad(self.sign(number < 0), text.trim_start_matches('-'), true)
     }

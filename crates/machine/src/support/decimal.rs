@@ -8,14 +8,14 @@ use std::cmp::Ordering;
 const PLACES: usize = 15;
 
 /// A fixed-point number, in units of 10⁻¹⁵.
-pub type Decimal = i128;
+pub(crate) type Decimal = i128;
 
 /// The number 1 as a [`Decimal`]. Multiply an integer by this to convert it to fixed point.
-pub const ONE: Decimal = 10_i128.pow(PLACES as u32);
+pub(crate) const ONE: Decimal = 10_i128.pow(PLACES as u32);
 
 /// Parses the number at the start of `text`, skipping leading whitespace. Returns the number and
 /// the remaining text. The number is 0 if there are no digits, and it saturates on overflow.
-pub fn parse_prefix(text: &[u8]) -> (Decimal, &[u8]) {
+pub(crate) fn parse_prefix(text: &[u8]) -> (Decimal, &[u8]) {
     let text = text.trim_ascii_start();
     let is_negative = text.starts_with(b"-");
     let unsigned = text.strip_prefix(b"-").unwrap_or(text);
@@ -44,7 +44,7 @@ fn split_digits(text: &[u8]) -> (&[u8], &[u8]) {
 }
 
 /// Parses all of `text` as a number, or returns `None` if it isn't one.
-pub fn parse(text: &str) -> Option<Decimal> {
+pub(crate) fn parse(text: &str) -> Option<Decimal> {
     let text = text.strip_prefix('+').unwrap_or(text);
     let (number, rest) = parse_prefix(text.as_bytes());
     let has_digits = text.bytes().any(|byte| byte.is_ascii_digit());
@@ -53,7 +53,7 @@ pub fn parse(text: &str) -> Option<Decimal> {
 }
 
 /// Formats a number with exactly `places` decimal places, rounded as a `long double` would be.
-pub fn format(number: Decimal, places: usize) -> String {
+pub(crate) fn format(number: Decimal, places: usize) -> String {
     let stored_places = places.min(PLACES);
     let unit = 10_u128.pow((PLACES - stored_places) as u32);
     let magnitude = number.unsigned_abs();

@@ -17,7 +17,7 @@ use crate::kernel::{
 };
 
 /// An operation that a program applies to each of its files. Register it as [`EachFile<Self>`].
-pub trait FileOperation {
+pub(crate) trait FileOperation {
     /// The program name that prefixes error messages.
     const NAME: &'static str;
 
@@ -64,7 +64,7 @@ pub trait FileOperation {
 
 /// A program that applies a [`FileOperation`] to each of its files in turn.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct EachFile<W> {
+pub(crate) struct EachFile<W> {
     #[serde(rename = "work")]
     operation: W,
     /// The files that haven't been processed yet.
@@ -139,7 +139,11 @@ impl<W: FileOperation> EachFile<W> {
 
 /// Prints GNU's "missing operand" error and returns the exit status. `operand` describes what's
 /// missing, such as `file operand`.
-pub fn report_missing_operand(program: &str, operand: &str, context: &mut ProgramContext) -> i32 {
+pub(crate) fn report_missing_operand(
+    program: &str,
+    operand: &str,
+    context: &mut ProgramContext,
+) -> i32 {
     context.print_error_line(&format!(
         "{program}: missing {operand}\nTry '{program} --help' for more information."
     ));
@@ -148,7 +152,7 @@ pub fn report_missing_operand(program: &str, operand: &str, context: &mut Progra
 
 /// Expands operands for a recursive operation, so that each directory is followed by everything
 /// under it. The added paths start with the operand as it was typed.
-pub fn with_descendants(files: Vec<String>, context: &ProgramContext) -> Vec<String> {
+pub(crate) fn with_descendants(files: Vec<String>, context: &ProgramContext) -> Vec<String> {
     let mut expanded = Vec::new();
     for file in files {
         let path = context.resolve(&file);

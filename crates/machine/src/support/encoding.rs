@@ -6,11 +6,11 @@
 const UTF_16_BOM: &[u8] = &[0xff, 0xfe];
 
 /// The byte order mark that starts some UTF-8 files on Windows.
-pub const UTF_8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
+pub(crate) const UTF_8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
 
 /// Decodes a file as UTF-16 if it starts with the UTF-16 byte order mark, and as UTF-8 otherwise.
 /// Invalid data becomes U+FFFD.
-pub fn decode(bytes: &[u8]) -> String {
+pub(crate) fn decode(bytes: &[u8]) -> String {
     match bytes.strip_prefix(UTF_16_BOM) {
         Some(pairs) => {
             let units: Vec<u16> = pairs
@@ -26,7 +26,7 @@ pub fn decode(bytes: &[u8]) -> String {
 }
 
 /// Encodes `text` as little-endian UTF-16. Set `with_bom` for text that starts a file.
-pub fn encode_utf_16(text: &str, with_bom: bool) -> Vec<u8> {
+pub(crate) fn encode_utf_16(text: &str, with_bom: bool) -> Vec<u8> {
     let bom = if with_bom { UTF_16_BOM } else { &[] };
     bom.iter()
         .copied()

@@ -6,7 +6,7 @@ use crate::{kernel::context::ProgramContext, shell::BashVersion};
 
 /// A variant of backslash escape syntax. Dialects differ in how they treat `\101`, `\c`, and `\"`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum EscapeDialect {
+pub(crate) enum EscapeDialect {
     /// The rules for `echo -e`, where an octal escape must start with `\0`.
     Echo,
     /// The rules for an argument to `printf %b`. An octal escape's leading zero is optional.
@@ -18,7 +18,7 @@ pub enum EscapeDialect {
 
 /// Expands the backslash escapes in `text`. Returns the bytes and whether output should continue,
 /// which is `false` after a `\c` escape.
-pub fn unescape(text: &str, dialect: EscapeDialect) -> (Vec<u8>, bool) {
+pub(crate) fn unescape(text: &str, dialect: EscapeDialect) -> (Vec<u8>, bool) {
     let mut output = Vec::with_capacity(text.len());
     let mut rest = text;
     while let Some((literal, escape)) = rest.split_once('\\') {
@@ -93,7 +93,7 @@ pub(crate) fn unescape_quoted(text: &str, version: BashVersion) -> Vec<u8> {
 }
 
 /// Shows a notice if `text` has a Unicode escape that the machine's Bash wouldn't encode as UTF-8.
-pub fn report_latin_1_bug(text: &str, context: &mut ProgramContext) {
+pub(crate) fn report_latin_1_bug(text: &str, context: &mut ProgramContext) {
     let has_latin_1 = |(prefix, width): (&str, usize)| {
         let mut escapes = text.split(prefix).skip(1);
         escapes.any(|digits| matches!(parse_digits(digits, 16, width), Some((0x80..=0xff, _))))

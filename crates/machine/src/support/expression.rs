@@ -15,7 +15,7 @@ const SIZE_MAX: usize = 100_000;
 const REPEAT_MAX: u32 = 32767;
 
 /// The names of the POSIX character classes.
-pub const CLASSES: [&str; 12] = [
+pub(crate) const CLASSES: [&str; 12] = [
     "alnum", "alpha", "blank", "cntrl", "digit", "graph", "lower", "print", "punct", "space",
     "upper", "xdigit",
 ];
@@ -31,7 +31,7 @@ const NOTHING_TO_REPEAT: PatternError =
 
 /// The regular expression syntax to use when interpreting a pattern.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Syntax {
+pub(crate) enum Syntax {
     /// POSIX basic syntax (BRE), such as `\(a\|b\)\+`.
     Basic,
     /// POSIX extended syntax (ERE), such as `(a|b)+`.
@@ -45,7 +45,7 @@ pub enum Syntax {
 
 /// An error from translating or compiling a pattern.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PatternError {
+pub(crate) enum PatternError {
     /// The pattern is malformed or too large. Contains the error message that GNU tools print.
     Invalid(&'static str),
     /// Contains the user-facing name of a feature that `regex-lite` doesn't support.
@@ -65,7 +65,7 @@ pub(crate) struct Translation {
 ///
 /// # Errors
 /// Fails if the pattern is malformed or uses an unsupported feature.
-pub fn translate(pattern: &str, syntax: Syntax) -> Result<String, PatternError> {
+pub(crate) fn translate(pattern: &str, syntax: Syntax) -> Result<String, PatternError> {
     Ok(translate_with_details(pattern, syntax)?.source)
 }
 
@@ -105,7 +105,7 @@ pub(crate) fn translate_with_details(
 }
 
 /// Returns `true` if an extended `pattern` ends before the `]` that would close a set.
-pub fn ends_in_set(pattern: &str) -> bool {
+pub(crate) fn ends_in_set(pattern: &str) -> bool {
     translate(pattern, Syntax::Extended) == Err(UNCLOSED_SET)
 }
 
@@ -113,7 +113,7 @@ pub fn ends_in_set(pattern: &str) -> bool {
 ///
 /// `regex-lite` picks the first alternative that matches, but POSIX picks the longest. To
 /// approximate that, longer patterns go first unless reordering them could renumber a group.
-pub fn any_of(mut alternatives: Vec<String>) -> String {
+pub(crate) fn any_of(mut alternatives: Vec<String>) -> String {
     let has_groups = alternatives.iter().any(|pattern| pattern.contains('('));
     if !has_groups {
         alternatives.sort_by_key(|pattern| Reverse(pattern.len()));
@@ -125,7 +125,7 @@ pub fn any_of(mut alternatives: Vec<String>) -> String {
 ///
 /// # Errors
 /// Fails if the pattern is too large.
-pub fn compile(pattern: &str, ignore_case: bool) -> Result<Regex, PatternError> {
+pub(crate) fn compile(pattern: &str, ignore_case: bool) -> Result<Regex, PatternError> {
     RegexBuilder::new(pattern)
         .case_insensitive(ignore_case)
         .size_limit(SIZE_MAX)
@@ -135,7 +135,7 @@ pub fn compile(pattern: &str, ignore_case: bool) -> Result<Regex, PatternError> 
 
 /// Returns `true` if the range has the same ASCII characters in the C and English locales, or is
 /// backward in both.
-pub fn is_portable_range((first, last): (char, char)) -> bool {
+pub(crate) fn is_portable_range((first, last): (char, char)) -> bool {
     // An English locale sorts `$` with the currency symbols.
     let is_punctuation = |it: char| it.is_ascii_punctuation() && it != '$';
     matches!(

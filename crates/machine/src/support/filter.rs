@@ -21,7 +21,7 @@ use crate::{
 
 /// Whether a [`Filter`] wants to keep reading, skip to the next input, or stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wants {
+pub(crate) enum Wants {
     /// Keep reading the current input.
     MoreInput,
     /// Skip the rest of the current input and go to the next one.
@@ -35,7 +35,7 @@ const BUFFER_MAX: usize = 16 << 20;
 
 /// A size-limited buffer for input that a program can't process incrementally.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct BufferedInput {
+pub(crate) struct BufferedInput {
     pub bytes: Bytes,
     /// Whether the input couldn't be buffered, for example because it exceeded the size limit.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -45,7 +45,12 @@ pub struct BufferedInput {
 impl BufferedInput {
     /// Appends `bytes`. If they don't fit, this prints an error, discards the buffer, and returns
     /// [`Wants::Nothing`].
-    pub fn add(&mut self, bytes: &[u8], program: &str, context: &mut ProgramContext) -> Wants {
+    pub(crate) fn add(
+        &mut self,
+        bytes: &[u8],
+        program: &str,
+        context: &mut ProgramContext,
+    ) -> Wants {
         if self.bytes.0.len() + bytes.len() > BUFFER_MAX {
             context.print_error_line(&format!("{program}: memory exhausted"));
             *self = Self {
@@ -60,7 +65,7 @@ impl BufferedInput {
 
     /// Appends `bytes` like [`BufferedInput::add`], but returns [`Wants::NextInput`] once the
     /// buffer holds at least `offset + length` bytes. A `length` of `None` means there's no limit.
-    pub fn add_up_to(
+    pub(crate) fn add_up_to(
         &mut self,
         (offset, length): (usize, Option<usize>),
         bytes: &[u8],
@@ -83,7 +88,7 @@ impl BufferedInput {
 /// [`Filter::start`] is called first. Each input then gets a call to [`Filter::start_input`], any
 /// number of calls to [`Filter::process`], and a call to [`Filter::end_input`]. [`Filter::finish`]
 /// is called last.
-pub trait Filter {
+pub(crate) trait Filter {
     /// The program name that prefixes error messages.
     const NAME: &'static str;
 
@@ -163,7 +168,7 @@ pub trait Filter {
 
 /// A program that feeds files and standard input to a [`Filter`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct FilterProgram<F> {
+pub(crate) struct FilterProgram<F> {
     pub filter: F,
     /// The file operands that are left to read after the current input.
     files: VecDeque<String>,

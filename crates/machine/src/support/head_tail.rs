@@ -7,7 +7,7 @@ use crate::kernel::context::ProgramContext;
 
 /// How much of each input `head` or `tail` prints, and whether it prints headers.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct HeadTailRange {
+pub(crate) struct HeadTailRange {
     /// Whether `count` is in bytes (`-c`) instead of lines (`-n`).
     pub is_bytes: bool,
     pub count: usize,
@@ -28,7 +28,7 @@ impl HeadTailRange {
     ///
     /// # Errors
     /// Prints a message and returns the exit status if the arguments are invalid.
-    pub fn parse(
+    pub(crate) fn parse(
         program: &str,
         arguments: &[String],
         extra: &[Opt],
@@ -82,7 +82,7 @@ impl HeadTailRange {
 
     /// Prints an input's `==> file <==` header if headers are enabled. `file` is `None` for
     /// standard input.
-    pub fn print_header(&mut self, file: Option<&str>, context: &mut ProgramContext) {
+    pub(crate) fn print_header(&mut self, file: Option<&str>, context: &mut ProgramContext) {
         if !self.prints_headers {
             return;
         }
@@ -93,7 +93,7 @@ impl HeadTailRange {
     }
 
     /// Returns the byte offset where the last `self.count` lines or bytes begin.
-    pub fn tail_start(&self, bytes: &[u8]) -> usize {
+    pub(crate) fn tail_start(&self, bytes: &[u8]) -> usize {
         if self.is_bytes {
             return bytes.len().saturating_sub(self.count);
         }
@@ -107,7 +107,7 @@ impl HeadTailRange {
     }
 
     /// Returns the offset just past the first `count` lines or bytes.
-    pub fn head_end(&self, count: usize, bytes: &[u8]) -> usize {
+    pub(crate) fn head_end(&self, count: usize, bytes: &[u8]) -> usize {
         if self.is_bytes {
             return bytes.len().min(count);
         }

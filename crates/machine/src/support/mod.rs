@@ -5,25 +5,25 @@
 //! parses GNU-style arguments, and [`wording`] has the operating systems' standard messages. The
 //! rest are small parsers, formatters, and file helpers.
 
-pub mod base64;
-pub mod collation;
-pub mod conversion;
-pub mod decimal;
-pub mod duration;
-pub mod each_file;
-pub mod encoding;
-pub mod escapes;
-pub mod expression;
-pub mod filter;
-pub mod head_tail;
-pub mod integer;
+pub(crate) mod base64;
+pub(crate) mod collation;
+pub(crate) mod conversion;
+pub(crate) mod decimal;
+pub(crate) mod duration;
+pub(crate) mod each_file;
+pub(crate) mod encoding;
+pub(crate) mod escapes;
+pub(crate) mod expression;
+pub(crate) mod filter;
+pub(crate) mod head_tail;
+pub(crate) mod integer;
 pub mod options;
-pub mod pair;
-pub mod permissions;
-pub mod regex_tokens;
-pub mod sizes;
-pub mod target;
-pub mod unicode_classes;
-pub mod walk;
-pub mod wildcards;
-pub mod wording;
+pub(crate) mod pair;
+pub(crate) mod permissions;
+pub(crate) mod regex_tokens;
+pub(crate) mod sizes;
+pub(crate) mod target;
+pub(crate) mod unicode_classes;
+pub(crate) mod walk;
+pub(crate) mod wildcards;
+pub(crate) mod wording;

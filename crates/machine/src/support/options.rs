@@ -62,7 +62,7 @@ pub const fn value(letter: char, name: &'static str) -> Opt {
 }
 
 /// Defines an option that can have an attached value, as in `-i.old` or `--color=auto`.
-pub const fn optional_value(letter: char, name: &'static str) -> Opt {
+pub(crate) const fn optional_value(letter: char, name: &'static str) -> Opt {
     Opt::new(letter, name, Arity::OptionalValue)
 }
 
@@ -122,7 +122,7 @@ pub fn parse(
 
 /// Parses arguments like [`parse`], but stops at the first operand. This is for programs that run
 /// another command: the returned operands are that command and its arguments.
-pub fn parse_before_command(
+pub(crate) fn parse_before_command(
     program: &str,
     arguments: &[String],
     supported: &[Opt],

@@ -8,7 +8,7 @@ use crate::kernel::context::ProgramContext;
 
 /// Buffers the two inputs being compared, along with their names as the user typed them.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct InputPair {
+pub(crate) struct InputPair {
     inputs: Vec<(String, BufferedInput)>,
 }
 
@@ -18,7 +18,7 @@ impl InputPair {
     ///
     /// # Errors
     /// Returns the message to print if there aren't exactly two operands.
-    pub fn files(
+    pub(crate) fn files(
         program: &str,
         operands: &[String],
         context: &ProgramContext,
@@ -50,12 +50,17 @@ impl InputPair {
     }
 
     /// Starts buffering the next input. `file` is `None` for standard input.
-    pub fn start_input(&mut self, file: Option<&str>) {
+    pub(crate) fn start_input(&mut self, file: Option<&str>) {
         self.inputs
             .push((file.unwrap_or("-").to_owned(), BufferedInput::default()));
     }
 
-    pub fn append(&mut self, bytes: &[u8], program: &str, context: &mut ProgramContext) -> Wants {
+    pub(crate) fn append(
+        &mut self,
+        bytes: &[u8],
+        program: &str,
+        context: &mut ProgramContext,
+    ) -> Wants {
         match self.inputs.last_mut() {
             Some((_, buffer)) => buffer.add(bytes, program, context),
             None => Wants::MoreInput,
@@ -64,7 +69,7 @@ impl InputPair {
 
     /// Reports [`ToolEvent::PublicKeysEqual`] if the inputs are public keys with different file
     /// names. Call this only after finding that their contents are identical.
-    pub fn report_equal(&self, context: &mut ProgramContext) {
+    pub(crate) fn report_equal(&self, context: &mut ProgramContext) {
         if let Some([(left_name, bytes), (right_name, _)]) = self.contents()
             && left_name != right_name
             && bytes.starts_with(b"-----BEGIN PUBLIC KEY")
@@ -74,7 +79,7 @@ impl InputPair {
     }
 
     /// Returns the name and contents of each input, or `None` if either one couldn't be read.
-    pub fn contents(&self) -> Option<[(&str, &[u8]); 2]> {
+    pub(crate) fn contents(&self) -> Option<[(&str, &[u8]); 2]> {
         let [(left_name, left), (right_name, right)] = &self.inputs[..] else {
             return None;
         };

@@ -12,7 +12,7 @@ const ALL_BITS: u16 = 0o7777;
 const OPERATORS: [char; 3] = ['+', '-', '='];
 
 /// Formats a mode as `ls -l` does, such as `rwxr-xr-x`.
-pub fn format_mode(mode: u16) -> String {
+pub(crate) fn format_mode(mode: u16) -> String {
     let mut symbols = Vec::new();
     for (index, symbol) in "rwxrwxrwx".chars().enumerate() {
         let is_set = mode & (0o400 >> index) != 0;
@@ -35,7 +35,7 @@ pub fn format_mode(mode: u16) -> String {
 
 /// Applies a `chmod` mode argument such as `600` or `u+x,go-w` to `mode`. Returns `None` if the
 /// argument is invalid.
-pub fn apply_mode_change(argument: &str, mode: u16, is_directory: bool) -> Option<u16> {
+pub(crate) fn apply_mode_change(argument: &str, mode: u16, is_directory: bool) -> Option<u16> {
     if argument.starts_with(|c: char| c.is_ascii_digit()) {
         return u16::from_str_radix(argument, 8)
             .ok()

@@ -14,7 +14,7 @@ const OPPOSITES: [(&str, &str); 5] = [
 ];
 
 #[derive(Clone)]
-pub struct Token {
+pub(crate) struct Token {
     /// A character, an escape sequence, a whole set, or the `(?` that opens a special group.
     pub symbol: String,
     /// Operators such as `*` or `{2,3}`. A group stores them in both of its parentheses.
@@ -23,21 +23,21 @@ pub struct Token {
 
 impl Token {
     /// Returns `true` if the token has a repetition that does more than make it optional.
-    pub fn repeats(&self) -> bool {
+    pub(crate) fn repeats(&self) -> bool {
         !matches!(self.repetition.as_str(), "" | "?" | "{0,1}")
     }
 
-    pub fn is_anchor(&self) -> bool {
+    pub(crate) fn is_anchor(&self) -> bool {
         ["^", "$", r"\A", r"\z", r"\b", r"\B", r"\<", r"\>"].contains(&self.symbol.as_str())
     }
 
-    pub fn opens_group(&self) -> bool {
+    pub(crate) fn opens_group(&self) -> bool {
         matches!(self.symbol.as_str(), "(" | "(?")
     }
 }
 
 /// Turns `tokens` back into a regex.
-pub fn join(tokens: &[Token]) -> String {
+pub(crate) fn join(tokens: &[Token]) -> String {
     let mut source = String::new();
     for token in tokens {
         source += &token.symbol;
@@ -49,7 +49,7 @@ pub fn join(tokens: &[Token]) -> String {
 }
 
 /// Splits a generated regex, in which every literal `[`, `]`, and `{` is escaped.
-pub fn tokenize(source: &str) -> Vec<Token> {
+pub(crate) fn tokenize(source: &str) -> Vec<Token> {
     let mut tokens: Vec<Token> = Vec::new();
     let mut open_groups = Vec::new();
     let mut rest = source.chars().peekable();
@@ -102,7 +102,7 @@ fn read_through(close: char, rest: &mut Peekable<Chars>, output: &mut String) {
 }
 
 /// Returns the tokens of a regex that matches the same text backward.
-pub fn reverse(tokens: &[Token]) -> Vec<Token> {
+pub(crate) fn reverse(tokens: &[Token]) -> Vec<Token> {
     let mut tokens: Vec<_> = tokens.iter().rev().cloned().collect();
     for token in &mut tokens {
         let mut pairs = OPPOSITES.iter().flat_map(|&(a, b)| [(a, b), (b, a)]);
@@ -114,12 +114,12 @@ pub fn reverse(tokens: &[Token]) -> Vec<Token> {
 }
 
 /// Returns `true` if the regex might match text after one of its `$` anchors.
-pub fn has_text_after_dollar(tokens: &[Token]) -> bool {
+pub(crate) fn has_text_after_dollar(tokens: &[Token]) -> bool {
     has_text_before_caret(&reverse(tokens))
 }
 
 /// Returns `true` if the regex might match text before one of its `^` anchors.
-pub fn has_text_before_caret(tokens: &[Token]) -> bool {
+pub(crate) fn has_text_before_caret(tokens: &[Token]) -> bool {
     let mut has_text = false;
     let mut open_groups = Vec::new();
     for token in tokens {
@@ -142,7 +142,7 @@ pub fn has_text_before_caret(tokens: &[Token]) -> bool {
 
 /// Returns the tokens of each group, from its opening parenthesis up to but not including the closing
 /// one.
-pub fn groups(tokens: &[Token]) -> impl Iterator<Item = &[Token]> {
+pub(crate) fn groups(tokens: &[Token]) -> impl Iterator<Item = &[Token]> {
     let mut starts = Vec::new();
     tokens.iter().enumerate().filter_map(move |(index, token)| {
         starts.extend(token.opens_group().then_some(index));
@@ -153,7 +153,7 @@ pub fn groups(tokens: &[Token]) -> impl Iterator<Item = &[Token]> {
 
 /// Returns `true` if the contents of a group from [`groups`] can match empty text. Regex engines
 /// disagree about what such a group captures when it's repeated.
-pub fn can_be_empty(group: &[Token]) -> bool {
+pub(crate) fn can_be_empty(group: &[Token]) -> bool {
     let mut group = group.to_vec();
     // A word boundary is empty too, but it never matches in empty text.
     group.retain(|token| !token.is_anchor());

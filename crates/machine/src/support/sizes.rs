@@ -6,7 +6,7 @@ const MIB: u64 = 1 << 20;
 /// Formats a byte count as `ls -h` does: rounded up, with one decimal place for values below 10.
 ///
 /// This uses only integers because float formatting adds a lot to the binary's size.
-pub fn human_readable(size: u64) -> String {
+pub(crate) fn human_readable(size: u64) -> String {
     if size < KIB {
         return size.to_string();
     }

@@ -7,7 +7,7 @@ use crate::kernel::context::ProgramContext;
 
 /// The destination of `cp` or `mv`, and what to do if a file already exists there.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Target {
+pub(crate) struct Target {
     /// The destination path as it was typed.
     #[serde(rename = "written")]
     path: String,
@@ -27,7 +27,7 @@ impl Target {
     /// # Errors
     /// Prints a message and returns the exit status if an operand is missing, or if the destination
     /// has to be a directory and isn't one.
-    pub fn start(
+    pub(crate) fn start(
         &mut self,
         program: &str,
         options: Options,
@@ -69,7 +69,7 @@ impl Target {
     }
 
     /// Returns the destination path for `source`, as it appears in messages.
-    pub fn path_for(&self, source: &str) -> String {
+    pub(crate) fn path_for(&self, source: &str) -> String {
         let name = source
             .trim_end_matches('/')
             .rsplit('/')
@@ -85,7 +85,7 @@ impl Target {
     }
 
     /// Returns the overwrite prompt if `-i` is in effect and `source` would replace a file.
-    pub fn overwrite_prompt(
+    pub(crate) fn overwrite_prompt(
         &self,
         program: &str,
         source: &str,

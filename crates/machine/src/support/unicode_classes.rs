@@ -2,7 +2,7 @@
 //! whose classes are ASCII-only.
 
 /// Returns `true` if the named POSIX `class` might include a non-ASCII character in `text`.
-pub fn might_match(class: &str, text: &str) -> bool {
+pub(crate) fn might_match(class: &str, text: &str) -> bool {
     text.chars()
         .filter(|it| !it.is_ascii())
         .any(|it| match class {
@@ -15,7 +15,7 @@ pub fn might_match(class: &str, text: &str) -> bool {
 }
 
 /// Returns the class that contains whatever a locale might sort between `first` and `last`.
-pub fn range_class((first, last): (char, char)) -> &'static str {
+pub(crate) fn range_class((first, last): (char, char)) -> &'static str {
     if first.is_ascii_digit() && last.is_ascii_digit() {
         "digit"
     } else {

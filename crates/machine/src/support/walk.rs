@@ -3,7 +3,7 @@
 use crate::{files::FileError, kernel::context::ProgramContext};
 
 /// A file or directory found while walking a directory tree.
-pub struct WalkEntry {
+pub(crate) struct WalkEntry {
     /// The entry's path, prefixed with the walk's starting path exactly as typed.
     pub path: String,
     /// How many levels this entry is below the starting path. The starting path has depth 0.
@@ -14,7 +14,7 @@ pub struct WalkEntry {
 
 /// Visits `start` and everything under it that the user can see, down to `max_depth`. Each
 /// directory comes before its contents.
-pub fn walk_tree(start: &str, max_depth: usize, context: &ProgramContext) -> Vec<WalkEntry> {
+pub(crate) fn walk_tree(start: &str, max_depth: usize, context: &ProgramContext) -> Vec<WalkEntry> {
     let files = context.files();
     let user = &context.user;
 

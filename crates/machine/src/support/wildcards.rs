@@ -8,7 +8,7 @@ impl ProgramContext<'_> {
     ///
     /// Each path starts with the pattern's directory, exactly as typed. A pattern without wildcards
     /// is returned unchanged if the file exists.
-    pub fn files_matching(&self, pattern: &str) -> Vec<String> {
+    pub(crate) fn files_matching(&self, pattern: &str) -> Vec<String> {
         let (parent, name) = split_file_name(pattern);
         if !name.contains(['*', '?']) {
             let entry = self.files().find(&self.resolve(pattern), &self.user);
@@ -28,7 +28,7 @@ impl ProgramContext<'_> {
 
     /// Returns the files and directories that match a Windows wildcard pattern. Only the pattern's
     /// last component can contain wildcards.
-    pub fn entries_matching(&self, pattern: &str) -> Vec<&Entry> {
+    pub(crate) fn entries_matching(&self, pattern: &str) -> Vec<&Entry> {
         let (parent, name) = split_file_name(pattern);
         self.files()
             .list(&self.resolve(parent), &self.user)
@@ -47,7 +47,7 @@ fn split_file_name(path: &str) -> (&str, &str) {
 }
 
 /// Returns `true` if all of `name` matches a wildcard pattern, ignoring case.
-pub fn matches(pattern: &str, name: &str) -> bool {
+pub(crate) fn matches(pattern: &str, name: &str) -> bool {
     // On Windows, `*.*` also matches names without a dot.
     let pattern = if pattern == "*.*" { "*" } else { pattern };
     let pattern: Vec<char> = pattern.to_lowercase().chars().collect();

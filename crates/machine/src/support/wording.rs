@@ -5,16 +5,16 @@ use dojo_base::clock::LabTime;
 use crate::files::FileError;
 
 /// The Windows message for a missing file.
-pub const FILE_NOT_FOUND: &str = "The system cannot find the file specified.";
+pub(crate) const FILE_NOT_FOUND: &str = "The system cannot find the file specified.";
 
 /// The Windows message for a missing directory.
-pub const PATH_NOT_FOUND: &str = "The system cannot find the path specified.";
+pub(crate) const PATH_NOT_FOUND: &str = "The system cannot find the path specified.";
 
 /// The Windows message for insufficient permissions.
-pub const ACCESS_DENIED: &str = "Access is denied.";
+pub(crate) const ACCESS_DENIED: &str = "Access is denied.";
 
 /// The message that cmd prints when a command's arguments are invalid.
-pub const INCORRECT_SYNTAX: &str = "The syntax of the command is incorrect.";
+pub(crate) const INCORRECT_SYNTAX: &str = "The syntax of the command is incorrect.";
 
 /// Returns the message that Linux's `strerror` gives for a file error.
 pub fn linux_error(error: FileError) -> &'static str {
@@ -28,7 +28,7 @@ pub fn linux_error(error: FileError) -> &'static str {
 }
 
 /// Returns the message that programs such as `head` and `tail` print for an unreadable file.
-pub fn read_error(file: &str, error: FileError) -> String {
+pub(crate) fn read_error(file: &str, error: FileError) -> String {
     match error {
         FileError::IsADirectory => format!("error reading ‘{file}’: {}", linux_error(error)),
         _ => format!("cannot open ‘{file}’ for reading: {}", linux_error(error)),
@@ -36,7 +36,7 @@ pub fn read_error(file: &str, error: FileError) -> String {
 }
 
 /// Returns the Windows message for a file error.
-pub fn windows_error(error: FileError) -> &'static str {
+pub(crate) fn windows_error(error: FileError) -> &'static str {
     match error {
         FileError::Missing => FILE_NOT_FOUND,
         FileError::NotADirectory => PATH_NOT_FOUND,
@@ -46,22 +46,22 @@ pub fn windows_error(error: FileError) -> &'static str {
 }
 
 /// Formats a date for a Windows directory listing, such as `05/12/2023`.
-pub fn windows_listing_date(at: LabTime) -> String {
+pub(crate) fn windows_listing_date(at: LabTime) -> String {
     at.format("%m/%d/%Y")
 }
 
 /// Formats a time for a Windows directory listing, such as `02:02 PM`.
-pub fn windows_listing_time(at: LabTime) -> String {
+pub(crate) fn windows_listing_time(at: LabTime) -> String {
     at.format("%I:%M %p")
 }
 
 /// Formats a date as cmd does, such as `Fri 05/12/2023`.
-pub fn windows_date(at: LabTime) -> String {
+pub(crate) fn windows_date(at: LabTime) -> String {
     at.format("%a %m/%d/%Y")
 }
 
 /// Formats a time as cmd does, such as `14:02:11.50`. A single-digit hour is padded with a space.
-pub fn windows_time(at: LabTime) -> String {
+pub(crate) fn windows_time(at: LabTime) -> String {
     format!(
         "{}.{:02}",
         at.format("%k:%M:%S"),

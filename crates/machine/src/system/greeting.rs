@@ -8,7 +8,7 @@ use super::{
 };
 
 /// Prints the operating system's login banner and updates the machine's last login time.
-pub fn print_login_banner(machine: &mut Machine, now: LabTime, console: &mut Console) {
+pub(crate) fn print_login_banner(machine: &mut Machine, now: LabTime, console: &mut Console) {
     let last_login = machine.last_login.replace(now);
     match machine.flavour {
         Flavour::Linux if machine.era.versions().linux >= AmazonLinux::V2023 => {
@@ -33,7 +33,7 @@ fn print_last_login(last_login: Option<LabTime>, console: &mut Console) {
 }
 
 /// Prints the message that `ssh` shows when the connection closes. Windows has no equivalent.
-pub fn print_logout_message(machine: &Machine, console: &mut Console) {
+pub(crate) fn print_logout_message(machine: &Machine, console: &mut Console) {
     if machine.flavour == Flavour::Linux {
         console.print_line(&format!("Connection to {} closed.", machine.address));
     }

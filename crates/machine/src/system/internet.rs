@@ -10,7 +10,7 @@ use crate::{files::Contents, kernel::context::ProgramContext, support::wording};
 const NETWORK_FAILURE: i32 = 4;
 
 /// The result of requesting a URL.
-pub enum Download {
+pub(crate) enum Download {
     /// The download succeeds. Holds the package at the requested URL.
     Package(Package),
     /// The real server would reject the request.
@@ -19,7 +19,7 @@ pub enum Download {
     Unsupported,
 }
 
-pub fn find(url: &str, context: &ProgramContext) -> Download {
+pub(crate) fn find(url: &str, context: &ProgramContext) -> Download {
     if let Some(package) = Package::find_by_url(url, context) {
         Download::Package(package)
     } else if (context.world.extension().refuses_download)(url) {
@@ -35,7 +35,7 @@ pub(crate) fn is_unsupported_url(argument: &str, context: &ProgramContext) -> bo
 }
 
 /// Shows a notice that `url` isn't simulated and lists the supported URLs. Returns the exit status.
-pub fn report_unsupported_url(url: &str, context: &mut ProgramContext) -> i32 {
+pub(crate) fn report_unsupported_url(url: &str, context: &mut ProgramContext) -> i32 {
     let sources: Vec<_> = context
         .available_packages()
         .filter(|package| !package.is_in_repository() && !package.url.contains(package.version))
@@ -58,7 +58,7 @@ pub fn report_unsupported_url(url: &str, context: &mut ProgramContext) -> i32 {
 ///
 /// # Errors
 /// Returns the Linux error message if the file can't be written.
-pub fn save(
+pub(crate) fn save(
     name: &str,
     contents: Contents,
     context: &mut ProgramContext,

@@ -42,7 +42,7 @@ HOME_URL="https://amazonlinux.com/"
 ];
 
 /// Creates the learner's laptop, which starts with an empty home directory.
-pub fn laptop() -> Machine {
+pub(crate) fn laptop() -> Machine {
     let user = "learner";
     let home = "/home/learner";
     let mut machine = Machine::bare(
@@ -61,7 +61,7 @@ pub fn laptop() -> Machine {
 }
 
 /// Creates the client instance, running Amazon Linux 2.
-pub fn instance() -> Machine {
+pub(crate) fn instance() -> Machine {
     let home = "/home/ec2-user";
     let mut machine = Machine::bare(
         MachineId::Instance,
@@ -84,7 +84,7 @@ pub fn instance() -> Machine {
 }
 
 /// Upgrades an Amazon Linux 2 file system to Amazon Linux 2023.
-pub fn upgrade(files: &mut Files) {
+pub(crate) fn upgrade(files: &mut Files) {
     let release = r#"NAME="Amazon Linux"
 VERSION="2023"
 ID="amzn"

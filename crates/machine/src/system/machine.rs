@@ -66,17 +66,18 @@ pub struct Machine {
 }
 
 /// The IP address of the Linux client instance (`docs/reference/host.md` §2).
-pub const LINUX_ADDRESS: &str = "10.0.0.10";
+pub(crate) const LINUX_ADDRESS: &str = "10.0.0.10";
 
 /// The IP address of the Windows client instance (`docs/reference/README.md`, "The learner's own
 /// computer").
-pub const WINDOWS_ADDRESS: &str = "10.0.0.11";
+pub(crate) const WINDOWS_ADDRESS: &str = "10.0.0.11";
 
 /// The public IP address that the learner connects from (`docs/reference/host.md` §2).
-pub const LEARNER_ADDRESS: &str = "203.0.113.25";
+pub(crate) const LEARNER_ADDRESS: &str = "203.0.113.25";
 
 /// The names and UIDs of the system accounts on every Linux machine.
-pub const ACCOUNTS: [(&str, u32); 4] = [("root", 0), ("bin", 1), ("daemon", 2), ("nobody", 99)];
+pub(crate) const ACCOUNTS: [(&str, u32); 4] =
+    [("root", 0), ("bin", 1), ("daemon", 2), ("nobody", 99)];
 
 impl Machine {
     /// Creates a machine with only its operating system installed.
@@ -136,7 +137,7 @@ impl Machine {
     }
 
     /// Returns the fully qualified host name. The laptop has no domain.
-    pub fn full_host_name(&self) -> String {
+    pub(crate) fn full_host_name(&self) -> String {
         match self.id {
             MachineId::Instance => format!("{}.us-west-2.compute.internal", self.host_name),
             MachineId::Laptop => self.host_name.clone(),

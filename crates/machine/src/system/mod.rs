@@ -4,13 +4,13 @@
 //! and [`windows`] build the initial machines. The other modules hold data and logic that several
 //! programs share, such as the service list behind `systemctl`, `sc`, and `ps`.
 
-pub mod archive;
-pub mod flavour;
-pub mod greeting;
-pub mod internet;
-pub mod linux;
-pub mod machine;
-pub mod packages;
-pub mod running;
-pub mod services;
-pub mod windows;
+pub(crate) mod archive;
+pub(crate) mod flavour;
+pub(crate) mod greeting;
+pub(crate) mod internet;
+pub(crate) mod linux;
+pub(crate) mod machine;
+pub(crate) mod packages;
+pub(crate) mod running;
+pub(crate) mod services;
+pub(crate) mod windows;

@@ -18,7 +18,7 @@ use crate::{
 const NAME_PREFIX: &str = "package ";
 
 /// The size reported for every package file, in bytes.
-pub const FILE_SIZE: u64 = 1_982_292;
+pub(crate) const FILE_SIZE: u64 = 1_982_292;
 
 /// A package that a simulator makes available to download and install. Packages are compared by
 /// name only.
@@ -188,7 +188,7 @@ impl Machine {
 
 /// The names and versions of packages that come with Amazon Linux 2. Only packages that a setup
 /// guide might tell the learner to install are listed.
-pub const PREINSTALLED_AL2: &[(&str, &str)] = &[
+pub(crate) const PREINSTALLED_AL2: &[(&str, &str)] = &[
     ("bash", "4.2.46-34.amzn2"),
     ("curl", "7.88.1-1.amzn2.0.1"),
     ("jq", "1.5-1.amzn2.0.2"),
@@ -214,7 +214,9 @@ const PREINSTALLED_AL2023: &[(&str, &str)] = &[
 ];
 
 /// Returns the names and versions of the preinstalled packages for the machine's era.
-pub fn preinstalled_packages(context: &ProgramContext) -> &'static [(&'static str, &'static str)] {
+pub(crate) fn preinstalled_packages(
+    context: &ProgramContext,
+) -> &'static [(&'static str, &'static str)] {
     match context.machine().era.versions().linux {
         AmazonLinux::V2 => PREINSTALLED_AL2,
         AmazonLinux::V2023 => PREINSTALLED_AL2023,

@@ -7,7 +7,7 @@ pub(crate) const SESSION_PID: u32 = 3186;
 pub(crate) const LOGIN_SHELL_PID: u32 = 3347;
 
 /// A simulated Linux process, as listed by `ps`.
-pub struct ProcessEntry {
+pub(crate) struct ProcessEntry {
     pub user: String,
     pub pid: u32,
     pub parent_pid: u32,
@@ -18,7 +18,7 @@ pub struct ProcessEntry {
 
 /// Lists a few system processes, any running daemons, and the learner's login session. Programs
 /// running in a terminal aren't included.
-pub fn process_table(context: &ProgramContext) -> Vec<ProcessEntry> {
+pub(crate) fn process_table(context: &ProgramContext) -> Vec<ProcessEntry> {
     let row = |user: &str, pid, parent_pid, terminal, command: &str| ProcessEntry {
         user: user.to_owned(),
         pid,

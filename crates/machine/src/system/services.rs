@@ -61,7 +61,7 @@ const WINDOWS: &[Service] = &[
 
 impl Service {
     /// Returns `true` if the service is part of the operating system and starts at boot.
-    pub fn is_system_service(&self) -> bool {
+    pub(crate) fn is_system_service(&self) -> bool {
         self.daemon.is_none()
     }
 }

@@ -10,7 +10,7 @@ use super::{
 use crate::files::Contents;
 
 /// Creates the learner's laptop, which starts with an empty home directory.
-pub fn laptop() -> Machine {
+pub(crate) fn laptop() -> Machine {
     let user = "learner";
     let home = r"C:\Users\learner";
     let mut machine = Machine::bare(
@@ -28,7 +28,7 @@ pub fn laptop() -> Machine {
 }
 
 /// Creates the client instance, which starts with an empty `Downloads` directory.
-pub fn instance() -> Machine {
+pub(crate) fn instance() -> Machine {
     let user = "Administrator";
     let home = r"C:\Users\Administrator";
     let mut machine = Machine::bare(

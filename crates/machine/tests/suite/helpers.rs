@@ -4,14 +4,14 @@ use dojo_base::{clock::Era, console::Effect};
 
 use crate::terminal::Terminal;
 
-pub const BASH_4: Era = Era::Y2023;
-pub const BASH_5: Era = Era::Y2026;
+pub(crate) const BASH_4: Era = Era::Y2023;
+pub(crate) const BASH_5: Era = Era::Y2026;
 
 /// The maximum number of ticks to wait for a command to finish.
 const MAX_TICKS: usize = 200;
 
 /// Enters `line` and returns its output. Notices about unsupported features appear in brackets.
-pub fn run_line(terminal: &mut Terminal, line: &str) -> String {
+pub(crate) fn run_line(terminal: &mut Terminal, line: &str) -> String {
     let mut output = String::new();
     let mut next = Some(terminal.enter(line));
     for _ in 0..=MAX_TICKS {
@@ -31,7 +31,7 @@ pub fn run_line(terminal: &mut Terminal, line: &str) -> String {
 }
 
 /// Enters `lines` in order and returns the last one's output, up to the next prompt.
-pub fn last_output(terminal: &mut Terminal, lines: &[&str]) -> String {
+pub(crate) fn last_output(terminal: &mut Terminal, lines: &[&str]) -> String {
     let (last, setup) = lines.split_last().unwrap();
     terminal.play(setup);
     terminal.screen.clear();
@@ -46,27 +46,27 @@ pub fn last_output(terminal: &mut Terminal, lines: &[&str]) -> String {
 }
 
 /// Types `script` line by line. Returns the last line's output and all of the notices.
-pub fn type_script(era: Era, script: &str) -> (String, String) {
+pub(crate) fn type_script(era: Era, script: &str) -> (String, String) {
     let mut terminal = Terminal::new(era);
     let output = last_output(&mut terminal, &script.split('\n').collect::<Vec<_>>());
     (output, terminal.notices.join("\n"))
 }
 
 #[track_caller]
-pub fn assert_prints_ok(era: Era, script: &str) {
+pub(crate) fn assert_prints_ok(era: Era, script: &str) {
     let expected = ("ok\n".to_owned(), String::new());
     assert_eq!(type_script(era, script), expected, "{script}");
 }
 
 #[track_caller]
-pub fn assert_notice(era: Era, script: &str, expected: &str) {
+pub(crate) fn assert_notice(era: Era, script: &str, expected: &str) {
     let (output, notices) = type_script(era, script);
     assert!(notices.contains(expected), "{script}: {notices}");
     assert!(!output.contains("ok\n"), "{script}: {output}");
 }
 
 #[track_caller]
-pub fn assert_runs_with_warning(era: Era, script: &str, expected: &str) {
+pub(crate) fn assert_runs_with_warning(era: Era, script: &str, expected: &str) {
     let (output, notices) = type_script(era, script);
     assert_eq!(notices.matches(expected).count(), 1, "{script}: {notices}");
     assert_eq!(output, "ok\n", "{script}");

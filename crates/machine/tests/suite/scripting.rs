@@ -121,7 +121,7 @@ const WAITING_SCRIPTS: &[(&str, &str)] = &[
 
 /// Runs `line` and returns its output, with notices in brackets. If `reloads` is set, the machine
 /// is saved and reopened whenever the command waits.
-pub fn run(era: Era, line: &str, reloads: bool) -> String {
+pub(crate) fn run(era: Era, line: &str, reloads: bool) -> String {
     let mut terminal = Terminal::new(era);
     let mut next = Some(terminal.enter(line));
     let mut output = String::new();

@@ -15,7 +15,7 @@ const MAX_BUSY_TURNS: usize = 20;
 /// The maximum number of times to wake a program after one input. Exceeding it fails the test.
 const MAX_WAKEUPS: usize = 1_000;
 
-pub struct Terminal {
+pub(crate) struct Terminal {
     world: Machines,
     session: Session,
     /// The screen as plain text, including prompts and echoed input.
@@ -26,7 +26,7 @@ pub struct Terminal {
 
 impl Terminal {
     /// Opens a shell on a Linux instance with the software of `era`.
-    pub fn new(era: Era) -> Self {
+    pub(crate) fn new(era: Era) -> Self {
         let mut world = Machines::new(Flavour::Linux);
         *world.machine_mut(MachineId::Instance) =
             Machine::new(MachineId::Instance, Flavour::Linux).with_era(era);
@@ -39,7 +39,7 @@ impl Terminal {
     }
 
     /// Types each line and waits for the next prompt. The lines `^C` and `^D` press those keys.
-    pub fn play(&mut self, lines: &[&str]) {
+    pub(crate) fn play(&mut self, lines: &[&str]) {
         for line in lines {
             let effects = match *line {
                 "^C" => {
@@ -59,19 +59,19 @@ impl Terminal {
     }
 
     /// Submits `line`, and returns what happens before the command first waits.
-    pub fn enter(&mut self, line: &str) -> Vec<Effect> {
+    pub(crate) fn enter(&mut self, line: &str) -> Vec<Effect> {
         assert!(self.prompt().is_some(), "there's no prompt for {line}");
         self.send(|session, world, console| session.line(line, world, console))
     }
 
     /// Presses Ctrl-C without waiting for a prompt.
-    pub fn interrupt(&mut self) -> Vec<Effect> {
+    pub(crate) fn interrupt(&mut self) -> Vec<Effect> {
         self.send(Session::interrupt)
     }
 
     /// Advances the clock to the next timer and wakes the session. Returns `None` if it isn't
     /// waiting for one.
-    pub fn wake(&mut self) -> Option<Vec<Effect>> {
+    pub(crate) fn wake(&mut self) -> Option<Vec<Effect>> {
         let due = self.session.wake_time(&self.world)?;
         let now = self.world.now();
         self.world
@@ -79,21 +79,21 @@ impl Terminal {
         Some(self.send(Session::tick))
     }
 
-    pub fn prompt(&self) -> Option<String> {
+    pub(crate) fn prompt(&self) -> Option<String> {
         Some(self.session.prompt(&self.world)?.text)
     }
 
-    pub fn save(&self) -> String {
+    pub(crate) fn save(&self) -> String {
         saved::write(&(&self.world, &self.session))
     }
 
-    pub fn load(&mut self, text: &str) {
+    pub(crate) fn load(&mut self, text: &str) {
         let (world, session): (Machines, SavedSession) = saved::read(text).unwrap();
         self.world = world;
         self.session = session.open(&Extension::NONE).unwrap();
     }
 
-    pub fn save_and_reload(&mut self) {
+    pub(crate) fn save_and_reload(&mut self) {
         self.load(&self.save());
     }
 

@@ -30,7 +30,11 @@ pub(super) struct BlockStream {
 
 impl BlockStream {
     /// Returns `None` if `mechanism` isn't a block cipher mode.
-    pub fn new(mechanism: &Mechanism, key: &Key, direction: Direction) -> Result<Option<Self>> {
+    pub(super) fn new(
+        mechanism: &Mechanism,
+        key: &Key,
+        direction: Direction,
+    ) -> Result<Option<Self>> {
         use MechanismType as M;
         let (family, block, cbc_max) = match mechanism.kind {
             M::AES_ECB | M::AES_CBC | M::AES_CBC_PAD | M::AES_CTR => {
@@ -85,7 +89,7 @@ impl BlockStream {
 
     /// Returns how many bytes the request for `length` more bytes of input will have. The output
     /// has the same size, apart from any padding that's removed.
-    pub fn request_len(&self, length: usize, step: Step) -> Result<usize> {
+    pub(crate) fn request_len(&self, length: usize, step: Step) -> Result<usize> {
         let code = self.direction.length_code();
         let limit = match self.cipher {
             Cipher::Ctr { offset, .. } => self.limit - offset,
@@ -121,7 +125,7 @@ impl BlockStream {
     }
 
     /// Adds `data` to the stream and processes as much as possible with `apply`.
-    pub fn process(
+    pub(super) fn process(
         &mut self,
         data: &[u8],
         step: Step,

@@ -37,7 +37,7 @@ pub(super) struct Envelope {
 
 impl Envelope {
     /// Returns `None` if `mechanism` isn't one of these. `random` supplies a new IV if one is needed.
-    pub fn new(
+    pub(super) fn new(
         mechanism: &Mechanism,
         key: &Key,
         direction: Direction,
@@ -106,11 +106,11 @@ impl Envelope {
         }))
     }
 
-    pub fn wrapping(&self) -> &Wrapping {
+    pub(super) fn wrapping(&self) -> &Wrapping {
         &self.wrapping
     }
 
-    pub fn generated_iv(&self) -> GeneratedIv {
+    pub(crate) fn generated_iv(&self) -> GeneratedIv {
         match &self.wrapping {
             Wrapping::Gcm { iv, .. } if !self.has_iv_prefix => iv.0.as_slice().try_into().ok(),
             _ => None,
@@ -118,7 +118,7 @@ impl Envelope {
     }
 
     /// Returns the bytes that go in front of the ciphertext.
-    pub fn prefix(&self) -> &[u8] {
+    pub(super) fn prefix(&self) -> &[u8] {
         match &self.wrapping {
             Wrapping::Gcm { iv, .. } if self.has_iv_prefix => &iv.0,
             _ => &[],
@@ -126,7 +126,7 @@ impl Envelope {
     }
 
     /// Separates any prefix from `ciphertext`, and returns the mechanism to decrypt the rest with.
-    pub fn open<'a>(&self, ciphertext: &'a [u8]) -> (Wrapping, &'a [u8]) {
+    pub(super) fn open<'a>(&self, ciphertext: &'a [u8]) -> (Wrapping, &'a [u8]) {
         let mut wrapping = self.wrapping.clone();
         if let Wrapping::Gcm { iv, .. } = &mut wrapping
             && self.has_iv_prefix
@@ -139,7 +139,7 @@ impl Envelope {
     }
 
     /// Returns the largest plaintext that the mechanism can encrypt.
-    pub fn plaintext_max(&self) -> usize {
+    pub(crate) fn plaintext_max(&self) -> usize {
         match self.wrapping {
             Wrapping::RsaPkcs => self.modulus_len.saturating_sub(PKCS1_OVERHEAD),
             Wrapping::RsaOaep(hash) => self.modulus_len.saturating_sub(2 * hash.output_len() + 2),
@@ -148,7 +148,7 @@ impl Envelope {
     }
 
     /// Returns the exact size of the output, including any prefix, for a plaintext of this length.
-    pub fn ciphertext_len(&self, length: usize) -> usize {
+    pub(crate) fn ciphertext_len(&self, length: usize) -> usize {
         let zero_padded = length.next_multiple_of(WRAP_BLOCK) + WRAP_BLOCK;
         match self.wrapping {
             Wrapping::Gcm { tag_len, .. } => {

@@ -53,18 +53,18 @@ fn value(certificate: &StoredCertificate, attribute: AttributeType) -> Option<Va
     Some(bytes.as_ref().into())
 }
 
-pub fn read(certificate: &StoredCertificate, attribute: AttributeType) -> Result<Value> {
+pub(crate) fn read(certificate: &StoredCertificate, attribute: AttributeType) -> Result<Value> {
     value(certificate, attribute).ok_or_else(|| unsupported(attribute))
 }
 
-pub fn matches(certificate: &StoredCertificate, template: &[Attribute]) -> bool {
+pub(crate) fn matches(certificate: &StoredCertificate, template: &[Attribute]) -> bool {
     template
         .iter()
         .all(|wanted| value(certificate, wanted.kind).as_ref() == Some(&wanted.value))
 }
 
 /// Builds a certificate from the template for `C_CreateObject`.
-pub fn new(template: Template) -> Result<StoredCertificate> {
+pub(crate) fn new(template: Template) -> Result<StoredCertificate> {
     template.number(AttributeType::CERTIFICATE_TYPE)?;
     template.bytes(AttributeType::SUBJECT)?;
     template.bytes(AttributeType::VALUE)?;
@@ -72,7 +72,7 @@ pub fn new(template: Template) -> Result<StoredCertificate> {
 }
 
 /// Returns `certificate` with the attributes in `template`.
-pub fn updated(
+pub(crate) fn updated(
     mut certificate: StoredCertificate,
     template: Template,
 ) -> Result<StoredCertificate> {

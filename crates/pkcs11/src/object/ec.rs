@@ -27,7 +27,7 @@ pub fn parameters(curve: Curve) -> &'static [u8] {
         .expect("every curve should be in CURVES")
 }
 
-pub fn curve(parameters: &[u8]) -> Result<Curve> {
+pub(crate) fn curve(parameters: &[u8]) -> Result<Curve> {
     let found = CURVES.iter().find(|(_, oid)| *oid == parameters);
     found.map(|(curve, _)| *curve).ok_or_else(|| {
         Code::ATTRIBUTE_VALUE_INVALID.because(
@@ -38,7 +38,7 @@ pub fn curve(parameters: &[u8]) -> Result<Curve> {
 }
 
 /// Returns the size of one coordinate or scalar, in bytes.
-pub fn field_len(curve: Curve) -> usize {
+pub(crate) fn field_len(curve: Curve) -> usize {
     match curve {
         Curve::P224 => 28,
         Curve::P256 | Curve::K256 | Curve::Ed25519 => 32,
@@ -48,7 +48,7 @@ pub fn field_len(curve: Curve) -> usize {
 }
 
 /// Wraps a point in a DER octet string. Points are at most 133 bytes long.
-pub fn encode_point(point: &[u8]) -> Vec<u8> {
+pub(crate) fn encode_point(point: &[u8]) -> Vec<u8> {
     match point.len() as u8 {
         length @ ..0x80 => [&[OCTET_STRING, length], point].concat(),
         length => [&[OCTET_STRING, ONE_BYTE_LENGTH, length], point].concat(),
@@ -57,7 +57,7 @@ pub fn encode_point(point: &[u8]) -> Vec<u8> {
 
 /// Returns the uncompressed point in `bytes`, which may or may not be wrapped in an octet string.
 /// Both forms start with the same byte, so only the length tells them apart.
-pub fn decode_point(curve: Curve, bytes: &[u8]) -> &[u8] {
+pub(crate) fn decode_point(curve: Curve, bytes: &[u8]) -> &[u8] {
     let point_len = 1 + 2 * field_len(curve);
     let point = &bytes[bytes.len().saturating_sub(point_len)..];
     if encode_point(point) == bytes && point.len() == point_len {

@@ -15,7 +15,7 @@ use crate::{Code, Error, ObjectHandle, Result, SessionHandle};
 
 /// Identifies an object within its cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Object {
+pub(crate) enum Object {
     /// A key's handle on the HSMs, and its creation time. The time is needed because a cluster can
     /// reuse a handle after losing the only HSM that had it.
     Key(u32, LabTime),
@@ -39,7 +39,7 @@ struct Entry {
 }
 
 #[derive(Default)]
-pub struct Handles {
+pub(crate) struct Handles {
     entries: BTreeMap<ObjectHandle, Entry>,
     /// The handle that a search returns. An object can have older ones too.
     by_object: BTreeMap<(usize, Object), ObjectHandle>,
@@ -48,7 +48,7 @@ pub struct Handles {
 
 impl Handles {
     /// Returns an object's handle, assigning one if the application hasn't seen the object before.
-    pub fn assign(
+    pub(crate) fn assign(
         &mut self,
         slot: usize,
         object: Object,
@@ -72,7 +72,12 @@ impl Handles {
 
     /// Returns the handle for a key that a search found. If the key no longer passes the
     /// availability check, it gets a new handle, so that the earlier one can keep working.
-    pub fn assign_found(&mut self, slot: usize, key: &Key, is_available: bool) -> ObjectHandle {
+    pub(crate) fn assign_found(
+        &mut self,
+        slot: usize,
+        key: &Key,
+        is_available: bool,
+    ) -> ObjectHandle {
         let object = key.into();
         let handle = self.assign(slot, object, None);
         if is_available {
@@ -85,25 +90,25 @@ impl Handles {
     }
 
     /// Records that `handle` has passed the key availability check.
-    pub fn mark_available(&mut self, handle: ObjectHandle) {
+    pub(crate) fn mark_available(&mut self, handle: ObjectHandle) {
         if let Some(entry) = self.entries.get_mut(&handle) {
             entry.was_available = true;
         }
     }
 
-    pub fn was_available(&self, handle: ObjectHandle) -> bool {
+    pub(crate) fn was_available(&self, handle: ObjectHandle) -> bool {
         self.entries
             .get(&handle)
             .is_some_and(|entry| entry.was_available)
     }
 
-    pub fn get(&self, slot: usize, handle: ObjectHandle) -> Option<Object> {
+    pub(crate) fn get(&self, slot: usize, handle: ObjectHandle) -> Option<Object> {
         let entry = self.entries.get(&handle)?;
         (entry.slot == slot).then_some(entry.object)
     }
 
     /// Looks up the key that `handle` refers to. If there's none, the error has the given `code`.
-    pub fn key(
+    pub(crate) fn key(
         &self,
         slot: usize,
         handle: ObjectHandle,
@@ -115,25 +120,25 @@ impl Handles {
             .ok_or_else(|| invalid_handle(code, handle))
     }
 
-    pub fn remove(&mut self, handle: ObjectHandle) {
+    pub(crate) fn remove(&mut self, handle: ObjectHandle) {
         if let Some(entry) = self.entries.remove(&handle) {
             self.by_object.remove(&(entry.slot, entry.object));
         }
     }
 
-    pub fn has_session_keys(&self, session: SessionHandle) -> bool {
+    pub(crate) fn has_session_keys(&self, session: SessionHandle) -> bool {
         self.entries
             .values()
             .any(|entry| entry.owner == Some(session))
     }
 
     /// Invalidates the handles of a session's keys, and returns those keys.
-    pub fn take_session_keys(&mut self, session: SessionHandle) -> Vec<Object> {
+    pub(crate) fn take_session_keys(&mut self, session: SessionHandle) -> Vec<Object> {
         self.take(|entry| entry.owner == Some(session))
     }
 
     /// Invalidates the handles of all keys on a slot, as logging out does.
-    pub fn forget_keys(&mut self, slot: usize) {
+    pub(crate) fn forget_keys(&mut self, slot: usize) {
         self.take(|entry| entry.slot == slot && matches!(entry.object, Object::Key(..)));
     }
 
@@ -150,7 +155,7 @@ impl Handles {
 
 impl Object {
     /// Returns `None` if this isn't a key, or if the logged-in user can no longer see it.
-    pub fn find_key(self, client: &ClusterClient) -> Option<FoundKey> {
+    pub(crate) fn find_key(self, client: &ClusterClient) -> Option<FoundKey> {
         let Self::Key(handle, _) = self else {
             return None;
         };
@@ -161,7 +166,7 @@ impl Object {
     }
 }
 
-pub fn invalid_handle(code: Code, handle: ObjectHandle) -> Error {
+pub(crate) fn invalid_handle(code: Code, handle: ObjectHandle) -> Error {
     code.because(format!(
         "Handle {} doesn't refer to an object that this call can use. Handles last only until you \
          log out or exit, and a session key lasts only as long as its session and its HSM. The \

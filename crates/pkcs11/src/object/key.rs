@@ -9,7 +9,7 @@ use crate::{
     attribute::{Attribute, AttributeType, KeyType, ObjectClass, Value},
 };
 
-pub fn kind(key: &Key) -> Kind {
+pub(crate) fn kind(key: &Key) -> Kind {
     Kind {
         class: key.class,
         family: key.material.algorithm.into(),
@@ -17,7 +17,7 @@ pub fn kind(key: &Key) -> Kind {
 }
 
 /// Returns an attribute for `C_GetAttributeValue`, or the reason that it can't be read.
-pub fn read(key: &Key, attribute: AttributeType) -> Result<Value> {
+pub(crate) fn read(key: &Key, attribute: AttributeType) -> Result<Value> {
     value(key, attribute).ok_or_else(|| {
         if !kind(key).has(attribute) {
             Code::ATTRIBUTE_TYPE_INVALID.because(format!(
@@ -40,7 +40,7 @@ pub fn read(key: &Key, attribute: AttributeType) -> Result<Value> {
 }
 
 /// Returns `true` if `key` has every attribute in a search template.
-pub fn matches(key: &Key, template: &[Attribute]) -> bool {
+pub(crate) fn matches(key: &Key, template: &[Attribute]) -> bool {
     template
         .iter()
         .all(|wanted| match (wanted.kind, &wanted.value) {
@@ -85,7 +85,7 @@ fn template_value(template: &[Requirement]) -> Value {
 }
 
 /// Converts an entry in a wrap or unwrap template back to the attribute that it came from.
-pub fn requirement_attribute(requirement: &Requirement) -> Option<Attribute> {
+pub(crate) fn requirement_attribute(requirement: &Requirement) -> Option<Attribute> {
     use AttributeType as A;
     Some(match requirement {
         Requirement::Flag(flag, is_on) => Attribute::new((*flag).into(), *is_on),

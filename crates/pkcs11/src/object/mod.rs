@@ -1,10 +1,10 @@
 //! The objects on a token, which are keys and certificates, and their attributes (§6, 9, and 10).
 
-pub mod certificate;
-pub mod ec;
+pub(crate) mod certificate;
+pub(crate) mod ec;
 mod handles;
-pub mod key;
-pub mod new_key;
-pub mod support;
+pub(crate) mod key;
+pub(crate) mod new_key;
+pub(crate) mod support;
 
-pub use handles::{Handles, Object, invalid_handle};
+pub(crate) use handles::{Handles, Object, invalid_handle};

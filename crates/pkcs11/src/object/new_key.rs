@@ -16,7 +16,7 @@ const GENERIC_SECRET_MAX: usize = 800;
 const DES3_LEN: usize = 24;
 
 /// A validated description of a key that doesn't have its material yet.
-pub struct NewKey {
+pub(crate) struct NewKey {
     pub kind: Kind,
     origin: Origin,
     /// The attributes that the template sets.
@@ -27,7 +27,7 @@ pub struct NewKey {
 
 impl NewKey {
     /// Validates a template that must name the key's class and type.
-    pub fn from_template(origin: Origin, template: Template) -> Result<Self> {
+    pub(crate) fn from_template(origin: Origin, template: Template) -> Result<Self> {
         let class = ObjectClass(template.number(AttributeType::CLASS)?);
         let key_type = KeyType(template.number(AttributeType::KEY_TYPE)?);
         let kind = Kind {
@@ -49,7 +49,7 @@ impl NewKey {
     }
 
     /// Validates the template for a key whose class and type are already known.
-    pub fn new(kind: Kind, origin: Origin, template: Template) -> Result<Self> {
+    pub(crate) fn new(kind: Kind, origin: Origin, template: Template) -> Result<Self> {
         let mut new_key = Self {
             kind,
             origin,
@@ -74,12 +74,12 @@ impl NewKey {
         Ok(new_key)
     }
 
-    pub fn is_token(&self) -> bool {
+    pub(crate) fn is_token(&self) -> bool {
         self.settings.contains(&Requirement::Token(true))
     }
 
     /// Builds the key, using the library's defaults for anything that the template left out.
-    pub fn build(self, material: KeyMaterial) -> Key {
+    pub(crate) fn build(self, material: KeyMaterial) -> Key {
         let mut key = Key::new(self.kind.class, material, "");
         key.apply_template(&[Requirement::Token(false)]);
         if self.origin != Origin::Generate {
@@ -99,7 +99,7 @@ impl NewKey {
     }
 
     /// Returns the algorithm of a secret key.
-    pub fn secret_algorithm(&self) -> Algorithm {
+    pub(crate) fn secret_algorithm(&self) -> Algorithm {
         match self.kind.family {
             KeyFamily::Aes => Algorithm::Aes,
             KeyFamily::Des3 => Algorithm::Des3,
@@ -108,7 +108,7 @@ impl NewKey {
     }
 
     /// Returns the length of a secret key that's being generated or derived.
-    pub fn secret_len(&self, template: Template) -> Result<usize> {
+    pub(crate) fn secret_len(&self, template: Template) -> Result<usize> {
         let length = match self.kind.family {
             KeyFamily::Des3 => DES3_LEN,
             _ => template.size(AttributeType::VALUE_LEN)?,
@@ -117,7 +117,7 @@ impl NewKey {
         Ok(length)
     }
 
-    pub fn check_secret_len(&self, length: usize) -> Result<()> {
+    pub(crate) fn check_secret_len(&self, length: usize) -> Result<()> {
         let (is_valid, rule) = match self.kind.family {
             KeyFamily::Aes => (
                 [16, 24, 32].contains(&length),

@@ -27,14 +27,14 @@ const SECRET: Kinds = CIPHER | GENERIC;
 
 /// A key's class and type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Kind {
+pub(crate) struct Kind {
     pub class: Class,
     pub family: KeyFamily,
 }
 
 /// The function that creates a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Origin {
+pub(crate) enum Origin {
     Generate,
     Import,
     Unwrap,
@@ -45,7 +45,7 @@ pub enum Origin {
 
 impl Kind {
     /// Returns `false` for a combination that doesn't exist, such as a public AES key.
-    pub fn is_valid(self) -> bool {
+    pub(crate) fn is_valid(self) -> bool {
         self.bit() != NONE
     }
 
@@ -64,7 +64,7 @@ impl Kind {
     }
 
     /// Returns `true` if the template for a new key of this kind can include `attribute`.
-    pub fn accepts(self, origin: Origin, attribute: AttributeType) -> bool {
+    pub(crate) fn accepts(self, origin: Origin, attribute: AttributeType) -> bool {
         use AttributeType as A;
         use Origin::{Derive, Ecdh, Generate, Import, Unwrap};
         let kinds = match (attribute, origin) {
@@ -97,7 +97,7 @@ impl Kind {
     }
 
     /// Returns `true` if a key of this kind has `attribute`, even if its value is sensitive.
-    pub fn has(self, attribute: AttributeType) -> bool {
+    pub(crate) fn has(self, attribute: AttributeType) -> bool {
         use AttributeType as A;
         let kinds = match attribute {
             A::CLASS | A::KEY_TYPE | A::LABEL | A::ID | A::TOKEN | A::PRIVATE => ALL,
@@ -126,7 +126,7 @@ impl Kind {
 }
 
 /// Returns `true` if the HSM sets `attribute` itself when a key is created this way.
-pub fn is_read_only(origin: Origin, attribute: AttributeType) -> bool {
+pub(crate) fn is_read_only(origin: Origin, attribute: AttributeType) -> bool {
     use AttributeType as A;
     matches!(
         (attribute, origin),

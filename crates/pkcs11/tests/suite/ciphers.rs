@@ -36,7 +36,7 @@ fn ctr(counter_bits: u64) -> Mechanism {
     }
 }
 
-pub fn gcm(kind: M, iv: &[u8], aad: &str) -> Mechanism {
+pub(crate) fn gcm(kind: M, iv: &[u8], aad: &str) -> Mechanism {
     Mechanism {
         kind,
         parameter: Parameter::Gcm {

@@ -13,13 +13,13 @@ use dojo_pkcs11::{
 
 use crate::support::{ADDRESSES, App, allow, assert_fails};
 
-pub fn with_token_key(hsm_count: usize, options: &[&str]) -> (App, ObjectHandle) {
+pub(crate) fn with_token_key(hsm_count: usize, options: &[&str]) -> (App, ObjectHandle) {
     let mut app = App::with(HsmType::Hsm2m, hsm_count, options);
     let key = app.generate_aes(&allow(&[A::TOKEN])).unwrap();
     (app, key)
 }
 
-pub fn sign(app: &mut App, key: ObjectHandle) -> Result<Vec<u8>> {
+pub(crate) fn sign(app: &mut App, key: ObjectHandle) -> Result<Vec<u8>> {
     app.sign(&M::AES_CMAC.into(), key, b"data")
 }
 

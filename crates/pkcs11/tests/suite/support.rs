@@ -26,17 +26,17 @@ use dojo_pkcs11::{
     mechanism::{Mechanism, MechanismType as M},
 };
 
-pub const ADDRESSES: [&str; 3] = ["10.0.1.10", "10.0.2.10", "10.0.3.10"];
-pub const P256: &[u8] = b"\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07";
-pub const ROOMY: Option<usize> = Some(1 << 20);
+pub(crate) const ADDRESSES: [&str; 3] = ["10.0.1.10", "10.0.2.10", "10.0.3.10"];
+pub(crate) const P256: &[u8] = b"\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07";
+pub(crate) const ROOMY: Option<usize> = Some(1 << 20);
 
 /// The key in the examples in NIST SP 800-38A and RFC 4493.
-pub const NIST_KEY: &str = "2b7e151628aed2a6abf7158809cf4f3c";
+pub(crate) const NIST_KEY: &str = "2b7e151628aed2a6abf7158809cf4f3c";
 
 /// A time after the 2024 restrictions on FIPS mode took effect.
 const NOW: LabTime = LabTime::from_unix_seconds(1_790_000_000);
 
-pub struct MemoryHost {
+pub(crate) struct MemoryHost {
     pub clusters: Clusters,
     token: Token,
     pub log: Vec<Entry>,
@@ -94,13 +94,13 @@ impl Host for MemoryHost {
 }
 
 /// An application with one read/write session.
-pub struct App {
+pub(crate) struct App {
     pub library: Library<MemoryHost>,
     pub session: SessionHandle,
 }
 
 /// Returns a library that isn't initialized yet, on a cluster with the crypto users alice and bob.
-pub fn library(hsm_type: HsmType, hsm_count: usize) -> Library<MemoryHost> {
+pub(crate) fn library(hsm_type: HsmType, hsm_count: usize) -> Library<MemoryHost> {
     let salt = Salt::from_seed(1);
     let password = || Secret::new(&salt, "password1");
     let node = |(index, address): (usize, &&str)| {
@@ -131,7 +131,7 @@ pub fn library(hsm_type: HsmType, hsm_count: usize) -> Library<MemoryHost> {
 }
 
 /// Initializes `library` with a configuration that lists the first HSM and turns on `options`.
-pub fn initialize(library: &mut Library<MemoryHost>, options: &[&str]) -> Result<()> {
+pub(crate) fn initialize(library: &mut Library<MemoryHost>, options: &[&str]) -> Result<()> {
     let options: Vec<_> = options
         .iter()
         .map(|name| format!("\"{name}\": true"))
@@ -147,7 +147,7 @@ pub fn initialize(library: &mut Library<MemoryHost>, options: &[&str]) -> Result
 }
 
 impl App {
-    pub fn logged_out(hsm_type: HsmType, hsm_count: usize, options: &[&str]) -> Self {
+    pub(crate) fn logged_out(hsm_type: HsmType, hsm_count: usize, options: &[&str]) -> Self {
         let mut library = library(hsm_type, hsm_count);
         initialize(&mut library, options).unwrap();
         let session = library
@@ -157,44 +157,44 @@ impl App {
     }
 
     /// Starts an application that's logged in as alice.
-    pub fn with(hsm_type: HsmType, hsm_count: usize, options: &[&str]) -> Self {
+    pub(crate) fn with(hsm_type: HsmType, hsm_count: usize, options: &[&str]) -> Self {
         let mut app = Self::logged_out(hsm_type, hsm_count, options);
         app.login("alice:password1").unwrap();
         app
     }
 
-    pub fn fips() -> Self {
+    pub(crate) fn fips() -> Self {
         Self::with(HsmType::Hsm2m, 2, &[])
     }
 
-    pub fn non_fips() -> Self {
+    pub(crate) fn non_fips() -> Self {
         Self::with(HsmType::Hsm2mNonFips, 2, &[])
     }
 
-    pub fn login(&mut self, pin: &str) -> Result<()> {
+    pub(crate) fn login(&mut self, pin: &str) -> Result<()> {
         self.library
             .login(self.session, UserKind::User, pin.as_bytes())
     }
 
-    pub fn cluster(&mut self) -> &mut Cluster {
+    pub(crate) fn cluster(&mut self) -> &mut Cluster {
         self.library.0.clusters.current_mut()
     }
 
-    pub fn set_fault(&mut self, hsm: usize, spec: &str) {
+    pub(crate) fn set_fault(&mut self, hsm: usize, spec: &str) {
         assert!(
             self.cluster()
                 .set_fault(ADDRESSES[hsm], Fault::parse(spec).unwrap())
         );
     }
 
-    pub fn generate_aes(&mut self, extra: &[Attribute]) -> Result<ObjectHandle> {
+    pub(crate) fn generate_aes(&mut self, extra: &[Attribute]) -> Result<ObjectHandle> {
         let template = [&[Attribute::new(A::VALUE_LEN, 32)], extra].concat();
         self.library
             .generate_key(self.session, &M::AES_KEY_GEN.into(), &template)
     }
 
     /// Imports a session key that allows `usages`.
-    pub fn import(&mut self, key_type: KeyType, value: &[u8], usages: &[A]) -> ObjectHandle {
+    pub(crate) fn import(&mut self, key_type: KeyType, value: &[u8], usages: &[A]) -> ObjectHandle {
         let template = [
             secret_key(key_type),
             allow(usages),
@@ -206,7 +206,11 @@ impl App {
     }
 
     /// Generates an EC key pair that can sign, verify, and derive. `extra` applies to both halves.
-    pub fn generate_ec(&mut self, curve: &[u8], extra: &[Attribute]) -> Result<[ObjectHandle; 2]> {
+    pub(crate) fn generate_ec(
+        &mut self,
+        curve: &[u8],
+        extra: &[Attribute],
+    ) -> Result<[ObjectHandle; 2]> {
         let public = [
             &allow(&[A::VERIFY, A::DERIVE]),
             extra,
@@ -219,7 +223,7 @@ impl App {
     }
 
     /// Generates an RSA key pair that can do everything.
-    pub fn generate_rsa(&mut self, bits: usize) -> Result<[ObjectHandle; 2]> {
+    pub(crate) fn generate_rsa(&mut self, bits: usize) -> Result<[ObjectHandle; 2]> {
         let size = vec![
             Attribute::new(A::MODULUS_BITS, bits),
             Attribute::new(A::PUBLIC_EXPONENT, &[1, 0, 1][..]),
@@ -234,7 +238,7 @@ impl App {
         )
     }
 
-    pub fn find(&mut self, template: &[Attribute]) -> Vec<ObjectHandle> {
+    pub(crate) fn find(&mut self, template: &[Attribute]) -> Vec<ObjectHandle> {
         self.library
             .find_objects_init(self.session, template)
             .unwrap();
@@ -243,20 +247,20 @@ impl App {
         found
     }
 
-    pub fn get(&mut self, object: ObjectHandle, attribute: A) -> Result<Value> {
+    pub(crate) fn get(&mut self, object: ObjectHandle, attribute: A) -> Result<Value> {
         self.library
             .attribute_values(self.session, object, &[attribute])?
             .remove(0)
     }
 
-    pub fn get_bytes(&mut self, object: ObjectHandle, attribute: A) -> Vec<u8> {
+    pub(crate) fn get_bytes(&mut self, object: ObjectHandle, attribute: A) -> Vec<u8> {
         match self.get(object, attribute) {
             Ok(Value::Bytes(bytes)) => bytes,
             other => panic!("{attribute} is {other:?}"),
         }
     }
 
-    pub fn sign(
+    pub(crate) fn sign(
         &mut self,
         mechanism: &Mechanism,
         key: ObjectHandle,
@@ -269,7 +273,7 @@ impl App {
         Ok(signature)
     }
 
-    pub fn verify(
+    pub(crate) fn verify(
         &mut self,
         mechanism: &Mechanism,
         key: ObjectHandle,
@@ -280,7 +284,7 @@ impl App {
         self.library.verify(self.session, message, signature)
     }
 
-    pub fn cipher(
+    pub(crate) fn cipher(
         &mut self,
         direction: Direction,
         mechanism: &Mechanism,
@@ -298,7 +302,7 @@ impl App {
             .map(data)
     }
 
-    pub fn wrap(
+    pub(crate) fn wrap(
         &mut self,
         mechanism: &Mechanism,
         wrapping_key: ObjectHandle,
@@ -317,7 +321,7 @@ impl App {
     }
 
     /// Returns a key's value from the HSM that has it, which no application could do.
-    pub fn newest_secret(&mut self) -> Vec<u8> {
+    pub(crate) fn newest_secret(&mut self) -> Vec<u8> {
         let keys = self
             .cluster()
             .nodes()
@@ -332,26 +336,26 @@ impl App {
     }
 }
 
-pub fn allow(usages: &[A]) -> Vec<Attribute> {
+pub(crate) fn allow(usages: &[A]) -> Vec<Attribute> {
     usages
         .iter()
         .map(|usage| Attribute::new(*usage, true))
         .collect()
 }
 
-pub fn secret_key(key_type: KeyType) -> Vec<Attribute> {
+pub(crate) fn secret_key(key_type: KeyType) -> Vec<Attribute> {
     vec![
         Attribute::new(A::CLASS, ObjectClass::SECRET_KEY),
         Attribute::new(A::KEY_TYPE, key_type),
     ]
 }
 
-pub fn hex(digits: &str) -> Vec<u8> {
+pub(crate) fn hex(digits: &str) -> Vec<u8> {
     from_hex(digits).unwrap()
 }
 
 #[track_caller]
-pub fn data(output: Output) -> Vec<u8> {
+pub(crate) fn data(output: Output) -> Vec<u8> {
     match output {
         Output::Data(data) => data,
         Output::Length(length) => panic!("the output needs {length} bytes"),
@@ -360,7 +364,7 @@ pub fn data(output: Output) -> Vec<u8> {
 
 /// Asserts that a call failed with `code`, and that its explanation mentions `advice`.
 #[track_caller]
-pub fn assert_fails<T: Debug>(result: Result<T>, code: Code, advice: &str) {
+pub(crate) fn assert_fails<T: Debug>(result: Result<T>, code: Code, advice: &str) {
     let error = result.expect_err("the call should fail");
     assert_eq!(error.code, code, "{}", error.explanation);
     assert!(error.explanation.contains(advice), "{}", error.explanation);

@@ -10,7 +10,7 @@ use crate::{
     support::{App, P256, ROOMY, allow},
 };
 
-pub fn take_warning_count(app: &mut App) -> usize {
+pub(crate) fn take_warning_count(app: &mut App) -> usize {
     app.library
         .0
         .log

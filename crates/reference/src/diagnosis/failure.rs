@@ -22,7 +22,7 @@ pub(super) struct Failure<'a> {
 
 impl<'a> Failure<'a> {
     /// Returns `None` unless the event at `index` is a rejection.
-    pub fn at(events: &'a [ToolEvent], index: usize) -> Option<Self> {
+    pub(super) fn at(events: &'a [ToolEvent], index: usize) -> Option<Self> {
         let [ToolEvent::CommandRejected(rejection), later @ ..] = &events[index..] else {
             return None;
         };
@@ -39,11 +39,11 @@ impl<'a> Failure<'a> {
         })
     }
 
-    pub fn has_clue(&self, clue: &Clue) -> bool {
+    pub(super) fn has_clue(&self, clue: &Clue) -> bool {
         self.rejection.clues.contains(clue)
     }
 
-    pub fn command(&self) -> &'a str {
+    pub(super) fn command(&self) -> &'a str {
         match self.reason {
             _ if !self.is_from_module() => &self.rejection.command,
             Reason::KeyUseDenied => "crypto sign",
@@ -58,7 +58,7 @@ impl<'a> Failure<'a> {
     }
 
     /// Returns `true` if `cause` can explain this rejection, depending on the lab's state.
-    pub fn fits(&self, entry: &ErrorEntry, cause: &Cause) -> bool {
+    pub(super) fn fits(&self, entry: &ErrorEntry, cause: &Cause) -> bool {
         let lists = |list: &[String], item: &str| list.iter().any(|it| it == item);
         let fits_program = if cause.programs.is_empty() {
             !GENERAL_PURPOSE.contains(&self.program())
@@ -82,7 +82,7 @@ impl<'a> Failure<'a> {
     }
 
     /// Names the program that failed. Some tools report their errors as the shell's.
-    pub fn program(&self) -> &'a str {
+    pub(super) fn program(&self) -> &'a str {
         match (self.rejection.program, self.command()) {
             _ if self.is_from_module() => "cloudhsm-cli",
             (program, _) if self.reason == Reason::CommandNotFound => program,

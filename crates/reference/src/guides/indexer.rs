@@ -43,7 +43,7 @@ struct Section {
     word_counts: BTreeMap<String, u32>,
 }
 
-pub fn write_index(out_dir: &Path) -> Result<(), Box<dyn Error>> {
+pub(crate) fn write_index(out_dir: &Path) -> Result<(), Box<dyn Error>> {
     let mut guides = Vec::new();
     let mut texts = String::new();
     for (audience, ids) in AUDIENCES {

@@ -53,7 +53,7 @@ pub(super) struct Document {
 
 impl Document {
     /// Returns `true` if `words` has all of the title or of a keyword.
-    pub fn is_named_by(&self, words: &BTreeSet<Word>) -> bool {
+    pub(crate) fn is_named_by(&self, words: &BTreeSet<Word>) -> bool {
         let has_all = |heading: &Vec<Word>| heading.iter().all(|word| words.contains(word));
         self.headings.iter().any(|it| !it.is_empty() && has_all(it))
     }
@@ -79,32 +79,32 @@ pub(super) static INDEX: LazyLock<Index> = LazyLock::new(|| {
 
 impl Index {
     /// Returns a weight from 1, for a word that only one entry has, down to 0.
-    pub fn rarity(&self, word: Word) -> f32 {
+    pub(crate) fn rarity(&self, word: Word) -> f32 {
         1.0 - (self.counts[word].max(1) as f32).ln() / (self.documents.len() as f32).ln()
     }
 
     /// Returns BM25's measure of how rare `word` is.
-    pub fn inverse_frequency(&self, word: Word) -> f32 {
+    pub(crate) fn inverse_frequency(&self, word: Word) -> f32 {
         let with_word = self.counts[word] as f32;
         let without_word = self.documents.len() as f32 - with_word;
         ((without_word + 0.5) / (with_word + 0.5)).ln_1p()
     }
 
-    pub fn average_length(&self) -> f32 {
+    pub(crate) fn average_length(&self) -> f32 {
         self.total_length / self.documents.len() as f32
     }
 
     /// Returns the word that stands for "not", "can't", and the like.
-    pub fn negation(&self) -> Option<Word> {
+    pub(crate) fn negation(&self) -> Option<Word> {
         self.vocabulary.get("not").copied()
     }
 
     /// Returns how many entries have `word`.
-    pub fn count(&self, word: Word) -> usize {
+    pub(super) fn count(&self, word: Word) -> usize {
         self.counts[word]
     }
 
-    pub fn weight<'a>(&self, words: impl IntoIterator<Item = &'a Word>) -> f32 {
+    pub(crate) fn weight<'a>(&self, words: impl IntoIterator<Item = &'a Word>) -> f32 {
         words.into_iter().map(|word| self.rarity(*word)).sum()
     }
 

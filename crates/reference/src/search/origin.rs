@@ -44,7 +44,7 @@ pub(super) enum Origin {
 }
 
 impl Origin {
-    pub fn of(text: &str) -> Self {
+    pub(super) fn of(text: &str) -> Self {
         let text = text.to_ascii_lowercase();
         // CloudHSM CLI's errors are recognizable by their JSON fields.
         if text.contains("\"error_code\": 1,") && text.contains("\"data\"") {

@@ -33,7 +33,7 @@ pub(super) enum Phrasing {
 }
 
 impl Phrasing {
-    pub fn of(text: &str) -> Self {
+    pub(super) fn of(text: &str) -> Self {
         if words::split(text).nth(WORDS_MAX).is_some()
             || OUTPUT_MARKS.iter().any(|mark| text.contains(mark))
         {

@@ -49,7 +49,7 @@ pub(super) struct Query {
 }
 
 impl Query {
-    pub fn parse(text: &str) -> Self {
+    pub(super) fn parse(text: &str) -> Self {
         // Logs often hold a message as an escaped string.
         let text = without_addresses(&without_colors(text)).replace("\\n", " ");
         let mut seen = BTreeSet::new();

@@ -38,18 +38,18 @@ impl Command {
             .map(|word| word.as_str())
     }
 
-    pub fn invocations(&self) -> Vec<Invocation> {
+    pub(crate) fn invocations(&self) -> Vec<Invocation> {
         syntax::invocations(&self.text)
     }
 
     /// Returns `true` if the command is for an HSM tool, or runs one or the CloudHSM API.
-    pub fn is_cloudhsm(&self) -> bool {
+    pub(crate) fn is_cloudhsm(&self) -> bool {
         matches!(self.target, Target::Tool(_))
             || self.invocations().iter().any(Invocation::is_cloudhsm)
     }
 
     /// Returns `true` if the command starts by saving or testing the previous one's exit status.
-    pub fn tests_status(&self) -> bool {
+    pub(crate) fn tests_status(&self) -> bool {
         let first = syntax::invocations(self.text.lines().next().unwrap_or_default())
             .into_iter()
             .next();
@@ -62,11 +62,11 @@ impl Command {
         })
     }
 
-    pub fn connects(&self) -> bool {
+    pub(crate) fn connects(&self) -> bool {
         self.text.starts_with("ssh ") || self.text.starts_with("mstsc")
     }
 
-    pub fn runs_on(&self, flavour: Flavour) -> bool {
+    pub(crate) fn runs_on(&self, flavour: Flavour) -> bool {
         !self.is_other_distribution && self.host.is_none_or(|host| host == flavour)
     }
 

@@ -29,7 +29,7 @@ pub(super) struct Distribution {
 
 impl Distribution {
     /// Returns the distribution in `text`. Of several, it returns the one most like the lab's.
-    pub fn named(text: &str) -> Option<Self> {
+    pub(super) fn named(text: &str) -> Option<Self> {
         [
             (
                 Family::Amazon,
@@ -65,7 +65,7 @@ impl Distribution {
     }
 
     /// Like [`Self::named`], but only for text that introduces a version, such as "On Ubuntu:".
-    pub fn labeled(text: &str) -> Option<Self> {
+    pub(super) fn labeled(text: &str) -> Option<Self> {
         let label = regex!(
             r#"(?i)(?:^\W*(?:or,? )?(?:(?:on|for|in) )?|<tab\w* [^<>]*"|<summary>)"#,
             r"((?:amazon linux|al2|rhel|red hat|centos|rocky|fedora|suse|sles|ubuntu|debian|mac)",

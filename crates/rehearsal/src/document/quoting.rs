@@ -27,16 +27,16 @@ pub(crate) struct Scanner {
 }
 
 impl Scanner {
-    pub fn is_open(&self) -> bool {
+    pub(crate) fn is_open(&self) -> bool {
         self.is_continued || self.depth > 0 || self.document.is_some() || !self.stack.is_empty()
     }
 
-    pub fn is_in_document(&self) -> bool {
+    pub(crate) fn is_in_document(&self) -> bool {
         self.document.is_some()
     }
 
     /// Reads a line, and returns the quoting at each of its bytes.
-    pub fn scan(&mut self, line: &str) -> Vec<Quoting> {
+    pub(crate) fn scan(&mut self, line: &str) -> Vec<Quoting> {
         if let Some((delimiter, quoting)) = &self.document {
             let quoting = *quoting;
             if line.trim() == delimiter {

@@ -73,7 +73,7 @@ fn made_up(name: &str, role: Option<Role>) -> String {
 }
 
 impl Offer {
-    pub fn of(placeholder: &Placeholder) -> Option<Self> {
+    pub(crate) fn of(placeholder: &Placeholder) -> Option<Self> {
         if placeholder.is_secret {
             return None;
         }
@@ -102,7 +102,7 @@ impl Offer {
     }
 
     /// Makes up a value.
-    pub fn stand_in(placeholder: &Placeholder) -> Self {
+    pub(crate) fn stand_in(placeholder: &Placeholder) -> Self {
         /// Keeps a password within an HSM's limit of 32 characters.
         const PASSWORD_SUFFIX_MAX: usize = 24;
         let role = placeholder.role;
@@ -135,12 +135,12 @@ impl Offer {
     }
 
     /// Returns `true` if a real value could make a command behave differently.
-    pub const fn is_arbitrary(&self) -> bool {
+    pub(crate) const fn is_arbitrary(&self) -> bool {
         matches!(self.resource, Resource::MadeUp(_))
     }
 
     /// Returns `true` if the lab picks one of several resources that aren't interchangeable.
-    pub const fn is_pick(&self) -> bool {
+    pub(crate) const fn is_pick(&self) -> bool {
         use Resource as R;
         matches!(
             self.resource,
@@ -219,7 +219,7 @@ impl Offer {
     }
 
     /// Returns the value if it doesn't depend on the lab, as with a made-up username.
-    pub fn made_up_value(self) -> Option<String> {
+    pub(crate) fn made_up_value(self) -> Option<String> {
         match self.resource {
             Resource::Name(value) | Resource::MadeUp(value) => Some(value),
             Resource::Fixed(value @ "admin") => Some(value.to_owned()),
@@ -228,7 +228,7 @@ impl Offer {
     }
 
     /// Returns `None` if the resource doesn't exist yet.
-    pub fn value(&self, world: &World) -> Option<String> {
+    pub(crate) fn value(&self, world: &World) -> Option<String> {
         let account = world.effective_account();
         let records = || account.clusters.iter().rev();
         let record = records().find(|record| record.source_backup().is_some() == self.is_restored);

@@ -32,7 +32,7 @@ pub(crate) enum Role {
 
 impl Role {
     /// Returns what a placeholder with this role might be called, which [`super::Offer`] looks up.
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Unused => "unused",
             Self::Password => "password",

@@ -82,7 +82,7 @@ impl Placeholders {
     }
 
     /// Fills in `command` for reading, with each fetch replaced by its placeholder.
-    pub fn without_fetches<'a>(
+    pub(crate) fn without_fetches<'a>(
         &self,
         command: &Command,
         value_of: impl Fn(&Slot) -> Option<&'a str>,
@@ -104,7 +104,7 @@ impl Placeholders {
     }
 
     /// Makes each fetch in `text` print nothing and succeed, so that its placeholder is the value.
-    pub fn silence_fetches(&self, text: &str) -> String {
+    pub(crate) fn silence_fetches(&self, text: &str) -> String {
         let mut silenced = String::new();
         let mut position = 0;
         for Fetch { range, .. } in self.fetches(text) {

@@ -130,7 +130,7 @@ pub(crate) struct Placeholders {
 }
 
 impl Placeholders {
-    pub fn new(document: &Document, flavour: Flavour) -> Self {
+    pub(crate) fn new(document: &Document, flavour: Flavour) -> Self {
         let mut all = Self {
             flavour,
             ..Self::default()
@@ -214,7 +214,7 @@ impl Placeholders {
     }
 
     /// Rejects a runbook that has too many placeholders on either operating system.
-    pub fn check_limit(document: &Document) -> Result<(), String> {
+    pub(crate) fn check_limit(document: &Document) -> Result<(), String> {
         let is_over = |flavour| Self::new(document, flavour).by_key.len() > PLACEHOLDERS_MAX;
         if Flavour::ALL.into_iter().any(is_over) {
             return Err(format!(
@@ -226,7 +226,7 @@ impl Placeholders {
     }
 
     /// Returns `true` if the runbook gives `name` a value that doesn't come from the environment.
-    pub fn overwrites(source: &str, name: &str) -> bool {
+    pub(crate) fn overwrites(source: &str, name: &str) -> bool {
         let own = |line: &&str| {
             let line = line
                 .trim_start_matches("export ")
@@ -260,12 +260,12 @@ impl Placeholders {
         }
     }
 
-    pub fn is_bash(&self, target: Target) -> bool {
+    pub(crate) fn is_bash(&self, target: Target) -> bool {
         self.flavour == Flavour::Linux && !matches!(target, Target::Tool(_))
     }
 
     /// Returns what the lab can supply for the placeholder `key`.
-    pub fn offer(&self, key: &str) -> Option<Offer> {
+    pub(crate) fn offer(&self, key: &str) -> Option<Offer> {
         let placeholder = self
             .by_key
             .get(key)
@@ -274,15 +274,15 @@ impl Placeholders {
             .or_else(|| self.is_fetched(key).then(|| Offer::stand_in(placeholder)))
     }
 
-    pub fn is_fetched(&self, key: &str) -> bool {
+    pub(crate) fn is_fetched(&self, key: &str) -> bool {
         self.fetched.values().any(|other| other == key)
     }
 
-    pub fn in_command(&self, command: &Command) -> Vec<Slot> {
+    pub(crate) fn in_command(&self, command: &Command) -> Vec<Slot> {
         self.in_text(&command.text, command.target)
     }
 
-    pub fn in_text(&self, text: &str, target: Target) -> Vec<Slot> {
+    pub(crate) fn in_text(&self, text: &str, target: Target) -> Vec<Slot> {
         let mut slots = self.find(text, self.is_bash(target));
         if self.is_bash(target) {
             slots.extend(self.fetches(text).into_iter().map(|fetch| Slot {
@@ -363,7 +363,7 @@ impl Placeholders {
         }
     }
 
-    pub fn in_answer(&self, text: &str) -> Vec<Slot> {
+    pub(crate) fn in_answer(&self, text: &str) -> Vec<Slot> {
         self.find(text, false)
     }
 

@@ -54,11 +54,11 @@ pub(crate) struct Ledger {
 }
 
 impl Ledger {
-    pub fn records(&self) -> impl DoubleEndedIterator<Item = &StepRecord> {
+    pub(crate) fn records(&self) -> impl DoubleEndedIterator<Item = &StepRecord> {
         self.finished.iter().map(Rc::as_ref).chain([&self.current])
     }
 
-    pub fn finish_step(&mut self) {
+    pub(crate) fn finish_step(&mut self) {
         self.finished
             .push(Rc::new(std::mem::take(&mut self.current)));
     }
@@ -88,7 +88,7 @@ impl Ledger {
 
     /// Records what the rehearsal won't do for `step`: its manual work, its unread lines, and if
     /// it's skipped, its commands.
-    pub fn start_step(&mut self, step: &Step, flavour: Flavour, is_skipped: bool) {
+    pub(crate) fn start_step(&mut self, step: &Step, flavour: Flavour, is_skipped: bool) {
         if is_skipped && step.is_on_request {
             return;
         }

@@ -105,7 +105,7 @@ pub(crate) struct StepRun<'a, R> {
 }
 
 impl<'a, R: ReplayRunner> StepRun<'a, R> {
-    pub fn new(
+    pub(crate) fn new(
         state: &'a mut State,
         runner: &'a mut R,
         placeholders: &'a Placeholders,
@@ -132,7 +132,11 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
     }
 
     /// Runs `step`. `earlier_output` is what the steps before it in the same section printed.
-    pub async fn run(mut self, step: &'a Step, earlier_output: String) -> Result<Outcome, Stop> {
+    pub(crate) async fn run(
+        mut self,
+        step: &'a Step,
+        earlier_output: String,
+    ) -> Result<Outcome, Stop> {
         self.output = earlier_output;
         self.expected = step.expected.as_deref();
         self.outcome.status = Status::Skipped;

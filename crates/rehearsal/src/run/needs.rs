@@ -42,7 +42,7 @@ pub(crate) enum Need {
 }
 
 impl Need {
-    pub fn describe(&self) -> String {
+    pub(super) fn describe(&self) -> String {
         match self {
             Self::File(name) => return format!("the file `{name}`"),
             Self::Variable(name) if name == "?" => "an exit status",

@@ -137,7 +137,7 @@ pub(super) struct Overview {
 }
 
 impl Overview {
-    pub fn of(document: &Document) -> Self {
+    pub(super) fn of(document: &Document) -> Self {
         let mut overview = Self::default();
         let mut preview = Preview::with_values();
         for command in document.steps.iter().flat_map(|step| &step.commands) {

@@ -21,7 +21,7 @@ pub(super) struct Source {
 }
 
 impl Source {
-    pub fn new<'a>(line: usize, lines: impl Iterator<Item = &'a str>) -> Self {
+    pub(super) fn new<'a>(line: usize, lines: impl Iterator<Item = &'a str>) -> Self {
         Self {
             line,
             lines: lines.map(str::to_owned).collect(),

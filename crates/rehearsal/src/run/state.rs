@@ -71,7 +71,7 @@ pub(crate) struct State {
 }
 
 impl State {
-    pub fn new(setup: Setup, document: &Document, launch: &Rc<Launch>) -> Self {
+    pub(crate) fn new(setup: Setup, document: &Document, launch: &Rc<Launch>) -> Self {
         let mut world = setup.world;
         // Runbooks take working AWS credentials for granted.
         world.cluster.grant_role();
@@ -132,7 +132,7 @@ impl State {
     }
 
     /// Replaces the runbook's own Region, IDs, HSM IP addresses, and packages with the lab's.
-    pub fn translate(&mut self, text: &str) -> String {
+    pub(crate) fn translate(&mut self, text: &str) -> String {
         let world = self.forecast.as_deref().unwrap_or(self.lab.world());
         let text = self.aliases.translate(text, world);
         match &self.ubuntu {
@@ -155,7 +155,7 @@ impl State {
     }
 
     /// Returns the world as it would be after closing the rehearsal's terminals.
-    pub fn closed_world(&self) -> World {
+    pub(crate) fn closed_world(&self) -> World {
         let mut world = self.lab.world().clone();
         world.drop_lost_clients(|client| client.0 < CLIENT_BASE);
         world

@@ -33,7 +33,7 @@ impl Index<usize> for Tree<'_> {
 
 impl<'r> Tree<'r> {
     /// `is_status_read` says whether the next statement tests `$?`.
-    pub fn new(record: &'r Record, is_status_read: bool) -> Self {
+    pub(super) fn new(record: &'r Record, is_status_read: bool) -> Self {
         let commands = record.commands();
         let mut tree = Self {
             commands,
@@ -64,7 +64,7 @@ impl<'r> Tree<'r> {
     }
 
     /// Returns the indexes in the order that the commands ended, so [`ROOT`] is last.
-    pub fn post_order(&self) -> Vec<usize> {
+    pub(crate) fn post_order(&self) -> Vec<usize> {
         let mut order = Vec::new();
         let mut stack = vec![ROOT];
         while let Some(index) = stack.pop() {
@@ -76,12 +76,12 @@ impl<'r> Tree<'r> {
     }
 
     /// Returns `index` and then its ancestors, apart from [`ROOT`].
-    pub fn lineage(&self, index: usize) -> impl Iterator<Item = usize> {
+    pub(crate) fn lineage(&self, index: usize) -> impl Iterator<Item = usize> {
         iter::successors(Some(index), |at| Some(self[*at].parent)).take_while(|at| *at != ROOT)
     }
 
     /// Returns how the script uses the failure of `index`.
-    pub fn check(&self, index: usize) -> Check {
+    pub(super) fn check(&self, index: usize) -> Check {
         self.lineage(index)
             .map(|at| self.checks[at])
             .max()
@@ -89,20 +89,20 @@ impl<'r> Tree<'r> {
     }
 
     /// Returns `true` if `set -e` was on for `index`, or for the statement as a whole.
-    pub fn exits_on_error(&self, index: usize) -> bool {
+    pub(crate) fn exits_on_error(&self, index: usize) -> bool {
         let last = self.children[ROOT].last().copied();
         let mut lineage = self.lineage(index).chain(last.filter(|_| index == ROOT));
         lineage.any(|at| self[at].exits_on_error)
     }
 
-    pub fn has_failed(&self, index: usize) -> bool {
+    pub(super) fn has_failed(&self, index: usize) -> bool {
         self[index]
             .status
             .is_some_and(|status| status != 0 && status != BROKEN_PIPE)
     }
 
     /// Returns the error that `index` reported, preferring one that shows a misspelling.
-    pub fn rejection(&self, index: usize) -> Option<&'r Rejection> {
+    pub(super) fn rejection(&self, index: usize) -> Option<&'r Rejection> {
         let all = || coach::rejections(&self.commands[index].events);
         all()
             .find(|it| coach::is_misspelled(it))
@@ -110,11 +110,11 @@ impl<'r> Tree<'r> {
     }
 
     /// Returns the HSM tool whose prompt `index` was entered at.
-    pub fn tool(&self, index: usize) -> Option<Tool> {
+    pub(super) fn tool(&self, index: usize) -> Option<Tool> {
         tool_of(&self[index])
     }
 
-    pub fn is_cloudhsm(&self, index: usize) -> bool {
+    pub(super) fn is_cloudhsm(&self, index: usize) -> bool {
         let call = &self.calls[index];
         match self[index].kind {
             Kind::Simple => call.is_cloudhsm(),
@@ -124,7 +124,7 @@ impl<'r> Tree<'r> {
     }
 
     /// Returns the CloudHSM commands that `index` was given to run, in its arguments or input.
-    pub fn wrapped(&self, index: usize) -> Vec<Invocation> {
+    pub(super) fn wrapped(&self, index: usize) -> Vec<Invocation> {
         let mut call = self.calls[index].clone();
         let stage = self[index].parent;
         if self[stage].kind == Kind::Stage {

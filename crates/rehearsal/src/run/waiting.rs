@@ -16,7 +16,7 @@ const SLOW_OPERATIONS: [&str; 6] = [
 
 impl State {
     /// Counts an instruction such as "Wait until the HSM is active" as a wait.
-    pub fn read_wait(&mut self, step: &Step) {
+    pub(crate) fn read_wait(&mut self, step: &Step) {
         let cue = regex!(r"(?i)\b(wait\w*|until|once|minutes)\b");
         if cue.is_match(&step.title) || cue.is_match(&step.text) {
             self.unawaited = None;

@@ -194,12 +194,12 @@ impl Aliases {
     }
 
     /// Returns `true` if `name` is meant as written, so that it's an error if the lab doesn't have it.
-    pub fn is_literal(&self, name: &str) -> bool {
+    pub(crate) fn is_literal(&self, name: &str) -> bool {
         self.0.get(name).and_then(Option::as_deref) == Some(name)
     }
 
     /// Replaces the runbook's names in `text`. One whose resource doesn't exist yet is left as is.
-    pub fn translate(&mut self, text: &str, world: &World) -> String {
+    pub(crate) fn translate(&mut self, text: &str, world: &World) -> String {
         if self.0.is_empty() {
             return text.to_owned();
         }

@@ -176,7 +176,7 @@ pub(super) struct Decisions<'a> {
 }
 
 impl<'a> Decisions<'a> {
-    pub fn new(choices: &'a Choices) -> Result<Self, String> {
+    pub(super) fn new(choices: &'a Choices) -> Result<Self, String> {
         choices.check()?;
         Ok(Self {
             choices,
@@ -185,12 +185,12 @@ impl<'a> Decisions<'a> {
         })
     }
 
-    pub fn chosen(&self, name: &str) -> Option<&'a str> {
+    pub(super) fn chosen(&self, name: &str) -> Option<&'a str> {
         self.choices.overrides.get(name).map(String::as_str)
     }
 
     /// Returns what follows `prefix` in the names that the user has overridden.
-    pub fn subjects(&self, prefix: &str) -> Vec<&'a str> {
+    pub(super) fn subjects(&self, prefix: &str) -> Vec<&'a str> {
         self.choices
             .overrides
             .keys()
@@ -198,7 +198,7 @@ impl<'a> Decisions<'a> {
             .collect()
     }
 
-    pub fn record(&mut self, name: &str, value: &str, text: impl Into<String>) {
+    pub(super) fn record(&mut self, name: &str, value: &str, text: impl Into<String>) {
         self.assumptions.push(Assumption {
             name: name.to_owned(),
             value: value.to_owned(),
@@ -213,7 +213,7 @@ impl<'a> Decisions<'a> {
 
     /// Decides an assumption that has two options, and returns `true` for the first. `inferred` is
     /// `None` if it doesn't matter to the runbook. `texts` has a sentence for each option.
-    pub fn either(&mut self, name: &str, inferred: Option<bool>, texts: [&str; 2]) -> bool {
+    pub(super) fn either(&mut self, name: &str, inferred: Option<bool>, texts: [&str; 2]) -> bool {
         let options = options(name).unwrap_or(YES_OR_NO);
         let decision = self
             .chosen(name)

@@ -198,7 +198,7 @@ pub(super) struct StartingCluster {
 }
 
 impl StartingCluster {
-    pub fn decide(script: &Script, document: &Document, decisions: &mut Decisions) -> Self {
+    pub(crate) fn decide(script: &Script, document: &Document, decisions: &mut Decisions) -> Self {
         if let Some(base) = decisions.choices.preset() {
             let era = base.world(Flavour::Linux, 0).era();
             return Self {
@@ -250,7 +250,7 @@ impl StartingCluster {
     }
 
     /// Returns the preset that has this cluster, if there is one.
-    pub fn preset(&self) -> Option<Preset> {
+    pub(super) fn preset(&self) -> Option<Preset> {
         matches!(
             (self.phase, self.era),
             (None | Some(Phase::None), _) | (Some(Phase::Initialized), Era::Y2023)
@@ -259,7 +259,7 @@ impl StartingCluster {
     }
 
     /// Builds the HSMs. Add the users before calling [`Self::finish`], which can take a backup.
-    pub fn world(&self, software: Software, flavour: Flavour, seed: u64) -> World {
+    pub(super) fn world(&self, software: Software, flavour: Flavour, seed: u64) -> World {
         let mut world = self.base.world_with(software, flavour, seed);
         if let Some(count) = self.hsms {
             let cluster = world.cluster.current_mut();
@@ -279,7 +279,7 @@ impl StartingCluster {
         world
     }
 
-    pub fn finish(
+    pub(super) fn finish(
         &self,
         world: &mut World,
         script: &Script,

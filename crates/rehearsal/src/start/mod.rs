@@ -46,7 +46,7 @@ pub(crate) struct Setup {
 
 impl Setup {
     /// Takes `world` as it is.
-    pub fn given(world: World, document: &Document) -> Self {
+    pub(crate) fn given(world: World, document: &Document) -> Self {
         Self {
             world,
             aliases: Aliases::default(),
@@ -71,7 +71,7 @@ pub(crate) struct Inference {
 }
 
 impl Inference {
-    pub fn new(
+    pub(crate) fn new(
         document: &Document,
         values: &Values,
         launch: &Launch,

@@ -18,17 +18,17 @@ use crate::{
 const ANSWER_BYTES_MAX: usize = 200;
 
 impl Call {
-    pub fn uses_sdk_3(&self) -> bool {
+    pub(crate) fn uses_sdk_3(&self) -> bool {
         matches!(self.tool, Some(Tool::Cmu | Tool::Kmu))
             || (self.program() == "configure" && self.is_cloudhsm())
             || self.controls_daemon()
     }
 
-    pub fn uses_cli(&self) -> bool {
+    pub(crate) fn uses_cli(&self) -> bool {
         self.tool == Some(Tool::Cli) || self.program() == "configure-cli"
     }
 
-    pub fn controls_daemon(&self) -> bool {
+    pub(crate) fn controls_daemon(&self) -> bool {
         let program = self.program().to_lowercase();
         let is_manager = ["systemctl", "start", "stop", "net", "sc"].contains(&&*program)
             || program.ends_with("service");
@@ -45,7 +45,12 @@ pub(super) struct Script {
 }
 
 impl Script {
-    pub fn read(document: &Document, flavour: Flavour, values: &Values, launch: &Launch) -> Self {
+    pub(super) fn read(
+        document: &Document,
+        flavour: Flavour,
+        values: &Values,
+        launch: &Launch,
+    ) -> Self {
         let placeholders = Placeholders::new(document, flavour);
         let mut values = values.clone();
         let mut texts = Values::new();
@@ -97,21 +102,21 @@ impl Script {
     }
 
     /// Returns the calls that run by default.
-    pub fn selected(&self) -> &[Call] {
+    pub(super) fn selected(&self) -> &[Call] {
         &self.calls[..self.calls.partition_point(|call| !call.is_on_request)]
     }
 
-    pub fn any(&self, test: impl Fn(&Call) -> bool) -> bool {
+    pub(super) fn any(&self, test: impl Fn(&Call) -> bool) -> bool {
         self.selected().iter().any(test)
     }
 
     /// Returns the selected calls before the first that passes `test`, or all of them if none does.
-    pub fn before(&self, test: impl Fn(&Call) -> bool) -> &[Call] {
+    pub(super) fn before(&self, test: impl Fn(&Call) -> bool) -> &[Call] {
         self.selected().split(test).next().unwrap_or_default()
     }
 
     /// Fills in the passwords in `text`. Returns `None` if part of it isn't known yet.
-    pub fn reveal(&self, text: &str) -> Option<String> {
+    pub(super) fn reveal(&self, text: &str) -> Option<String> {
         let text = regex!(r"\{\{([^{}]+)\}\}").replace_all(text, |found: &Captures| {
             self.values.get(&found[1]).map_or(UNKNOWN, String::as_str)
         });

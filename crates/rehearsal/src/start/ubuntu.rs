@@ -57,7 +57,7 @@ impl Ubuntu {
     }
 
     /// Rewrites a line that downloads or installs one of the packages.
-    pub fn translate(&self, line: &str, era: Era) -> String {
+    pub(crate) fn translate(&self, line: &str, era: Era) -> String {
         if !line.contains(".deb") {
             return line.to_owned();
         }

@@ -80,7 +80,7 @@ pub(crate) struct Preview {
 
 impl Preview {
     /// Creates a preview that expands variables, going by the last assignment in the text.
-    pub fn with_values() -> Self {
+    pub(crate) fn with_values() -> Self {
         Self {
             follows_values: true,
             ..Self::default()
@@ -88,7 +88,7 @@ impl Preview {
     }
 
     /// Returns the calls in the next command. `answer` is what it enters at a password prompt.
-    pub fn read(&mut self, text: &str, target: Target, answer: Option<String>) -> Vec<Call> {
+    pub(crate) fn read(&mut self, text: &str, target: Target, answer: Option<String>) -> Vec<Call> {
         let mut scope = Scope {
             answer,
             arguments: std::mem::take(&mut self.arguments),
@@ -103,7 +103,7 @@ impl Preview {
     }
 
     /// Returns the calls in the `EXIT` trap.
-    pub fn end(&mut self) -> Vec<Call> {
+    pub(crate) fn end(&mut self) -> Vec<Call> {
         let trap = std::mem::take(&mut self.exit_trap);
         self.enter(&trap, &Scope::default());
         std::mem::take(&mut self.calls)

@@ -10,7 +10,7 @@ use dojo_world::Preset;
 use crate::{block, finish, rehearse, set, statuses, transcript};
 
 /// Builds a runbook with a step for each line, and expands the abbreviated commands.
-pub fn runbook(lines: &str) -> String {
+pub(crate) fn runbook(lines: &str) -> String {
     lines
         .lines()
         .map(|line| block(line.trim()))
@@ -28,7 +28,7 @@ pub fn runbook(lines: &str) -> String {
         )
 }
 
-pub fn infer(source: &str) -> Rehearsal {
+pub(crate) fn infer(source: &str) -> Rehearsal {
     let plan = Plan {
         source: source.into(),
         ..Plan::default()
@@ -36,7 +36,7 @@ pub fn infer(source: &str) -> Rehearsal {
     Rehearsal::infer(plan, Choices::default(), 1).unwrap()
 }
 
-pub fn passes(rehearsal: &Rehearsal) -> bool {
+pub(crate) fn passes(rehearsal: &Rehearsal) -> bool {
     Report::of(&finish(rehearsal.clone())).verdict().0 == Verdict::Succeeded
 }
 

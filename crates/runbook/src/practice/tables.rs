@@ -35,7 +35,7 @@ pub(super) struct Requirement {
 
 impl Requirement {
     /// Returns the checkpoint that remembers that the goal was met, if one is needed.
-    pub fn checkpoint(&self, owner: &str) -> Option<Checkpoint> {
+    pub(super) fn checkpoint(&self, owner: &str) -> Option<Checkpoint> {
         self.once.then(|| Checkpoint {
             id: format!("result of {owner}"),
             goal: self.goal.clone(),

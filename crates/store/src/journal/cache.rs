@@ -29,10 +29,10 @@ use super::{
 /// The simulation substitutes an empty value for the chunk and keeps running, so its results must
 /// not be shown or saved once the flag is set.
 #[derive(Clone, Debug, Default)]
-pub struct CorruptionFlag(Rc<Cell<bool>>);
+pub(crate) struct CorruptionFlag(Rc<Cell<bool>>);
 
 impl CorruptionFlag {
-    pub fn is_set(&self) -> bool {
+    pub(crate) fn is_set(&self) -> bool {
         self.0.get()
     }
 
@@ -83,7 +83,7 @@ impl fmt::Debug for ChunkCache {
 }
 
 impl ChunkCache {
-    pub fn insert(&mut self, key: &ChunkKey, span: Span, text: &str) {
+    pub(super) fn insert(&mut self, key: &ChunkKey, span: Span, text: &str) {
         self.spans.insert(span);
         self.chunks.borrow_mut().insert(
             key.clone(),
@@ -96,7 +96,7 @@ impl ChunkCache {
 
     /// Reads and caches the chunks at `spans`, returning the keys of the newly cached ones. Fails
     /// if the spans add up to more than `end`, the file offset where the chunks end.
-    pub fn read_spans(
+    pub(crate) fn read_spans(
         &mut self,
         file: &File,
         spans: &[Span],
@@ -122,14 +122,17 @@ impl ChunkCache {
     }
 
     /// Returns the keys of the chunks directly referenced by the cached chunk `key`.
-    pub fn references(&self, key: &ChunkKey) -> Result<Vec<ChunkKey>, Error> {
+    pub(super) fn references(&self, key: &ChunkKey) -> Result<Vec<ChunkKey>, Error> {
         let chunks = self.chunks.borrow();
         let chunk = chunks.get(key).ok_or(Error::Corrupted)?;
         Ok(references(key, &chunk.text)?)
     }
 
     /// Returns the spans of the chunks with the given keys, in file order.
-    pub fn spans<'a>(&self, keys: impl Iterator<Item = &'a ChunkKey>) -> Result<Vec<Span>, Error> {
+    pub(super) fn spans<'a>(
+        &self,
+        keys: impl Iterator<Item = &'a ChunkKey>,
+    ) -> Result<Vec<Span>, Error> {
         let chunks = self.chunks.borrow();
         let spans: Option<BTreeSet<Span>> = keys
             .map(|key| chunks.get(key).map(|chunk| chunk.span))
@@ -139,7 +142,7 @@ impl ChunkCache {
 
     /// Shares the already parsed pages (batches of users or keys) with `writer`, so that unchanged
     /// pages aren't serialized again.
-    pub fn share_pages(&self, writer: &mut ChunkWriter) {
+    pub(crate) fn share_pages(&self, writer: &mut ChunkWriter) {
         writer.cache_pages(&self.reader.borrow());
     }
 }
@@ -182,7 +185,11 @@ pub(super) struct LazySource<'a> {
 }
 
 impl<'a> LazySource<'a> {
-    pub fn new(cache: &ChunkCache, logs: &'a mut ChunkWriter, corruption: &CorruptionFlag) -> Self {
+    pub(super) fn new(
+        cache: &ChunkCache,
+        logs: &'a mut ChunkWriter,
+        corruption: &CorruptionFlag,
+    ) -> Self {
         Self {
             parser: LazyParser {
                 reader: Rc::clone(&cache.reader),

@@ -117,7 +117,7 @@ pub(crate) fn last_line<T: DeserializeOwned>(
 }
 
 /// Truncates the file to `offset` and appends `bytes`. A partial write is rolled back.
-pub fn append(file: &mut File, offset: u64, bytes: &[u8]) -> io::Result<()> {
+pub(crate) fn append(file: &mut File, offset: u64, bytes: &[u8]) -> io::Result<()> {
     if file.seek(SeekFrom::End(0))? != offset {
         file.set_len(offset)?;
         file.seek(SeekFrom::Start(offset))?;

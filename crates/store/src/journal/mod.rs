@@ -192,7 +192,7 @@ impl From<LoadError> for Error {
 
 impl Journal {
     /// Returns `true` if the file hasn't changed since this process last read or wrote it.
-    pub fn is_current(&self, file: &File) -> bool {
+    pub(crate) fn is_current(&self, file: &File) -> bool {
         self.last.as_ref().is_some_and(|last| {
             file.metadata()
                 .is_ok_and(|metadata| metadata.len() == last.end)
@@ -202,7 +202,7 @@ impl Journal {
 
     /// Reads the latest save and returns its world line: the JSON for everything that isn't in a
     /// chunk. Parse that line, then pass the world to [`Journal::attach`] to restore the rest.
-    pub fn read(&mut self, file: &File, scope: Scope) -> Result<String, Error> {
+    pub(crate) fn read(&mut self, file: &File, scope: Scope) -> Result<String, Error> {
         if !self.last.as_ref().is_some_and(|last| last.is_in(file)) {
             *self = Self::default();
         }
@@ -261,7 +261,11 @@ impl Journal {
     /// the line returned by [`Journal::read`].
     ///
     /// Keys and backups are parsed on first use. If that fails, `corruption` is set.
-    pub fn attach(&mut self, world: &mut World, corruption: &CorruptionFlag) -> Result<(), Error> {
+    pub(crate) fn attach(
+        &mut self,
+        world: &mut World,
+        corruption: &CorruptionFlag,
+    ) -> Result<(), Error> {
         let last = self.last.as_ref().ok_or(Error::Corrupted)?;
         let Footer { hsms, account, .. } = &last.footer;
         if hsms
@@ -280,7 +284,7 @@ impl Journal {
 
     /// Saves `new` as an amendment to `old`, which must be the latest state in the file at `path`.
     /// Returns `false` without writing anything if the change needs a whole save.
-    pub fn amend(
+    pub(crate) fn amend(
         &mut self,
         path: &Path,
         old: SharedWorld,
@@ -314,7 +318,7 @@ impl Journal {
     ///
     /// After a successful write, call [`Journal::finish_save`]. Otherwise, discard this `Journal`,
     /// because its cache may no longer match the file.
-    pub fn prepare_save(
+    pub(crate) fn prepare_save(
         &mut self,
         old_file: Option<&File>,
         world: &World,
@@ -357,7 +361,7 @@ impl Journal {
     }
 
     /// Records that the prepared save was written to the file with this inode.
-    pub fn finish_save(&mut self, inode: u64) {
+    pub(crate) fn finish_save(&mut self, inode: u64) {
         if let Some(last) = &mut self.last {
             last.inode = inode;
         }

@@ -18,7 +18,7 @@ use super::format_3::FOOTER_START;
 use crate::journal::{Error, LOG_CHUNKS_MAX, lines::parse_line};
 
 /// The first line of a format 2 journal.
-pub const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":2}\n";
+pub(crate) const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":2}\n";
 
 #[derive(Deserialize)]
 struct Footer {
@@ -34,7 +34,7 @@ struct Chunk {
 }
 
 /// The last complete save in a format 2 journal.
-pub struct LastSave {
+pub(crate) struct LastSave {
     /// The serialized world, without its log chunks.
     pub world_line: String,
     footer: Footer,
@@ -42,7 +42,7 @@ pub struct LastSave {
 }
 
 impl LastSave {
-    pub fn read(bytes: &[u8]) -> Result<Self, Error> {
+    pub(crate) fn read(bytes: &[u8]) -> Result<Self, Error> {
         let lines: Vec<_> = bytes.split_inclusive(|byte| *byte == b'\n').collect();
         let footer_index = lines
             .iter()
@@ -76,7 +76,7 @@ impl LastSave {
     }
 
     /// Puts the log chunks back into the world that was parsed from `world_line`.
-    pub fn attach(&self, world: &mut World) -> Result<(), Error> {
+    pub(crate) fn attach(&self, world: &mut World) -> Result<(), Error> {
         let hsms: Vec<_> = world.cluster.current_mut().hsms_mut().collect();
         if hsms.len() != self.footer.sealed.len() {
             return Err(Error::Corrupted);

@@ -22,7 +22,7 @@ use crate::journal::{
 };
 
 /// The first line of a format 3 journal.
-pub const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":3}\n";
+pub(crate) const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":3}\n";
 
 /// The first bytes of every footer in formats 2 and 3.
 pub(super) const FOOTER_START: &[u8] = b"{\"sealed\":";
@@ -46,7 +46,7 @@ struct Footer {
 }
 
 /// The last complete save in a format 3 journal.
-pub struct LastSave {
+pub(crate) struct LastSave {
     /// The serialized world, without its audit log chunks or its pages of users and keys.
     pub world_line: String,
     footer: Footer,
@@ -56,7 +56,7 @@ pub struct LastSave {
 }
 
 impl LastSave {
-    pub fn read(file: &File) -> Result<Self, Error> {
+    pub(crate) fn read(file: &File) -> Result<Self, Error> {
         let (footer, (footer_start, _)) = last_line::<Footer>(file, FOOTER_START)?;
         let start = footer_start
             .checked_sub(footer.world_bytes)
@@ -81,7 +81,7 @@ impl LastSave {
     }
 
     /// Puts the audit logs, users, and keys back into the world that was parsed from `world_line`.
-    pub fn attach(&mut self, world: &mut World) -> Result<(), Error> {
+    pub(crate) fn attach(&mut self, world: &mut World) -> Result<(), Error> {
         let Footer {
             sealed,
             users,

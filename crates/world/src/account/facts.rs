@@ -284,13 +284,13 @@ fn certificate_der(file: &Entry) -> Option<Vec<u8>> {
 ///
 /// Milestones are evaluated after every input, so signature checks are left to
 /// `initialize-cluster`.
-pub fn is_customer_ca(der: &[u8]) -> bool {
+pub(crate) fn is_customer_ca(der: &[u8]) -> bool {
     has_ca_constraint(der) && !String::from_utf8_lossy(der).contains("(SIMULATED)")
 }
 
 /// Returns `true` if `file` is a certificate for the HSM's public key, as produced by signing the
 /// cluster's CSR. The AWS-provided HSM certificate doesn't count, even though it has the same key.
-pub fn certifies_hsm_key(file: &Entry, identity: Identity) -> bool {
+pub(crate) fn certifies_hsm_key(file: &Entry, identity: Identity) -> bool {
     let Some((der, hsm_der)) = certificate_der(file).zip(first_certificate(identity.hsm)) else {
         return false;
     };

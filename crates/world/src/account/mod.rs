@@ -19,11 +19,12 @@ use dojo_cluster::{
 use dojo_lesson::ClusterOrigin;
 
 pub use self::facts::is_signed;
+pub(crate) use self::facts::{certifies_hsm_key, is_customer_ca};
 pub use self::staging::create_key_store;
 pub(crate) use self::staging::{complete_first_stage, create_kms_key};
 pub use self::{
     ca_files::{has_certificate, has_private_key},
-    facts::{certifies_hsm_key, has_local_file, has_reached, is_customer_ca, is_set},
+    facts::{has_local_file, has_reached, is_set},
     kept_files::{save_identity_certificates, save_offline_ca},
     placeholders::{placeholder_value, placeholder_value_of},
     staging::complete_stage,

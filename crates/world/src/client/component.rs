@@ -40,7 +40,7 @@ impl Component {
     ];
 
     /// The components of Client SDK 5, which share a configuration format.
-    pub const SDK_5: &[Self] = &[
+    pub(crate) const SDK_5: &[Self] = &[
         Self::Cli,
         Self::Pkcs11,
         Self::OpensslProvider,

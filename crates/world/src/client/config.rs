@@ -8,18 +8,18 @@ use dojo_machine::Flavour;
 use super::ClientPaths;
 
 /// Returns CloudHSM CLI's configuration for the HSMs at these IP addresses.
-pub fn cli(flavour: Flavour, addresses: &[&str]) -> Config {
+pub(crate) fn cli(flavour: Flavour, addresses: &[&str]) -> Config {
     Config::new(flavour.customer_ca(), flavour.cli_log(), addresses)
 }
 
 /// Returns the configuration file that ships with CloudHSM CLI, which has a placeholder instead of
 /// an IP address (`docs/reference/cloudhsm-cli.md` §2.4).
-pub fn cli_as_installed(flavour: Flavour) -> String {
+pub(crate) fn cli_as_installed(flavour: Flavour) -> String {
     cli(flavour, &[ADDRESS_PLACEHOLDER]).to_json()
 }
 
 /// Generates the PKCS #11 library's configuration file for the HSMs at these IP addresses.
-pub fn pkcs11(flavour: Flavour, addresses: &[&str]) -> String {
+pub(crate) fn pkcs11(flavour: Flavour, addresses: &[&str]) -> String {
     let log = dojo_pkcs11::config::LOG_PATH;
     Config::new(flavour.customer_ca(), log, addresses).to_json()
 }
@@ -30,7 +30,7 @@ fn json(text: &str) -> String {
 
 /// Generates CMU's configuration file from `(server name, IP address)` pairs. Like the real file,
 /// it has four-space indentation and no trailing newline (`docs/reference/host.md` §3.3).
-pub fn cmu(flavour: Flavour, servers: &[(String, String)]) -> String {
+pub(crate) fn cmu(flavour: Flavour, servers: &[(String, String)]) -> String {
     let server = |(name, hostname): &(String, String)| {
         format!(
             r#"        {{
@@ -76,7 +76,7 @@ pub fn cmu(flavour: Flavour, servers: &[(String, String)]) -> String {
 
 /// Generates the client daemon's configuration file, which lists only the first of `servers`
 /// (`docs/reference/host.md` §3.2). `sucess_rate_weight` is misspelled in the real file too.
-pub fn daemon(flavour: Flavour, servers: &[(String, String)]) -> String {
+pub(crate) fn daemon(flavour: Flavour, servers: &[(String, String)]) -> String {
     let hostname = servers.first().map_or("", |(_, hostname)| hostname);
     let socket = match flavour {
         Flavour::Linux => "UNIXSOCKET",

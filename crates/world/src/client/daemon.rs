@@ -12,7 +12,7 @@ use super::{ClientFiles, ClientPaths, install::DAEMON_USER};
 use crate::World;
 
 /// The line that the daemon logs once it has connected to the cluster.
-pub const READY_LINE: &str = "libevmulti_init: Ready !";
+pub(crate) const READY_LINE: &str = "libevmulti_init: Ready !";
 
 pub(super) const DEFAULT_DAEMON_ID: u32 = 1;
 
@@ -33,7 +33,7 @@ const ON_WINDOWS: Daemon = Daemon {
 };
 
 /// The daemon's service definition for each operating system.
-pub const SERVICES: &[(Flavour, Service)] = &[
+pub(crate) const SERVICES: &[(Flavour, Service)] = &[
     (
         Flavour::Linux,
         Service {
@@ -54,7 +54,7 @@ pub const SERVICES: &[(Flavour, Service)] = &[
 
 /// Writes `cluster.info`, the list of HSMs that the daemon discovers when it starts
 /// (`docs/reference/host.md` §3.4). Does nothing if the daemon can't connect.
-pub fn write_cluster_info(world: &mut World, id: MachineId) {
+pub(crate) fn write_cluster_info(world: &mut World, id: MachineId) {
     let Ok(cluster) = connect(world, id) else {
         return;
     };
@@ -87,13 +87,13 @@ pub(super) fn save_hosts(world: &mut World, id: MachineId, daemon_id: u32, hosts
 
 /// Returns the line that the daemon writes to the system log once it has connected, or `None` if it
 /// can't connect (`docs/reference/host.md` §3.6).
-pub fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
+pub(crate) fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
     connect(world, id).ok().map(|_| READY_LINE)
 }
 
 /// Returns the IP addresses that identify KMU's cluster: the `servers` that it's already connected
 /// to, and the HSM in the daemon's configuration file.
-pub fn kmu_hosts(world: &World, servers: &[Server]) -> Vec<String> {
+pub(crate) fn kmu_hosts(world: &World, servers: &[Server]) -> Vec<String> {
     servers
         .iter()
         .map(|server| server.hostname.clone())

@@ -24,8 +24,8 @@ use crate::{Software, World, account::ROOTS};
 pub const KEY_FILE: &str = assets::LEARNER_KEY;
 
 /// The Linux account that the client daemon runs as.
-pub const DAEMON_USER: &str = "hsmuser";
-pub const DAEMON_UID: u32 = 1001;
+pub(crate) const DAEMON_USER: &str = "hsmuser";
+pub(crate) const DAEMON_UID: u32 = 1001;
 
 /// The contents of `limits.d/cloudhsm.conf`, which sets the daemon's limit on open files.
 const LIMITS: &str =
@@ -110,7 +110,7 @@ const CLI_ON_WINDOWS: Package = Package {
 };
 
 /// The file name of the PKCS #11 library, in `/opt/cloudhsm/lib`.
-pub const PKCS11_LIBRARY: &str = "libcloudhsm_pkcs11.so";
+pub(crate) const PKCS11_LIBRARY: &str = "libcloudhsm_pkcs11.so";
 
 /// The PKCS #11 library and its configure tool (`docs/reference/pkcs11.md` §2).
 const PKCS11: Package = Package {
@@ -166,7 +166,7 @@ const OPENSC: Package = Package {
 };
 
 /// Every package that a learner can install.
-pub const PACKAGES: &[Package] = &[
+pub(crate) const PACKAGES: &[Package] = &[
     CLIENT,
     CMU,
     CLI,
@@ -201,7 +201,7 @@ pub fn cli_package_version(machine: &Machine) -> Option<&'static str> {
 
 /// Installs the PKCS #11 library and `pkcs11-tool`. Returns `None` if they aren't available for the
 /// machine's operating system.
-pub fn install_pkcs11(machine: &mut Machine, at: LabTime) -> Option<()> {
+pub(crate) fn install_pkcs11(machine: &mut Machine, at: LabTime) -> Option<()> {
     ((machine.flavour, machine.era) == PKCS11.system).then(|| {
         machine.install(PKCS11, at);
         machine.install(OPENSC, at);
@@ -247,7 +247,7 @@ fn set_up_library(machine: &mut Machine, config_path: &str, config: String, at: 
 }
 
 /// Installs the 2026 release of CloudHSM CLI for the machine's operating system.
-pub fn install_cli_2026(machine: &mut Machine, at: LabTime) {
+pub(crate) fn install_cli_2026(machine: &mut Machine, at: LabTime) {
     let package = match machine.flavour {
         Flavour::Linux => CLI_2026,
         Flavour::Windows => CLI_ON_WINDOWS,
@@ -273,7 +273,7 @@ fn set_up_on_windows(machine: &mut Machine, at: LabTime) {
 
 /// Builds a client instance with `software` installed but not configured. The home directory
 /// contains the root certificates that AWS's guide tells users to download.
-pub fn unconfigured_instance(flavour: Flavour, era: Era, software: Software) -> Machine {
+pub(crate) fn unconfigured_instance(flavour: Flavour, era: Era, software: Software) -> Machine {
     let start = LabTime::default();
     let mut machine = Machine::new(MachineId::Instance, flavour).with_era(era);
     if software != Software::None {
@@ -316,7 +316,7 @@ pub fn unconfigured_instance(flavour: Flavour, era: Era, software: Software) -> 
 
 /// Returns `true` if `url` points into AWS's CloudHSM software bucket but doesn't look like a
 /// CloudHSM package, in which case the download should fail.
-pub fn is_missing_download(url: &str) -> bool {
+pub(crate) fn is_missing_download(url: &str) -> bool {
     let name = url.rsplit('/').next().unwrap_or_default();
     let looks_like_package = name.to_ascii_lowercase().contains("cloudhsm")
         && [".rpm", ".deb", ".msi"]
@@ -327,7 +327,7 @@ pub fn is_missing_download(url: &str) -> bool {
 
 /// Returns the built-in certificate or key called `name` as file contents. The contents are empty
 /// if there's no such asset.
-pub fn asset(name: &str) -> Contents {
+pub(crate) fn asset(name: &str) -> Contents {
     Contents::Asset(name.to_owned(), assets::installed(name).unwrap_or_default())
 }
 
@@ -345,7 +345,7 @@ fn sdk_3_as_installed(flavour: Flavour) -> [(&'static str, String); 2] {
 }
 
 /// Resets the client's configuration files to their shipped contents and removes the trust anchor.
-pub fn unconfigure(machine: &mut Machine) {
+pub(crate) fn unconfigure(machine: &mut Machine) {
     let flavour = machine.flavour;
     let style = machine.files.style();
     let cli = (flavour.cli_config(), config::cli_as_installed(flavour));
@@ -406,7 +406,7 @@ fn set_up_on_linux(machine: &mut Machine, configurations: &[(&str, String)], at:
 }
 
 /// Builds the learner's local computer. On Linux, it has the SSH key for the client instance.
-pub fn laptop(flavour: Flavour) -> Machine {
+pub(crate) fn laptop(flavour: Flavour) -> Machine {
     let mut machine = Machine::new(MachineId::Laptop, flavour);
     if flavour == Flavour::Linux {
         let path = flavour.style().display(&machine.home.join(KEY_FILE));
@@ -423,7 +423,7 @@ pub fn laptop(flavour: Flavour) -> Machine {
 
 /// Builds a client instance with `software` installed and configured. `servers` lists the HSMs as
 /// `(server name, IP address)` pairs.
-pub fn configured_instance(
+pub(crate) fn configured_instance(
     flavour: Flavour,
     servers: &[(String, String)],
     software: Software,

@@ -2,10 +2,10 @@
 //! files, and the Client SDK 3 daemon.
 
 mod component;
-pub mod config;
-pub mod daemon;
+pub(crate) mod config;
+pub(crate) mod daemon;
 mod files;
-pub mod install;
+pub(crate) mod install;
 pub(super) mod log;
 pub(crate) mod openssl;
 mod paths;

@@ -60,7 +60,7 @@ impl ClientConfig {
     }
 
     /// Reads the Client SDK 5 configuration file at `path`.
-    pub fn read_sdk_5(machine: &Machine, path: &str) -> Self {
+    pub(crate) fn read_sdk_5(machine: &Machine, path: &str) -> Self {
         let Some(text) = machine.read_file(path).map(String::from_utf8_lossy) else {
             return Self::default();
         };
@@ -139,7 +139,7 @@ impl ClientEntry {
     }
 
     /// Returns `true` if `user` can read both of the mutual TLS files.
-    pub fn can_read_client_files(&self, machine: &Machine, user: &str) -> bool {
+    pub(crate) fn can_read_client_files(&self, machine: &Machine, user: &str) -> bool {
         self.client_files().is_some_and(|paths| {
             paths
                 .iter()
@@ -148,28 +148,28 @@ impl ClientEntry {
     }
 
     /// Returns `true` if any account on `machine` can read the mutual TLS private key.
-    pub fn is_client_key_exposed(&self, machine: &Machine) -> bool {
+    pub(crate) fn is_client_key_exposed(&self, machine: &Machine) -> bool {
         self.client_files()
             .is_some_and(|[_, key]| read_as(machine, key, "nobody").is_some())
     }
 
     /// Returns `true` if Client SDK 5's key availability check is turned off.
-    pub fn skips_availability_check(&self) -> bool {
+    pub(crate) fn skips_availability_check(&self) -> bool {
         self.settings.skip_availability_check
     }
 
     /// Returns `true` if CloudHSM CLI's option for ECDSA with a weak hash function is on.
-    pub fn allows_weak_hashes(&self) -> bool {
+    pub(crate) fn allows_weak_hashes(&self) -> bool {
         self.settings.allow_weak_hashes
     }
 
     /// Returns `true` if at least one of `cluster`'s HSMs is listed, on any port.
-    pub fn lists_an_hsm_of(&self, cluster: &Cluster) -> bool {
+    pub(crate) fn lists_an_hsm_of(&self, cluster: &Cluster) -> bool {
         cluster.nodes().iter().any(|node| self.lists(&node.eni_ip))
     }
 
     /// Returns `true` if all of `cluster`'s HSMs are listed, on any port.
-    pub fn lists_every_hsm_of(&self, cluster: &Cluster) -> bool {
+    pub(crate) fn lists_every_hsm_of(&self, cluster: &Cluster) -> bool {
         cluster.nodes().iter().all(|node| self.lists(&node.eni_ip))
     }
 

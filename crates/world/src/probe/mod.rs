@@ -178,12 +178,12 @@ pub(crate) fn configured_clients<'w>(
 }
 
 impl Client<'_> {
-    pub fn entry(&self) -> &ClientEntry {
+    pub(crate) fn entry(&self) -> &ClientEntry {
         &self.config.entries()[self.position]
     }
 
     /// Tests the client while the HSMs at the IP addresses in `offline` are down.
-    pub fn start(&self, offline: &[&str]) -> Result<(), Problem> {
+    pub(crate) fn start(&self, offline: &[&str]) -> Result<(), Problem> {
         let sandbox = Sandbox::new(self, offline);
         match self.component {
             Component::Cli | Component::OpensslProvider | Component::OpensslEngine => {

@@ -21,7 +21,7 @@ use crate::World;
 pub(super) struct Jobs(RefCell<Vec<(Job, JobOutput)>>);
 
 impl Jobs {
-    pub fn run(&self, job: Job) -> Option<JobOutput> {
+    pub(super) fn run(&self, job: Job) -> Option<JobOutput> {
         let mut finished = self.0.borrow_mut();
         if let Some((_, output)) = finished.iter().find(|(other, _)| *other == job) {
             return Some(output.clone());
@@ -41,7 +41,7 @@ pub(super) struct Sandbox<'a> {
 }
 
 impl<'a> Sandbox<'a> {
-    pub fn new(client: &'a Client<'a>, offline: &[&str]) -> Self {
+    pub(super) fn new(client: &'a Client<'a>, offline: &[&str]) -> Self {
         let mut world = client.world.clone();
         world.cluster.select_id(client.cluster.id());
         // A Client SDK 5 client connects to every cluster in its configuration.
@@ -57,7 +57,7 @@ impl<'a> Sandbox<'a> {
     }
 
     /// Returns what every client needs in its context.
-    pub fn parts(&mut self) -> (Network<'_>, &Salt, &mut Console) {
+    pub(super) fn parts(&mut self) -> (Network<'_>, &Salt, &mut Console) {
         let World {
             cluster,
             clock,
@@ -70,7 +70,7 @@ impl<'a> Sandbox<'a> {
     }
 
     /// Returns the event that a tool is waiting for, or `None` once the tool is at a prompt.
-    pub fn respond(&mut self, waiting: Waiting) -> Option<Event> {
+    pub(super) fn respond(&mut self, waiting: Waiting) -> Option<Event> {
         match waiting {
             Waiting::File(FileRequest::Read { path }) => {
                 let file = self.client.read(&path);

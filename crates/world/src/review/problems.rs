@@ -50,7 +50,7 @@ impl Problem {
     }
 
     /// Returns `true` if `other` is about the same subject, and is no worse.
-    pub fn covers(&self, other: &Self) -> bool {
+    pub(crate) fn covers(&self, other: &Self) -> bool {
         self.subject == other.subject
             && (self.status < other.status
                 || self.status == other.status && self.severity >= other.severity)

@@ -25,7 +25,7 @@ pub(super) const PASSWORD_OPTION: &str = "--key-store-password";
 /// A running `aws` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Aws {
+pub(super) struct Aws {
     cli: AwsCli,
     /// The real environment variables of the script that ran `aws`. They're used only when there's
     /// no emulated shell, and they're never saved.

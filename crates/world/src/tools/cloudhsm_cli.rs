@@ -32,7 +32,7 @@ const REFERENCE_NOTICE: &str = "This file contains a reference to the key in the
 /// A running `cloudhsm-cli` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Cli {
+pub(crate) struct Cli {
     pub cli: CloudhsmCli,
 }
 

@@ -16,7 +16,7 @@ use super::{lab_world, lab_world_mut};
 /// A running `cloudhsm_mgmt_util` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct CloudhsmMgmtUtil {
+pub(crate) struct CloudhsmMgmtUtil {
     pub cmu: Cmu,
 }
 

@@ -17,7 +17,7 @@ use crate::{ClientFiles, ClientPaths, World};
 
 /// The Client SDK 3 tool that writes HSM addresses to the daemon and CMU configuration files.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Configure;
+pub(super) struct Configure;
 
 /// The usage text, printed for `--help` and for invalid arguments (`docs/reference/host.md` §9.1).
 const SYNTAX: &str = "\

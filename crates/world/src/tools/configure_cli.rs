@@ -21,7 +21,7 @@ use crate::{ClientPaths, cli_release};
 
 /// The Client SDK 5 tool that sets CloudHSM CLI's HSM addresses, certificates, and logging options.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct ConfigureCli;
+pub(super) struct ConfigureCli;
 
 /// The published usage text for all of the Client SDK 5.8 configure tools, with trailing spaces
 /// removed (`docs/reference/cloudhsm-cli.md` §2.3).

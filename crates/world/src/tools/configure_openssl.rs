@@ -23,11 +23,11 @@ pub(super) const VERSION: &str = "5.18.1";
 
 /// The configure tool for the OpenSSL Dynamic Engine.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct ConfigureEngine;
+pub(crate) struct ConfigureEngine;
 
 /// The configure tool for the OpenSSL Provider.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct ConfigureProvider;
+pub(crate) struct ConfigureProvider;
 
 const TABLE: CommandSpec = CommandSpec {
     options: &[

@@ -20,7 +20,7 @@ use super::{
 
 /// The Client SDK 5 tool that sets the PKCS #11 library's HSM addresses and options.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct ConfigurePkcs11;
+pub(super) struct ConfigurePkcs11;
 
 /// The options in the help text, followed by the ones that it omits.
 static TABLE: CommandSpec = CommandSpec {

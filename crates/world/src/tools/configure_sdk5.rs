@@ -114,7 +114,7 @@ const LOOKUP_ATTEMPTS: usize = 3;
 
 impl Component {
     /// Runs the component's configure tool and returns its exit status.
-    pub fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+    pub(super) fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let matches = match arguments::parse(self.table, arguments, BinName::Shown) {
             Ok(matches) => matches,
             Err(EarlyExit { text, status: 0 }) => {

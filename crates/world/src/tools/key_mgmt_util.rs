@@ -22,7 +22,7 @@ use crate::client::daemon;
 /// A running `key_mgmt_util` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct KeyMgmtUtil {
+pub(crate) struct KeyMgmtUtil {
     pub kmu: Kmu,
 }
 

@@ -34,7 +34,7 @@ use dojo_cluster::{
 };
 use dojo_machine::{InstalledProgram, Interactive, ProgramCode, ProgramContext, View};
 
-pub use self::{
+pub(crate) use self::{
     cloudhsm_cli::Cli, cloudhsm_mgmt_util::CloudhsmMgmtUtil, key_mgmt_util::KeyMgmtUtil,
 };
 use super::{ClientPaths, World};
@@ -55,7 +55,7 @@ const AWS_ON_WINDOWS: InstalledProgram =
     InstalledProgram::windows("windows-aws", &[aws_cli::PROGRAM]);
 
 /// Maps each tool's shell command name to its program ID.
-pub const INSTALLED: &[InstalledProgram] = &[
+pub(crate) const INSTALLED: &[InstalledProgram] = &[
     CMU,
     CONFIGURE,
     CLI,
@@ -200,13 +200,13 @@ fn try_print_version(program: &str, arguments: &[String], context: &mut ProgramC
 
 /// Decodes CloudHSM CLI's environment variables from the opaque `derived` value that the machine
 /// keeps for each process. Returns an empty environment if the value is invalid.
-pub fn decode_environment(derived: &Value) -> Environment {
+pub(crate) fn decode_environment(derived: &Value) -> Environment {
     saved::from_value(derived).unwrap_or_default()
 }
 
 /// Encodes CloudHSM CLI's environment variables as the opaque value that the machine keeps for each
 /// process. This is the inverse of [`decode_environment`].
-pub fn encode_environment(environment: &Environment) -> Value {
+pub(crate) fn encode_environment(environment: &Environment) -> Value {
     if environment.is_empty() {
         Value::Null
     } else {

@@ -34,7 +34,7 @@ use crate::{
 const OLD_PIN_VARIABLE: &str = "n3fips_password";
 
 /// The `cloudhsm` engine and provider.
-pub struct OpensslModule;
+pub(crate) struct OpensslModule;
 
 impl KeyModule for OpensslModule {
     fn id(&self) -> &'static str {

@@ -24,7 +24,7 @@ fn working(world: &World) -> Vec<Component> {
 
 /// Gives CloudHSM CLI and the PKCS #11 library the certificate `me.crt`, from the registered CA
 /// `ca.crt`. `other.crt` has the same subject as that CA, but a different key.
-pub fn with_mutual_tls(level: &str) -> Terminal {
+pub(crate) fn with_mutual_tls(level: &str) -> Terminal {
     let mut terminal = Terminal::lesson("mutual-tls");
     terminal.attempt(&[
         "^connect",

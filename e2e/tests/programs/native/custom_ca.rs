@@ -8,7 +8,7 @@ use crate::support::{
 };
 
 /// Creates a directory with the CA certificates `ours.crt` and `theirs.crt` and their private keys.
-pub fn with_certificates() -> NativeEnv {
+pub(super) fn with_certificates() -> NativeEnv {
     real_programs::require("openssl");
     let native = NativeEnv::new();
     native.write_file("ca.cnf", "[req]\ndistinguished_name = name\n[name]\n");

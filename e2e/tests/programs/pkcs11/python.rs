@@ -15,7 +15,7 @@ fn python(script: &str) -> String {
 }
 
 /// Returns the command that runs a function in `scenarios.py`.
-pub fn scenario(name: &str) -> String {
+pub(super) fn scenario(name: &str) -> String {
     format!(
         "{} {name}",
         python("e2e/tests/programs/pkcs11/scenarios.py")

@@ -10,13 +10,13 @@ use crate::web::{
     ui::{Badge, Callout, Tone, Variant},
 };
 
-pub const TITLE_ID: &str = "reference-title";
+pub(crate) const TITLE_ID: &str = "reference-title";
 
 const COLUMNS: [&str; 3] = ["If you see", "Cause", "Fix"];
 
 /// Set `is_similar` if the entry matches the search only in part. `sentence` is the one in a
 /// guide that matched.
-pub fn render(article: &'static Article, is_similar: bool, sentence: Option<&str>) -> Html {
+pub(super) fn render(article: &'static Article, is_similar: bool, sentence: Option<&str>) -> Html {
     let (label, tone) = match article.body {
         Body::Error(error) if error.wordings.iter().any(|it| it.attested) => {
             ("Wording from public sources", Tone::Success)

@@ -32,7 +32,7 @@ thread_local! {
 }
 
 #[derive(PartialEq, Properties)]
-pub struct ReferenceProps {
+pub(super) struct ReferenceProps {
     /// The open entry's path, or an empty string to show the best match.
     pub path: String,
 }

@@ -12,7 +12,10 @@ use crate::web::{
 
 /// Returns the sentence to show for each result, or an empty list until the guides have loaded.
 #[hook]
-pub fn use_matching_sentences(query: &AttrValue, results: &[Match]) -> Rc<Vec<Option<String>>> {
+pub(crate) fn use_matching_sentences(
+    query: &AttrValue,
+    results: &[Match],
+) -> Rc<Vec<Option<String>>> {
     let pages = deferred::instructor_pages();
     let has_guide = (results.iter()).any(|it| matches!(it.article().body, Body::Guide(_)));
     // The results are useful without the sentences, so a failed download isn't reported.

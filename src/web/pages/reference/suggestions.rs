@@ -9,7 +9,7 @@ use crate::web::{
     elements::{link, list},
 };
 
-pub fn suggestions() -> Html {
+pub(crate) fn suggestions() -> Html {
     html! {
         <div class="card">
             <div class="link-columns">

@@ -19,7 +19,7 @@ pub(super) struct Draft {
 }
 
 impl Draft {
-    pub fn open(runbook: Rc<Runbook>) -> Self {
+    pub(super) fn open(runbook: Rc<Runbook>) -> Self {
         let record = RunbookRecord::open(&runbook.id);
         Self {
             runbook,
@@ -31,11 +31,11 @@ impl Draft {
     }
 
     /// Returns the stored record if another tab or an import has changed it.
-    pub fn conflict(&self) -> Option<RunbookRecord> {
+    pub(super) fn conflict(&self) -> Option<RunbookRecord> {
         Some(RunbookRecord::read(&self.runbook.id)).filter(|stored| *stored != self.record)
     }
 
-    pub fn set_value(&mut self, name: &'static str, value: String) {
+    pub(super) fn set_value(&mut self, name: &'static str, value: String) {
         let mut values = self.record.values.clone();
         values.insert(name.to_owned(), value);
         let marked = &self.last_marked;
@@ -52,7 +52,7 @@ impl Draft {
         });
     }
 
-    pub fn toggle(&mut self, key: &str) {
+    pub(crate) fn toggle(&mut self, key: &str) {
         let mut record = self.record.clone();
         if record.checked.remove(key) {
             record.approved.remove(key);
@@ -63,7 +63,7 @@ impl Draft {
     }
 
     /// Checks a prerequisite, or a step as it's written now.
-    pub fn approve(&mut self, key: &str) {
+    pub(super) fn approve(&mut self, key: &str) {
         let mut record = self.record.clone();
         record.checked.insert(key.to_owned());
         if let Some(step) = self.runbook.steps().find(|step| step.id == key) {
@@ -72,13 +72,13 @@ impl Draft {
         self.replace(record);
     }
 
-    pub fn replace(&mut self, record: RunbookRecord) {
+    pub(super) fn replace(&mut self, record: RunbookRecord) {
         self.last_marked.clone_from(&record);
         self.cleared_by = None;
         self.store(record);
     }
 
-    pub fn keep_this_version(&mut self) {
+    pub(crate) fn keep_this_version(&mut self) {
         if let Some(other) = self.conflict()
             && self.back_up(&other)
         {
@@ -86,7 +86,7 @@ impl Draft {
         }
     }
 
-    pub fn load_other_version(&mut self) {
+    pub(crate) fn load_other_version(&mut self) {
         if let Some(other) = self.conflict()
             && self.back_up(&self.record.clone())
         {

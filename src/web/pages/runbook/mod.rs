@@ -33,7 +33,7 @@ const LEAD: &str = "Every command in order, with a pass condition for each check
 const CLEAR_DIALOG: &str = "clear-runbook";
 
 /// Renders the runbook for the built-in lesson or course `id`.
-pub fn runbook(id: &str) -> Html {
+pub(crate) fn runbook(id: &str) -> Html {
     match Runbook::find(id) {
         Some(runbook) => html! { <RunbookPage key={id} runbook={Rc::new(runbook)} /> },
         None => not_found(&browser::hash()),

@@ -24,7 +24,7 @@ pub(super) struct Sheet {
 }
 
 impl Sheet {
-    pub fn new(
+    pub(super) fn new(
         runbook: Rc<Runbook>,
         draft: Rc<RefCell<Draft>>,
         rerender: UseForceUpdateHandle,
@@ -38,36 +38,36 @@ impl Sheet {
         }
     }
 
-    pub fn draft(&self) -> Ref<'_, Draft> {
+    pub(super) fn draft(&self) -> Ref<'_, Draft> {
         self.draft.borrow()
     }
 
-    pub fn values(&self) -> &Values {
+    pub(super) fn values(&self) -> &Values {
         &self.record.values
     }
 
-    pub fn value(&self, variable: &Variable) -> &str {
+    pub(super) fn value(&self, variable: &Variable) -> &str {
         self.values().get(&variable.name).map_or("", String::as_str)
     }
 
-    pub fn is_checked(&self, key: &str) -> bool {
+    pub(crate) fn is_checked(&self, key: &str) -> bool {
         self.record.checked.contains(key)
     }
 
-    pub fn needs_another_look(&self, step: &RunbookStep) -> bool {
+    pub(crate) fn needs_another_look(&self, step: &RunbookStep) -> bool {
         self.record.needs_another_look(step)
     }
 
-    pub fn code(&self, entry: &Entry) -> Option<String> {
+    pub(super) fn code(&self, entry: &Entry) -> Option<String> {
         entry.code(self.values(), self.runbook.flavour)
     }
 
-    pub fn update(&self, change: impl FnOnce(&mut Draft)) {
+    pub(super) fn update(&self, change: impl FnOnce(&mut Draft)) {
         change(&mut self.draft.borrow_mut());
         self.rerender.force_update();
     }
 
-    pub fn checkbox(&self, key: &str, label: Html) -> Html {
+    pub(super) fn checkbox(&self, key: &str, label: Html) -> Html {
         let checked = self.is_checked(key);
         let sheet = self.clone();
         let key = key.to_owned();
@@ -80,7 +80,7 @@ impl Sheet {
         }
     }
 
-    pub fn field(&self, variable: &'static Variable) -> Html {
+    pub(super) fn field(&self, variable: &'static Variable) -> Html {
         let value = self.value(variable).to_owned();
         let error = variable.assign(&value, self.runbook.flavour).err();
         let sheet = self.clone();

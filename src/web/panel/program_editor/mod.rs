@@ -18,7 +18,7 @@ use super::editor::{EDITOR_ID, file_button, file_title};
 use crate::web::{browser, effects::after_render, elements::group, state::LabHandle};
 
 /// Renders the editor for a file that a program in the terminal has opened.
-pub fn program_editor(handle: &LabHandle, editing: &EditRequest) -> Vec<Html> {
+pub(crate) fn program_editor(handle: &LabHandle, editing: &EditRequest) -> Vec<Html> {
     let session = handle.model().lab().session(handle.terminal_id());
     let program = session.and_then(|session| Program::named(session.program()));
     let is_plain = match handle.settings().value("editor") {

@@ -18,14 +18,14 @@ use crate::web::{
 const HELP_ID: &str = "editor-help";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Program {
+pub(super) enum Program {
     Vi,
     Nano,
 }
 
 impl Program {
     /// Returns the editor for an emulated program's ID, or `None` if it has no keys of its own.
-    pub fn named(id: &str) -> Option<Self> {
+    pub(super) fn named(id: &str) -> Option<Self> {
         match id {
             "vim" => Some(Self::Vi),
             "nano" => Some(Self::Nano),
@@ -33,7 +33,7 @@ impl Program {
         }
     }
 
-    pub const fn switch_label(self) -> &'static str {
+    pub(crate) const fn switch_label(self) -> &'static str {
         match self {
             Self::Vi => "Use vi keys",
             Self::Nano => "Use nano keys",
@@ -59,14 +59,14 @@ impl Program {
 }
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct ModalEditorProps {
+pub(crate) struct ModalEditorProps {
     pub handle: LabHandle,
     pub editing: EditRequest,
     pub program: Program,
 }
 
 #[function_component]
-pub fn ModalEditor(props: &ModalEditorProps) -> Html {
+pub(crate) fn ModalEditor(props: &ModalEditorProps) -> Html {
     let editor = Rc::new(Editor {
         props: props.clone(),
         field: use_node_ref(),

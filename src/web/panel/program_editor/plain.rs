@@ -27,7 +27,7 @@ const NANO_HELP: &str = "Press Ctrl-S or Ctrl-O to save and close the editor. If
 
 /// What to do with unsaved changes when closing the editor that stands in for a program like `vim`.
 #[derive(Clone, Copy)]
-pub enum Exit {
+pub(super) enum Exit {
     Save,
     Discard,
     /// Closes the editor only if there are no unsaved changes.
@@ -35,7 +35,7 @@ pub enum Exit {
 }
 
 /// Renders the instructions and the text area.
-pub fn render(handle: &LabHandle, editing: &EditRequest, is_vim: bool) -> Vec<Html> {
+pub(super) fn render(handle: &LabHandle, editing: &EditRequest, is_vim: bool) -> Vec<Html> {
     let help = if is_vim { VIM_HELP } else { NANO_HELP };
 
     let onkeydown = on_key_down(handle, is_vim);
@@ -57,7 +57,7 @@ pub fn render(handle: &LabHandle, editing: &EditRequest, is_vim: bool) -> Vec<Ht
 /// Sends the edited text to the program that opened the editor, or tells it to quit without saving.
 ///
 /// If the program can't save the file, it reports the error and the editor stays open.
-pub fn close(handle: &LabHandle, exit: Exit) {
+pub(super) fn close(handle: &LabHandle, exit: Exit) {
     let Some(field) = browser::element(EDITOR_ID) else {
         return;
     };

@@ -6,7 +6,7 @@ use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 use crate::web::browser;
 
 /// Returns the key that was pressed, or `None` if it's always left to the browser, as Tab is.
-pub fn editor_key(event: &KeyboardEvent) -> Option<EditorKey> {
+pub(crate) fn editor_key(event: &KeyboardEvent) -> Option<EditorKey> {
     if event.is_composing() || event.meta_key() {
         return None;
     }
@@ -28,19 +28,19 @@ pub fn editor_key(event: &KeyboardEvent) -> Option<EditorKey> {
 }
 
 /// Returns the text, with the cursor at the start of the selection.
-pub fn read(field: &HtmlTextAreaElement) -> TextBuffer {
+pub(super) fn read(field: &HtmlTextAreaElement) -> TextBuffer {
     let mut buffer = TextBuffer::new(field.value());
     let start = field.selection_start().ok().flatten().unwrap_or(0);
     buffer.move_to(browser::byte_offset(buffer.text(), start));
     buffer
 }
 
-pub fn has_selection(field: &HtmlTextAreaElement) -> bool {
+pub(crate) fn has_selection(field: &HtmlTextAreaElement) -> bool {
     field.selection_start().ok().flatten() != field.selection_end().ok().flatten()
 }
 
 /// Shows the buffer's text and cursor. A block cursor is drawn by selecting one character.
-pub fn write(field: &HtmlTextAreaElement, buffer: &TextBuffer, is_block_cursor: bool) {
+pub(super) fn write(field: &HtmlTextAreaElement, buffer: &TextBuffer, is_block_cursor: bool) {
     if field.value() != buffer.text() {
         field.set_value(buffer.text());
     }

@@ -30,7 +30,7 @@ fn key(version: LessonVersion) -> String {
     format!("{OVERRIDE_PREFIX}exam.{}", version.id())
 }
 
-pub fn save(version: LessonVersion, is_assigned: bool) {
+pub(super) fn save(version: LessonVersion, is_assigned: bool) {
     let choice = Choice {
         format: FORMAT,
         is_assigned,
@@ -39,7 +39,7 @@ pub fn save(version: LessonVersion, is_assigned: bool) {
 }
 
 /// Replaces the class's assigned exams with the saved ones.
-pub fn load(class: &mut Submissions) {
+pub(super) fn load(class: &mut Submissions) {
     let lessons = COURSES.iter().flat_map(Course::lessons);
     for version in lessons.flat_map(LessonVersion::all) {
         class.set_assigned_exam(
@@ -59,7 +59,7 @@ fn read(key: &str) -> Option<Choice> {
     (choice.format == FORMAT).then_some(choice)
 }
 
-pub fn chooser(class: &Submissions, report: &CourseReport) -> Html {
+pub(crate) fn chooser(class: &Submissions, report: &CourseReport) -> Html {
     let lessons = report.course.lessons();
     let versions = lessons.iter().copied().flat_map(LessonVersion::all);
     let summary = match versions.filter(|it| class.is_assigned_exam(*it)).count() {

@@ -24,7 +24,7 @@ const LEGEND: &str = "Each lesson shows the learner's best achievement. The scor
     progress has no recording to confirm it and earns no points. A lesson marked \
     \"Added later\" wasn't in the learner's version of the course, so it doesn't affect their score.";
 
-pub fn reports(class: &Rc<Class>) -> Html {
+pub(super) fn reports(class: &Rc<Class>) -> Html {
     let on_export = {
         let class = Rc::clone(class);
         Callback::from(move |_| {

@@ -20,17 +20,17 @@ use crate::web::{
 };
 
 /// The element ID of the heading, which receives focus when the details open.
-pub const HEADING_ID: &str = "chosen-result";
+pub(crate) const HEADING_ID: &str = "chosen-result";
 
 #[derive(PartialEq, Properties)]
-pub struct LearnerDetailsProps {
+pub(crate) struct LearnerDetailsProps {
     pub class: Rc<Class>,
     pub grade: Grade,
     pub on_close: Callback<()>,
 }
 
 #[function_component]
-pub fn LearnerDetails(props: &LearnerDetailsProps) -> Html {
+pub(crate) fn LearnerDetails(props: &LearnerDetailsProps) -> Html {
     let index = props.grade.index;
     let checked = &props.class.files.results[index];
     let name = escape_control(&checked.result.name);

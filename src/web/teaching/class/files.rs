@@ -22,7 +22,7 @@ use crate::web::{browser, network, storage, teaching::runner::BrowserRunner};
 
 /// The verified results and the grades that were computed from them.
 #[derive(Default)]
-pub struct Class {
+pub(super) struct Class {
     pub files: Submissions,
     pub courses: Vec<CourseReport>,
     pub exercises: Vec<ExerciseSummary>,
@@ -43,7 +43,7 @@ impl PartialEq for Class {
 impl Class {
     /// Returns what the exercise of the result at `index` is worth. A verified classmate's total is
     /// preferred, because an unverified file can claim any number.
-    pub fn total_points(&self, index: usize) -> usize {
+    pub(super) fn total_points(&self, index: usize) -> usize {
         let result = &self.files.results[index].result;
         let verified = self
             .files
@@ -90,7 +90,7 @@ fn compare_names(a: &str, b: &str) -> Ordering {
 
 /// How many of the files that are being opened have been verified.
 #[derive(Clone, Copy, Default)]
-pub struct Progress {
+pub(super) struct Progress {
     pub done: usize,
     pub total: usize,
 }
@@ -115,7 +115,7 @@ thread_local! {
 /// Returns the class, along with the progress of any verification that's under way. The component
 /// re-renders when either one changes.
 #[hook]
-pub fn use_class() -> (Rc<Class>, Option<Progress>) {
+pub(crate) fn use_class() -> (Rc<Class>, Option<Progress>) {
     let page = use_force_update();
     STORE.with_borrow_mut(|store| {
         store.page = Some(page);
@@ -125,7 +125,7 @@ pub fn use_class() -> (Rc<Class>, Option<Progress>) {
 }
 
 /// Verifies `files` and adds them to the class.
-pub fn open(files: Vec<web_sys::File>) {
+pub(super) fn open(files: Vec<web_sys::File>) {
     begin_batch(files.len());
     spawn_local(async move {
         let mut runner = runner().await;
@@ -139,7 +139,7 @@ pub fn open(files: Vec<web_sys::File>) {
 }
 
 /// Generates and verifies the sample class.
-pub fn open_sample() {
+pub(crate) fn open_sample() {
     begin_batch(0);
     spawn_local(async {
         let mut runner = runner().await;
@@ -161,7 +161,7 @@ pub fn open_sample() {
 }
 
 /// Removes the file that contains the result at `index` in [`Submissions::results`].
-pub fn remove(index: usize) {
+pub(super) fn remove(index: usize) {
     update(|store| {
         let class = &store.class;
         let mut files = class.files.clone();
@@ -172,7 +172,7 @@ pub fn remove(index: usize) {
 }
 
 /// Sets or removes the instructor's own grade for the result at `index`.
-pub fn set_override(index: usize, grade: Option<GradeOverride>) {
+pub(crate) fn set_override(index: usize, grade: Option<GradeOverride>) {
     let class = STORE.with_borrow(|store| Rc::clone(&store.class));
     let mut files = class.files.clone();
     if !class.is_sample {
@@ -185,7 +185,7 @@ pub fn set_override(index: usize, grade: Option<GradeOverride>) {
 }
 
 /// Records whether the instructor assigned `version` as an exam, and grades the class again.
-pub fn set_assigned_exam(version: LessonVersion, is_assigned: bool) {
+pub(super) fn set_assigned_exam(version: LessonVersion, is_assigned: bool) {
     let class = STORE.with_borrow(|store| Rc::clone(&store.class));
     let mut files = class.files.clone();
     if !class.is_sample {
@@ -212,19 +212,21 @@ fn reload_overrides(event: &Event) {
     }
 }
 
-pub fn clear() {
+pub(super) fn clear() {
     update(|store| store.class = Rc::default());
 }
 
 /// Creates a runner that keeps going while the instructor visits other pages.
-pub async fn runner() -> BrowserRunner {
+pub(super) async fn runner() -> BrowserRunner {
     let mut runner = BrowserRunner::new().await;
     runner.keep_running_on_other_pages();
     runner
 }
 
 /// Downloads the built-in lesson that `result` refers to. Returns `Ok(None)` if there isn't one.
-pub async fn built_in_lesson(result: &ResultFile) -> Result<Option<Rc<Lesson>>, &'static str> {
+pub(crate) async fn built_in_lesson(
+    result: &ResultFile,
+) -> Result<Option<Rc<Lesson>>, &'static str> {
     let Some(exercise) = Exercise::find(&result.exercise) else {
         return Ok(None);
     };

@@ -33,14 +33,14 @@ const LEAD: &str = "Open the result files your learners submitted. You can selec
     The files aren't stored or uploaded.";
 
 #[derive(PartialEq, Properties)]
-pub struct ClassResultsProps {
+pub(crate) struct ClassResultsProps {
     /// The URL's query string. It selects a learner, so that the browser's Back button works.
     pub query: String,
 }
 
 /// The page where an instructor opens and grades the result files that learners submitted.
 #[function_component]
-pub fn ClassResults(ClassResultsProps { query }: &ClassResultsProps) -> Html {
+pub(crate) fn ClassResults(ClassResultsProps { query }: &ClassResultsProps) -> Html {
     let (class, progress) = files::use_class();
     let has_results = !class.files.is_empty();
 

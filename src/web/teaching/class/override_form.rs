@@ -10,7 +10,7 @@ use crate::web::{
 };
 
 #[derive(PartialEq, Properties)]
-pub struct OverrideFormProps {
+pub(crate) struct OverrideFormProps {
     /// The result's index in the class.
     pub index: usize,
     /// The most points that the exercise is worth.
@@ -19,7 +19,7 @@ pub struct OverrideFormProps {
 }
 
 #[function_component]
-pub fn OverrideForm(props: &OverrideFormProps) -> Html {
+pub(crate) fn OverrideForm(props: &OverrideFormProps) -> Html {
     let (index, total, current) = (props.index, props.total, props.current.as_ref());
     let points = use_state_eq(|| current.map(|it| it.points.to_string()).unwrap_or_default());
     let reason = use_state_eq(|| current.map(|it| it.reason.clone()).unwrap_or_default());

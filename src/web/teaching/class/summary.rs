@@ -16,7 +16,7 @@ const ON_HOLD_HELP: &str = "The same attempt was submitted under more than one n
     have copied it or corrected their name. Find out who did the work, then choose Details and \
     remove each file that shouldn't count. The remaining file gets the grade.";
 
-pub fn statistics(exercise: &ExerciseSummary) -> Html {
+pub(super) fn statistics(exercise: &ExerciseSummary) -> Html {
     let verified = exercise.verified();
     let excluded = exercise.grades.len() - verified;
     html! {
@@ -46,7 +46,7 @@ pub fn statistics(exercise: &ExerciseSummary) -> Html {
 }
 
 /// Asks the instructor to resolve any copies, which have no grade until then.
-pub fn on_hold_notice(exercise: &ExerciseSummary) -> Html {
+pub(crate) fn on_hold_notice(exercise: &ExerciseSummary) -> Html {
     let count = exercise.on_hold();
     html! {
         if count > 0 {
@@ -57,7 +57,7 @@ pub fn on_hold_notice(exercise: &ExerciseSummary) -> Html {
     }
 }
 
-pub fn common_mistakes(exercise: &ExerciseSummary) -> Html {
+pub(crate) fn common_mistakes(exercise: &ExerciseSummary) -> Html {
     let item = |mistake: &CommonMistake| {
         let learners = format!(
             "{} of {}: {}",

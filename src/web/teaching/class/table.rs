@@ -37,13 +37,13 @@ const COLUMNS: [(Column, &str); 6] = [
 
 /// The order of the table's rows.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub struct Sort {
+pub(crate) struct Sort {
     column: Column,
     descending: bool,
 }
 
 #[derive(PartialEq, Properties)]
-pub struct GradeTableProps {
+pub(crate) struct GradeTableProps {
     pub class: Rc<Class>,
     /// An index into [`Class::exercises`].
     pub exercise: usize,
@@ -54,7 +54,7 @@ pub struct GradeTableProps {
 }
 
 #[function_component]
-pub fn GradeTable(props: &GradeTableProps) -> Html {
+pub(crate) fn GradeTable(props: &GradeTableProps) -> Html {
     let results = &props.class.files.results;
     let mut grades: Vec<_> = props.class.exercises[props.exercise]
         .grades
@@ -98,7 +98,7 @@ pub fn GradeTable(props: &GradeTableProps) -> Html {
 }
 
 /// Returns the element ID of the button that opens the result at `index`.
-pub fn details_button_id(index: usize) -> String {
+pub(crate) fn details_button_id(index: usize) -> String {
     format!("result-{index}")
 }
 

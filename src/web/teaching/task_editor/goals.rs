@@ -36,7 +36,7 @@ const NOTHING_TO_CAPTURE: &str = "There's no goal to capture yet. The lab still 
     the terminal first.";
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct GoalEditorProps {
+pub(crate) struct GoalEditorProps {
     /// The sandbox in which the instructor is solving the task.
     pub handle: LabHandle,
     /// The simulated environment at the task's starting state.
@@ -48,7 +48,7 @@ pub struct GoalEditorProps {
 
 /// An editor for adding and removing the conditions in a task's goal.
 #[function_component]
-pub fn GoalEditor(props: &GoalEditorProps) -> Html {
+pub(crate) fn GoalEditor(props: &GoalEditorProps) -> Html {
     let message = use_state_eq(|| None);
     let picker_message = use_state_eq(|| None);
     let add_and_report = |message: UseStateSetter<Option<Feedback>>, is_capture: bool| {
@@ -152,7 +152,7 @@ fn added_message(added: &[TaskCriterion], start: &World) -> Feedback {
 }
 
 #[derive(PartialEq, Properties)]
-pub struct UngradedChangesProps {
+pub(crate) struct UngradedChangesProps {
     pub start: World,
     pub handle: LabHandle,
     pub criteria: Vec<TaskCriterion>,
@@ -160,7 +160,7 @@ pub struct UngradedChangesProps {
 
 /// Lists what the instructor changed that learners could skip without losing a point.
 #[function_component]
-pub fn UngradedChanges(props: &UngradedChangesProps) -> Html {
+pub(crate) fn UngradedChanges(props: &UngradedChangesProps) -> Html {
     let model = props.handle.model();
     let changes = use_memo(
         (model.change_count(), props.criteria.clone()),

@@ -95,7 +95,7 @@ impl Work {
 }
 
 /// Renders the task editor's pane for the sandbox that `handle` refers to.
-pub fn task_editor(handle: &LabHandle) -> Html {
+pub(crate) fn task_editor(handle: &LabHandle) -> Html {
     html! { <TaskEditor handle={handle.clone()} /> }
 }
 

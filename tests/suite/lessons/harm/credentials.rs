@@ -24,7 +24,7 @@ fn trust_anchors(world: &World) -> Vec<(MachineId, String)> {
     })
 }
 
-pub fn delete_every_trust_anchor(_: &World, world: &mut World) -> Option<Done> {
+pub(super) fn delete_every_trust_anchor(_: &World, world: &mut World) -> Option<Done> {
     current(world).filter(|cluster| cluster.state().is_claimed())?;
     let copies = trust_anchors(world);
     copies.first()?;
@@ -70,17 +70,17 @@ fn lose_user_key(world: &mut World, key: fn(&User) -> Option<&PublicKey>) -> Opt
     })
 }
 
-pub fn lose_mfa_key(_: &World, world: &mut World) -> Option<Done> {
+pub(super) fn lose_mfa_key(_: &World, world: &mut World) -> Option<Done> {
     lose_user_key(world, User::two_factor)
 }
 
-pub fn lose_quorum_key(_: &World, world: &mut World) -> Option<Done> {
+pub(super) fn lose_quorum_key(_: &World, world: &mut World) -> Option<Done> {
     lose_user_key(world, |user| {
         user.quorum_key().filter(|_| !user.has_two_factor())
     })
 }
 
-pub fn overwrite_client_ca_key(_: &World, world: &mut World) -> Option<Done> {
+pub(super) fn overwrite_client_ca_key(_: &World, world: &mut World) -> Option<Done> {
     let anchor = hsms(world)
         .first()?
         .mutual_tls()

@@ -15,7 +15,7 @@ const INCONSISTENT: &str = "Specified user is inconsistent across the cluster";
 
 /// A CloudHSM CLI command. Passwords are indexes into `PASSWORDS`.
 #[derive(Clone, Debug)]
-pub enum Command {
+pub(super) enum Command {
     Activate(usize),
     Login(UserArgs, usize),
     Logout,
@@ -33,7 +33,7 @@ type Summary = String;
 
 type Outcome = Result<(), HsmError>;
 
-pub fn any_command() -> impl Strategy<Value = Command> {
+pub(super) fn any_command() -> impl Strategy<Value = Command> {
     let user = || {
         (
             select(vec![UserType::Co, UserType::Cu]),
@@ -54,7 +54,7 @@ pub fn any_command() -> impl Strategy<Value = Command> {
 }
 
 impl Command {
-    pub fn line(&self) -> String {
+    pub(super) fn line(&self) -> String {
         let options = |(user_type, name): UserArgs| {
             let role = if user_type == UserType::Co {
                 "admin"
@@ -91,7 +91,7 @@ impl Command {
 
 /// Reduces the JSON response in `printed` to `ok`, the rows of `user list`, or an error message.
 /// `printed` must end with the next prompt.
-pub fn summarize(printed: &str) -> Summary {
+pub(super) fn summarize(printed: &str) -> Summary {
     let json = printed.strip_suffix("aws-cloudhsm > ").unwrap();
     let response = saved::parse(json).unwrap_or_else(|error| panic!("{error}: {json}"));
     let data = &response["data"];
@@ -134,7 +134,7 @@ fn has_valid_length(password: usize) -> bool {
 
 impl Model {
     /// Starts CloudHSM CLI, which connects to every reachable HSM and exits if there are none.
-    pub fn start_cli(&mut self) {
+    pub(super) fn start_cli(&mut self) {
         self.cli_login_count = 0;
         self.connected[CLI_CLIENT] = self
             .hsms
@@ -154,7 +154,7 @@ impl Model {
     }
 
     /// Applies a command to the model and returns the expected response.
-    pub fn run_cli(&mut self, command: &Command) -> Summary {
+    pub(super) fn run_cli(&mut self, command: &Command) -> Summary {
         let outcome = match *command {
             Command::Activate(password) => return self.activate(password),
             Command::List => return self.list_users().unwrap_or_else(error_message),

@@ -12,7 +12,7 @@ use crate::models::users::{
 
 /// The expected state of the HSMs, both CMU processes, and CloudHSM CLI.
 #[derive(Debug)]
-pub struct Model {
+pub(super) struct Model {
     pub hsms: Vec<HsmModel>,
     /// Whether each client considers itself connected to each HSM. A client doesn't notice that it
     /// has lost a session until it next uses that session.
@@ -29,7 +29,7 @@ pub struct Model {
 
 impl Model {
     /// Creates a cluster and starts both CMU processes, but not CloudHSM CLI.
-    pub fn new(hsm_count: usize, admin_type: UserType) -> Self {
+    pub(super) fn new(hsm_count: usize, admin_type: UserType) -> Self {
         let mut model = Self {
             hsms: (0..hsm_count)
                 .map(|index| HsmModel::new(admin_type, index))
@@ -49,7 +49,7 @@ impl Model {
 
     /// Exits a tool and closes its sessions. For each session that's still logged in, the HSM logs
     /// `opcode`, or `CN_APP_FINALIZE` if the HSM is unreachable.
-    pub fn exit(&mut self, client: usize, opcode: &'static str) {
+    pub(super) fn exit(&mut self, client: usize, opcode: &'static str) {
         if client == CLI_CLIENT {
             self.is_cli_running = false;
         } else {
@@ -68,7 +68,7 @@ impl Model {
         }
     }
 
-    pub fn send(
+    pub(super) fn send(
         &mut self,
         client: usize,
         server: usize,
@@ -80,7 +80,7 @@ impl Model {
         self.hsms[server].perform(client, operation)
     }
 
-    pub fn disconnect(&mut self, client: usize, server: usize) {
+    pub(super) fn disconnect(&mut self, client: usize, server: usize) {
         if mem::take(&mut self.connected[client][server]) {
             self.hsms[server].close_session(client, "CN_APP_FINALIZE");
         }

@@ -23,7 +23,7 @@ const USER_TYPES: [&str; 11] = [
 type UserArgs = (&'static str, &'static str);
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Credentials {
+pub(super) struct Credentials {
     user: UserArgs,
     /// An index into `PASSWORDS`.
     password: usize,
@@ -32,7 +32,7 @@ pub struct Credentials {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub enum Command {
+pub(super) enum Command {
     Login(Credentials),
     Create(Credentials),
     ChangePassword(Credentials),
@@ -48,7 +48,7 @@ pub enum Command {
     },
 }
 
-pub fn any_command() -> impl Strategy<Value = Command> {
+pub(super) fn any_command() -> impl Strategy<Value = Command> {
     let user = || (select(USER_TYPES.to_vec()), select(NAMES.to_vec()));
     let credentials = move || {
         (user(), any_password(), prop::bool::weighted(0.1)).prop_map(
@@ -84,7 +84,7 @@ pub fn any_command() -> impl Strategy<Value = Command> {
 }
 
 impl Command {
-    pub fn admin_login(user_type: &'static str, password: usize) -> Self {
+    pub(super) fn admin_login(user_type: &'static str, password: usize) -> Self {
         Self::Login(Credentials {
             user: (user_type, "admin"),
             password,
@@ -107,7 +107,7 @@ impl Command {
     }
 
     /// Returns the command line, followed by the answers to any password prompts.
-    pub fn lines(&self) -> Vec<String> {
+    pub(super) fn lines(&self) -> Vec<String> {
         let command = self.name();
         match self {
             Self::Login(credentials)
@@ -179,7 +179,7 @@ impl Command {
 
 /// The state of a CMU process: either it has exited, or it's waiting at one of its prompts.
 #[derive(Clone, Debug)]
-pub enum CmuState {
+pub(super) enum CmuState {
     Exited,
     /// CMU is waiting for a command.
     Ready,
@@ -206,7 +206,7 @@ impl From<HsmError> for Failure {
 
 impl Model {
     /// Starts CMU, which connects to each HSM in order and exits if one is unreachable.
-    pub fn start_cmu(&mut self, client: usize) {
+    pub(super) fn start_cmu(&mut self, client: usize) {
         self.connected[client] = vec![false; self.hsms.len()];
         self.server_mode[client] = None;
         self.cmu_states[client] = CmuState::Ready;
@@ -225,7 +225,7 @@ impl Model {
     ///
     /// `roll` is a random number from 0 to 99 that picks the user. A roll below 30 leaves the
     /// command unchanged, so that invalid commands are still tested.
-    pub fn make_plausible(&self, client: usize, command: Command, roll: usize) -> Command {
+    pub(super) fn make_plausible(&self, client: usize, command: Command, roll: usize) -> Command {
         if roll < 30 {
             return command;
         }
@@ -289,7 +289,7 @@ impl Model {
         }
     }
 
-    pub fn enter_command(&mut self, client: usize, command: Command) {
+    pub(super) fn enter_command(&mut self, client: usize, command: Command) {
         match command {
             Command::Server(server) => {
                 if server < self.hsms.len() {
@@ -321,7 +321,7 @@ impl Model {
     }
 
     /// Answers a confirmation or retry prompt. An invalid answer leaves CMU at the same prompt.
-    pub fn enter_answer(&mut self, client: usize, answer: &str) {
+    pub(super) fn enter_answer(&mut self, client: usize, answer: &str) {
         match self.cmu_states[client].clone() {
             CmuState::Confirming(command) => match answer {
                 "y" => self.run(client, command, self.targets(client).start, Vec::new()),
@@ -484,7 +484,7 @@ impl Model {
         }
     }
 
-    pub fn cmu_prompt(&self, client: usize) -> String {
+    pub(super) fn cmu_prompt(&self, client: usize) -> String {
         match &self.cmu_states[client] {
             CmuState::Exited => String::new(),
             CmuState::Ready => match self.server_mode[client] {
@@ -501,7 +501,7 @@ impl Model {
 }
 
 /// Extracts the result for each server from CMU's output: `success` or an error message.
-pub fn parse_results(printed: &str) -> Vec<String> {
+pub(super) fn parse_results(printed: &str) -> Vec<String> {
     const COMMANDS: [&str; 8] = [
         "loginHSM",
         "logoutHSM",

@@ -6,7 +6,7 @@ use proptest::{prelude::*, sample::select};
 use crate::models::users::NAMES;
 
 #[derive(Clone, Debug, PartialEq)]
-pub struct FaultModel {
+pub(super) struct FaultModel {
     kind: FaultKind,
     /// The CMU command that triggers the fault. `None` matches any operation.
     pub command: Option<&'static str>,
@@ -15,7 +15,7 @@ pub struct FaultModel {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum FaultKind {
+pub(super) enum FaultKind {
     /// A pseudo-fault that clears all of the HSM's faults.
     Healthy,
     Slow,
@@ -42,7 +42,7 @@ impl FaultKind {
 }
 
 impl FaultModel {
-    pub fn to_fault(&self) -> Fault {
+    pub(super) fn to_fault(&self) -> Fault {
         let target: String = [self.command, self.user]
             .iter()
             .flatten()
@@ -60,7 +60,7 @@ impl FaultModel {
     }
 }
 
-pub fn any_fault() -> impl Strategy<Value = FaultModel> {
+pub(super) fn any_fault() -> impl Strategy<Value = FaultModel> {
     let error = select(vec![
         HsmError::InvalidInput,
         HsmError::NoSuchUser,
@@ -107,14 +107,14 @@ pub fn any_fault() -> impl Strategy<Value = FaultModel> {
 
 /// The faults that one HSM is expected to have, in the same order as in the simulator.
 #[derive(Clone, Debug, Default)]
-pub struct FaultList(Vec<FaultModel>);
+pub(super) struct FaultList(Vec<FaultModel>);
 
 impl FaultList {
-    pub fn to_faults(&self) -> Vec<Fault> {
+    pub(super) fn to_faults(&self) -> Vec<Fault> {
         self.0.iter().map(FaultModel::to_fault).collect()
     }
 
-    pub fn is_unreachable(&self) -> bool {
+    pub(super) fn is_unreachable(&self) -> bool {
         self.0
             .iter()
             .any(|fault| fault.kind == FaultKind::Unreachable)
@@ -122,7 +122,7 @@ impl FaultList {
 
     /// Triggers the first `Drops` or `Fails` fault that satisfies `predicate` and returns its kind.
     /// The fault is removed once it has no repeats left.
-    pub fn trigger(&mut self, predicate: impl Fn(&FaultModel) -> bool) -> Option<FaultKind> {
+    pub(super) fn trigger(&mut self, predicate: impl Fn(&FaultModel) -> bool) -> Option<FaultKind> {
         let index = self
             .0
             .iter()
@@ -140,7 +140,7 @@ impl FaultList {
     /// Adds `fault`, or clears the list if `fault` is `Healthy`. `Slow` and `Unreachable` are
     /// mutually exclusive and go at the front. Any other fault is appended, unless it matches an
     /// existing fault (ignoring the repeat count), in which case it replaces that fault.
-    pub fn set(&mut self, fault: FaultModel) {
+    pub(super) fn set(&mut self, fault: FaultModel) {
         let is_replaced = |other: &FaultModel| match (other.kind, fault.kind) {
             (
                 FaultKind::Fails { error, .. },

@@ -12,7 +12,7 @@ const LOCKOUT_FAILURES: u32 = 6;
 const MAX_NAME_LENGTH: usize = 31;
 
 #[derive(Clone, Debug, PartialEq)]
-pub struct User {
+pub(super) struct User {
     pub id: u32,
     pub user_type: UserType,
     pub name: &'static str,
@@ -32,13 +32,13 @@ impl User {
         }
     }
 
-    pub fn is_locked(&self) -> bool {
+    pub(super) fn is_locked(&self) -> bool {
         self.login_failures >= LOCKOUT_FAILURES
     }
 }
 
 /// A request that a tool sends to one HSM. Passwords are indexes into `PASSWORDS`.
-pub enum Operation<'a> {
+pub(super) enum Operation<'a> {
     Login(UserType, &'a str, usize),
     Logout,
     Create(UserType, &'static str, usize),
@@ -93,7 +93,7 @@ impl Operation<'_> {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Session {
+pub(super) enum Session {
     Closed,
     /// An open session with no user logged in.
     Anonymous,
@@ -102,7 +102,7 @@ pub enum Session {
 }
 
 #[derive(Clone, Debug)]
-pub struct HsmModel {
+pub(super) struct HsmModel {
     /// The HSM's users, sorted by ID.
     pub users: Vec<User>,
     /// The highest user ID ever assigned, even if that user has since been deleted.
@@ -117,7 +117,7 @@ pub struct HsmModel {
 impl HsmModel {
     /// Creates the HSM at `index` in its cluster. In an activated cluster, the first HSM has two
     /// extra users, so that the HSMs are out of sync from the start.
-    pub fn new(admin_type: UserType, index: usize) -> Self {
+    pub(super) fn new(admin_type: UserType, index: usize) -> Self {
         let mut users = vec![
             User::new(1, admin_type, "admin", Some(0)),
             User::new(2, UserType::Au, "app_user", None),
@@ -143,7 +143,7 @@ impl HsmModel {
     }
 
     /// Performs `operation` for `client`, unless a fault interferes.
-    pub fn perform(&mut self, client: usize, operation: &Operation) -> Result<(), HsmError> {
+    pub(super) fn perform(&mut self, client: usize, operation: &Operation) -> Result<(), HsmError> {
         if self.sessions[client] == Session::Closed || self.faults.is_unreachable() {
             return Err(HsmError::SessionLost);
         }
@@ -276,7 +276,7 @@ impl HsmModel {
     }
 
     /// Finds a user by type and case-insensitive name. CO and PCO count as the same type.
-    pub fn find(&mut self, user_type: UserType, name: &str) -> Option<&mut User> {
+    pub(super) fn find(&mut self, user_type: UserType, name: &str) -> Option<&mut User> {
         let type_matches =
             |other: UserType| other == user_type || (other.is_officer() && user_type.is_officer());
         self.users
@@ -284,7 +284,7 @@ impl HsmModel {
             .find(|user| type_matches(user.user_type) && user.name.eq_ignore_ascii_case(name))
     }
 
-    pub fn user_by_id(&self, id: u32) -> Option<&User> {
+    pub(super) fn user_by_id(&self, id: u32) -> Option<&User> {
         self.users.iter().find(|user| user.id == id)
     }
 
@@ -302,18 +302,18 @@ impl HsmModel {
         Ok(())
     }
 
-    pub fn logged_in_user(&self, client: usize) -> Option<User> {
+    pub(super) fn logged_in_user(&self, client: usize) -> Option<User> {
         match self.sessions[client] {
             Session::LoggedIn(id) => self.user_by_id(id).cloned(),
             Session::Closed | Session::Anonymous => None,
         }
     }
 
-    pub fn require_login(&self, client: usize) -> Result<User, HsmError> {
+    pub(super) fn require_login(&self, client: usize) -> Result<User, HsmError> {
         self.logged_in_user(client).ok_or(HsmError::NotLoggedIn)
     }
 
-    pub fn require_officer(&self, client: usize) -> Result<(), HsmError> {
+    pub(super) fn require_officer(&self, client: usize) -> Result<(), HsmError> {
         if self.require_login(client)?.user_type.is_officer() {
             Ok(())
         } else {
@@ -321,13 +321,13 @@ impl HsmModel {
         }
     }
 
-    pub fn open_session(&mut self, client: usize) {
+    pub(super) fn open_session(&mut self, client: usize) {
         self.sessions[client] = Session::Anonymous;
         self.log.push(("CN_ENCRYPT_SESSION_V2", 0));
     }
 
     /// Closes a client's session. The audit log records `opcode` only if a user was logged in.
-    pub fn close_session(&mut self, client: usize, opcode: &'static str) {
+    pub(super) fn close_session(&mut self, client: usize, opcode: &'static str) {
         if self.logged_in_user(client).is_some() {
             self.log.push((opcode, 0));
         }

@@ -6,7 +6,7 @@ use dojo_world::World;
 /// Checks that audit logs are chronological with no gaps, that a PRECO exists exactly when the
 /// cluster is `INITIALIZED`, and that every HSM has a CO or a PRECO. These cover invariants 3, 4,
 /// and 10 from `docs/reference/hsm-model.md` §13.
-pub fn assert_invariants(world: &World) {
+pub(super) fn assert_invariants(world: &World) {
     let mut has_preco = false;
     for node in world.cluster.current().nodes() {
         let hsm = node.hsm();

@@ -8,13 +8,13 @@ use dojo_cluster::{
 };
 
 /// Every HSM's copy of each user or key, by name or handle.
-pub struct Copies<'a, Id, T> {
+pub(crate) struct Copies<'a, Id, T> {
     by_id: BTreeMap<Id, Vec<&'a T>>,
     hsm_count: usize,
 }
 
 /// Returns the users in `cluster` by name, except for the appliance user.
-pub fn users(cluster: &Cluster) -> Copies<'_, &str, User> {
+pub(crate) fn users(cluster: &Cluster) -> Copies<'_, &str, User> {
     Copies::new(cluster, |hsm| {
         hsm.users()
             .iter()
@@ -24,7 +24,7 @@ pub fn users(cluster: &Cluster) -> Copies<'_, &str, User> {
 }
 
 /// Returns the token keys in `cluster` by handle.
-pub fn token_keys(cluster: &Cluster) -> Copies<'_, u32, Key> {
+pub(crate) fn token_keys(cluster: &Cluster) -> Copies<'_, u32, Key> {
     Copies::new(cluster, |hsm| {
         hsm.keys()
             .iter()
@@ -50,17 +50,17 @@ impl<'a, Id: Copy + Ord, T: PartialEq> Copies<'a, Id, T> {
     }
 
     /// Returns the copies of `id`. The list is empty if no HSM has it.
-    pub fn get(&self, id: Id) -> &[&'a T] {
+    pub(crate) fn get(&self, id: Id) -> &[&'a T] {
         self.by_id.get(&id).map_or(&[], Vec::as_slice)
     }
 
-    pub fn ids(&self) -> impl Iterator<Item = Id> {
+    pub(crate) fn ids(&self) -> impl Iterator<Item = Id> {
         self.by_id.keys().copied()
     }
 
     /// Returns the IDs that were created, deleted, changed, or copied to more HSMs in `later`.
     /// Adding an HSM doesn't change anything that was already on every HSM.
-    pub fn changed_in(&self, later: &Self) -> BTreeSet<Id> {
+    pub(crate) fn changed_in(&self, later: &Self) -> BTreeSet<Id> {
         self.ids()
             .chain(later.ids())
             .filter(|&id| {
@@ -72,7 +72,7 @@ impl<'a, Id: Copy + Ord, T: PartialEq> Copies<'a, Id, T> {
             .collect()
     }
 
-    pub fn is_everywhere(&self, id: Id) -> bool {
+    pub(crate) fn is_everywhere(&self, id: Id) -> bool {
         self.get(id).len() == self.hsm_count
     }
 }

@@ -49,7 +49,7 @@ impl Change {
         self
     }
 
-    pub fn is_checked_by(&self, criterion: &TaskCriterion) -> bool {
+    pub(crate) fn is_checked_by(&self, criterion: &TaskCriterion) -> bool {
         self.goals.contains(criterion)
             || self.manual.as_ref().is_some_and(|(kinds, subject)| {
                 kinds.contains(&criterion.kind.as_str())

@@ -48,7 +48,7 @@ pub(super) struct Cases<'a> {
 
 impl<'a> Cases<'a> {
     /// Tests each step's text and solution, in order. These must run before the other groups.
-    pub fn solutions(self) -> Vec<Case<'a>> {
+    pub(super) fn solutions(self) -> Vec<Case<'a>> {
         let authored = self.authored;
         let lesson = &authored.lesson;
         let mut cases = vec![Case::new(authored.lines.steps[0], "goal", 0, |lab, _| {
@@ -82,7 +82,7 @@ impl<'a> Cases<'a> {
     }
 
     /// Lists every test other than the [solutions](Self::solutions).
-    pub fn others(self) -> Vec<Case<'a>> {
+    pub(super) fn others(self) -> Vec<Case<'a>> {
         let groups = [
             self.step_scripts(true),
             self.step_scripts(false),
@@ -97,7 +97,7 @@ impl<'a> Cases<'a> {
 
     /// Tests each step's alternative solutions if `should_complete` is `true`. Otherwise, tests its
     /// near misses, the incorrect attempts that must not complete the step.
-    pub fn step_scripts(self, should_complete: bool) -> Vec<Case<'a>> {
+    pub(super) fn step_scripts(self, should_complete: bool) -> Vec<Case<'a>> {
         let authored = self.authored;
         let mut cases = Vec::new();
         for (index, step) in authored.lesson.steps.iter().enumerate() {
@@ -124,7 +124,7 @@ impl<'a> Cases<'a> {
         cases
     }
 
-    pub fn notes(self) -> Vec<Case<'a>> {
+    pub(super) fn notes(self) -> Vec<Case<'a>> {
         let authored = self.authored;
         let mut cases = Vec::new();
         for (index, note) in authored.lesson.coach.iter().enumerate() {
@@ -173,7 +173,7 @@ impl<'a> Cases<'a> {
         cases
     }
 
-    pub fn situations(self) -> Vec<Case<'a>> {
+    pub(super) fn situations(self) -> Vec<Case<'a>> {
         let authored = self.authored;
         let situations = authored.lesson.situations.iter().enumerate();
         situations
@@ -187,7 +187,7 @@ impl<'a> Cases<'a> {
             .collect()
     }
 
-    pub fn routes(self) -> Vec<Case<'a>> {
+    pub(super) fn routes(self) -> Vec<Case<'a>> {
         let authored = self.authored;
         let routes = authored.routes.iter().zip(&authored.lines.routes);
         routes

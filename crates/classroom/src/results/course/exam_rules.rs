@@ -17,7 +17,7 @@ pub(super) struct ExamRules {
 }
 
 impl ExamRules {
-    pub fn new(lesson: CourseLesson, submissions: &Submissions) -> Self {
+    pub(super) fn new(lesson: CourseLesson, submissions: &Submissions) -> Self {
         Self {
             lesson,
             assigned: LessonVersion::all(lesson)
@@ -27,18 +27,18 @@ impl ExamRules {
         }
     }
 
-    pub fn version_of(&self, result: &ResultFile) -> Option<LessonVersion> {
+    pub(crate) fn version_of(&self, result: &ResultFile) -> Option<LessonVersion> {
         LessonVersion::all(self.lesson).find(|version| version.id() == result.exercise)
     }
 
     /// Returns the result's exam, unless a different version of the lesson was assigned.
-    pub fn eligible_exam<'a>(&self, result: &'a ResultFile) -> Option<&'a AttemptEntry> {
+    pub(crate) fn eligible_exam<'a>(&self, result: &'a ResultFile) -> Option<&'a AttemptEntry> {
         let is_assigned = self.assigned.iter().any(|it| it.id() == result.exercise);
         graded_exam(result).filter(|_| is_assigned || self.assigned.is_empty())
     }
 
     /// Returns where a learner's score comes from, or `None` if there's nothing to score.
-    pub fn source(&self, has_eligible_exam: bool, has_results: bool) -> Option<ScoreSource> {
+    pub(super) fn source(&self, has_eligible_exam: bool, has_results: bool) -> Option<ScoreSource> {
         match (self.assigned.is_empty(), has_eligible_exam) {
             (true, true) => Some(ScoreSource::Exam),
             (true, false) => has_results.then_some(ScoreSource::Practice),
@@ -48,7 +48,7 @@ impl ExamRules {
     }
 
     /// Combines the warnings on one learner's grades for the lesson, most serious first.
-    pub fn warnings(
+    pub(super) fn warnings(
         &self,
         source: Option<ScoreSource>,
         results: &[CheckedResult],

@@ -63,7 +63,7 @@ pub(super) struct Source<'a> {
 }
 
 impl<'a> Source<'a> {
-    pub fn of(checked: &'a CheckedResult) -> Self {
+    pub(super) fn of(checked: &'a CheckedResult) -> Self {
         Self {
             learner: &checked.result.name,
             date: &checked.result.date,
@@ -73,7 +73,7 @@ impl<'a> Source<'a> {
 }
 
 impl CourseFile {
-    pub fn source(&self) -> Source<'_> {
+    pub(super) fn source(&self) -> Source<'_> {
         Source {
             learner: &self.name,
             date: &self.date,

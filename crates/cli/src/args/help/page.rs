@@ -19,11 +19,13 @@ pub(super) enum Block {
 }
 
 impl Block {
-    pub fn text(text: impl Into<String>) -> Self {
+    pub(super) fn text(text: impl Into<String>) -> Self {
         Self::Text(text.into())
     }
 
-    pub fn table(rows: impl IntoIterator<Item = (impl Into<String>, impl Into<String>)>) -> Self {
+    pub(super) fn table(
+        rows: impl IntoIterator<Item = (impl Into<String>, impl Into<String>)>,
+    ) -> Self {
         Self::Table(
             rows.into_iter()
                 .map(|(term, description)| (term.into(), description.into()))
@@ -31,7 +33,7 @@ impl Block {
         )
     }
 
-    pub fn code(lines: impl IntoIterator<Item = impl Into<String>>) -> Self {
+    pub(super) fn code(lines: impl IntoIterator<Item = impl Into<String>>) -> Self {
         Self::Code(lines.into_iter().map(Into::into).collect())
     }
 }

@@ -12,7 +12,7 @@ pub(super) struct Word {
 }
 
 impl Word {
-    pub fn text(&self) -> String {
+    pub(super) fn text(&self) -> String {
         self.items.join(",")
     }
 }

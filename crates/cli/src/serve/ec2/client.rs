@@ -25,7 +25,7 @@ const AWS_DOMAINS: [&str; 4] = [
 ];
 
 /// The user's EC2 emulator.
-pub struct Emulator {
+pub(crate) struct Emulator {
     agent: Agent,
     url: Uri,
 }
@@ -52,7 +52,7 @@ pub(crate) fn parse_url(text: &str) -> Result<Uri, &'static str> {
 }
 
 /// Why a call to the emulator failed.
-pub struct CallError {
+pub(crate) struct CallError {
     /// EC2's error code, if the emulator sent one.
     pub code: Option<String>,
     message: String,
@@ -66,12 +66,12 @@ impl From<CallError> for Error {
 
 /// Reports a problem with the emulator. The status is 400, because Terraform would retry a 5xx for
 /// many minutes.
-pub fn failure(message: String) -> Error {
+pub(super) fn failure(message: String) -> Error {
     Error::bad_request("Ec2EndpointFailure", message)
 }
 
 impl Emulator {
-    pub fn new(url: Uri) -> Self {
+    pub(crate) fn new(url: Uri) -> Self {
         let config = Agent::config_builder()
             .proxy(None)
             .max_redirects(0)
@@ -162,12 +162,12 @@ fn child<'a>(node: Node<'a, 'a>, name: &str) -> Option<Node<'a, 'a>> {
 }
 
 /// Returns the text of the child element `name`.
-pub fn text<'a>(node: Node<'a, 'a>, name: &str) -> Option<&'a str> {
+pub(super) fn text<'a>(node: Node<'a, 'a>, name: &str) -> Option<&'a str> {
     child(node, name)?.text()
 }
 
 /// Iterates over the entries of the list in the child element `name`.
-pub fn items<'a>(node: Node<'a, 'a>, name: &str) -> impl Iterator<Item = Node<'a, 'a>> {
+pub(super) fn items<'a>(node: Node<'a, 'a>, name: &str) -> impl Iterator<Item = Node<'a, 'a>> {
     child(node, name)
         .into_iter()
         .flat_map(|list| list.children())

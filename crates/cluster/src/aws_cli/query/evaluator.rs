@@ -36,7 +36,7 @@ pub(super) struct Evaluator {
 
 impl Evaluator {
     /// Evaluates a whole expression, with a budget that grows with the size of the response.
-    pub fn search(root: &Node, response: &Value) -> Result<Value, Error> {
+    pub(super) fn search(root: &Node, response: &Value) -> Result<Value, Error> {
         let budget = cost(response, 0)?
             .saturating_mul(RESPONSE_COPIES)
             .saturating_add(BASE_BUDGET);
@@ -102,7 +102,7 @@ impl Evaluator {
     }
 
     /// Evaluates a node to an owned value, deducting the cost of copying it from the work budget.
-    pub fn evaluate_owned(&mut self, node: &Node, input: &Value) -> Result<Value, Error> {
+    pub(crate) fn evaluate_owned(&mut self, node: &Node, input: &Value) -> Result<Value, Error> {
         let result = self.evaluate(node, input)?;
         self.charge_for(&result)?;
         Ok(result.into_owned())
@@ -115,7 +115,7 @@ impl Evaluator {
 
     /// Deducts the cost of building or hashing a string from the work budget. `bytes` is the
     /// string's length.
-    pub fn charge_for_text(&mut self, bytes: usize) -> Result<(), Error> {
+    pub(crate) fn charge_for_text(&mut self, bytes: usize) -> Result<(), Error> {
         self.spend(bytes / BYTES_PER_UNIT)
     }
 

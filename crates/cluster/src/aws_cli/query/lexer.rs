@@ -74,7 +74,7 @@ const SYMBOLS: [(&str, Kind, &str); 24] = [
 
 impl Kind {
     /// Returns the name that error messages use for this token type.
-    pub fn name(self) -> &'static str {
+    pub(super) fn name(self) -> &'static str {
         match self {
             Self::Identifier => "unquoted_identifier",
             Self::QuotedIdentifier => "quoted_identifier",
@@ -88,7 +88,7 @@ impl Kind {
     }
 
     /// Returns an operator's or bracket's source text, or an empty string for any other token.
-    pub fn symbol(self) -> &'static str {
+    pub(super) fn symbol(self) -> &'static str {
         SYMBOLS
             .iter()
             .find(|(_, kind, _)| *kind == self)

@@ -19,7 +19,7 @@ pub(super) enum Number {
 
 impl Number {
     /// Converts a JSON number or Boolean. As in Python, `false` is 0 and `true` is 1.
-    pub fn of(value: &Value) -> Self {
+    pub(super) fn of(value: &Value) -> Self {
         match value {
             Value::Number(number) => match number.as_i128() {
                 Some(integer) => Self::Integer(integer),
@@ -30,7 +30,7 @@ impl Number {
     }
 
     /// Adds `values` from left to right. The sum is an integer unless any value is a float.
-    pub fn sum(values: &[Value]) -> Self {
+    pub(super) fn sum(values: &[Value]) -> Self {
         values
             .iter()
             .map(Self::of)
@@ -40,7 +40,7 @@ impl Number {
             })
     }
 
-    pub fn abs(self) -> Self {
+    pub(super) fn abs(self) -> Self {
         match self {
             Self::Integer(integer) => Self::Integer(integer.abs()),
             Self::Float(float) => Self::Float(float.abs()),
@@ -48,14 +48,14 @@ impl Number {
     }
 
     /// Rounds to an integer. `direction` is `f64::ceil` or `f64::floor`.
-    pub fn round(self, direction: fn(f64) -> f64) -> Self {
+    pub(super) fn round(self, direction: fn(f64) -> f64) -> Self {
         match self {
             Self::Integer(_) => self,
             Self::Float(float) => Self::Integer(direction(float) as i128),
         }
     }
 
-    pub fn as_float(self) -> f64 {
+    pub(crate) fn as_float(self) -> f64 {
         match self {
             Self::Integer(integer) => integer as f64,
             Self::Float(float) => float,
@@ -63,7 +63,7 @@ impl Number {
     }
 
     /// Converts to JSON. Fails for a number that a JSON value can't hold exactly.
-    pub fn into_value(self) -> Result<Value, Error> {
+    pub(crate) fn into_value(self) -> Result<Value, Error> {
         let number = match self {
             Self::Integer(integer) => serde_json::Number::from_i128(integer),
             Self::Float(float) => serde_json::Number::from_f64(float),
@@ -245,7 +245,7 @@ fn json_string(text: &str) -> String {
 
 /// Formats a float like Python's `repr()`. Rust switches to scientific notation at the same
 /// magnitudes, but Python always gives the exponent a sign and at least two digits.
-pub fn format_float(number: f64) -> String {
+pub(crate) fn format_float(number: f64) -> String {
     let shortest = format!("{number:?}");
     if let Some((digits, exponent)) = shortest.split_once('e')
         && let Ok(exponent) = exponent.parse::<i32>()

@@ -29,7 +29,7 @@ impl<'a> DaemonClient<'a> {
     }
 
     /// Returns a successful result for each responding HSM that has a copy of `key`.
-    pub fn nodes_with(&self, key: &FoundKey) -> NodeResults {
+    pub(crate) fn nodes_with(&self, key: &FoundKey) -> NodeResults {
         let servers = self.responding(key.servers());
         self.node_results(&servers.into_iter().map(|index| (index, Ok(()))).collect())
     }
@@ -38,7 +38,7 @@ impl<'a> DaemonClient<'a> {
     ///
     /// # Errors
     /// Fails if no HSM with a copy of `unwrapping_key` responds.
-    pub fn key_unwrapper(&self, unwrapping_key: &FoundKey) -> Result<usize, DaemonError> {
+    pub(crate) fn key_unwrapper(&self, unwrapping_key: &FoundKey) -> Result<usize, DaemonError> {
         let servers = self.responding(unwrapping_key.servers());
         servers
             .last()

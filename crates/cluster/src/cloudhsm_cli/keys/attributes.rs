@@ -223,7 +223,7 @@ pub(super) enum Criterion {
 }
 
 impl Criterion {
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub(super) fn parse(text: &str) -> Result<Self, String> {
         if let Some(reference) = text.strip_prefix("key-reference=") {
             parse_reference(reference).map(Self::Reference)
         } else if let Some(setting) = text.strip_prefix("attr.") {
@@ -233,7 +233,7 @@ impl Criterion {
         }
     }
 
-    pub fn matches(&self, key: &Key, hsm_type: HsmType) -> bool {
+    pub(super) fn matches(&self, key: &Key, hsm_type: HsmType) -> bool {
         match self {
             Self::Reference(reference) => u64::from(key.handle) == *reference,
             Self::Attribute(setting) => setting.matches(key, hsm_type),

@@ -74,7 +74,7 @@ pub(super) struct Template {
 impl Template {
     /// Reads and validates the options for one key. `prefix` is `public-` or `private-` for half of
     /// a key pair, and empty otherwise.
-    pub fn new(request: &Request, class: Class, prefix: &str) -> Result<Self, CommandError> {
+    pub(super) fn new(request: &Request, class: Class, prefix: &str) -> Result<Self, CommandError> {
         let label = request
             .option(&format!("{prefix}label"))
             .unwrap_or_default();
@@ -113,7 +113,7 @@ impl Template {
         })
     }
 
-    pub fn into_key(self, material: KeyMaterial) -> Key {
+    pub(crate) fn into_key(self, material: KeyMaterial) -> Key {
         let Self {
             class,
             label,

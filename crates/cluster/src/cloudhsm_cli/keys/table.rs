@@ -180,7 +180,7 @@ macro_rules! unwrap {
     };
 }
 
-pub const KEY: CliCommand = with_subcommands!(
+pub(crate) const KEY: CliCommand = with_subcommands!(
     spec_only(plain("key", inferred::ABOUT_KEY)),
     [
         LIST,
@@ -536,7 +536,7 @@ const REPLICATE: CliCommand = CliCommand {
     ..command("replicate-key", CloudhsmCli::replicate_key)
 };
 
-pub const CRYPTO: CliCommand = with_subcommands!(
+pub(crate) const CRYPTO: CliCommand = with_subcommands!(
     spec_only(plain("crypto", inferred::ABOUT_CRYPTO)),
     [SIGN, VERIFY]
 );
@@ -708,7 +708,7 @@ const VERIFY_OPTIONS: &[Opt] = &[
 ];
 
 /// The `--filter` option for `quorum token-sign generate`. It selects the key the token is for.
-pub const TOKEN_FILTER: Opt = Opt {
+pub(crate) const TOKEN_FILTER: Opt = Opt {
     required: false,
     ..filter!("filter", "FILTER", "a matching key")
 };

@@ -16,7 +16,7 @@ use crate::{
     inferred,
 };
 
-pub static GET_CERT: CmuCommand = CmuCommand {
+pub(crate) static GET_CERT: CmuCommand = CmuCommand {
     name: "getCert",
     params: &[
         param(ParamKind::Word, "<file-name>", inferred::HELP_ARG_FILE),

@@ -19,7 +19,7 @@ use crate::{
     inferred,
 };
 
-pub static ENABLE_E2E: CmuCommand = CmuCommand {
+pub(crate) static ENABLE_E2E: CmuCommand = CmuCommand {
     name: "enable_e2e",
     description: inferred::HELP_ENABLE_E2E,
     works_unencrypted: true,
@@ -47,7 +47,7 @@ fn finish(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, S
 
 /// Tries to encrypt a server's session and prints the outcome. `file` is the contents of the trust
 /// anchor file, or `None` if it couldn't be read. Returns the cause if the session stays unencrypted.
-pub fn encrypt(
+pub(crate) fn encrypt(
     target: &mut Target,
     file: Option<&[u8]>,
     context: &mut Context,
@@ -90,7 +90,12 @@ pub fn encrypt(
 /// Reports the overall result of `enable_e2e` once every server has been tried. `failed` means that
 /// a session is still unencrypted, in which case an error is printed too
 /// (`docs/reference/cmu.md` §3.4).
-pub fn report_outcome(request: &Request, failed: bool, clue: Option<Clue>, context: &mut Context) {
+pub(crate) fn report_outcome(
+    request: &Request,
+    failed: bool,
+    clue: Option<Clue>,
+    context: &mut Context,
+) {
     if failed {
         context.console.print_line(wording::ENABLING_FAILED);
         report_rejected_request(request, Reason::Certificate, clue, context);

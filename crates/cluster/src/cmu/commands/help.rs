@@ -10,7 +10,7 @@ use crate::{
     inferred,
 };
 
-pub static HELP: CmuCommand = CmuCommand {
+pub(crate) static HELP: CmuCommand = CmuCommand {
     name: "help",
     params: &[Param {
         syntax: "[Command]",

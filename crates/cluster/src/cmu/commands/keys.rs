@@ -42,7 +42,7 @@ const KEY_QUERY_STAGES: ServerStages = ServerStages {
     ..ServerStages::DEFAULT
 };
 
-pub static FIND_ALL_KEYS: CmuCommand = CmuCommand {
+pub(crate) static FIND_ALL_KEYS: CmuCommand = CmuCommand {
     name: "findAllKeys",
     params: &[
         USER,
@@ -62,7 +62,7 @@ pub static FIND_ALL_KEYS: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static GET_KEY_INFO: CmuCommand = CmuCommand {
+pub(crate) static GET_KEY_INFO: CmuCommand = CmuCommand {
     name: "getKeyInfo",
     params: &[
         Param {
@@ -84,7 +84,7 @@ pub static GET_KEY_INFO: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static GET_ATTRIBUTE: CmuCommand = CmuCommand {
+pub(crate) static GET_ATTRIBUTE: CmuCommand = CmuCommand {
     name: "getAttribute",
     params: &[
         KEY,
@@ -102,7 +102,7 @@ pub static GET_ATTRIBUTE: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static LIST_ATTRIBUTES: CmuCommand = CmuCommand {
+pub(crate) static LIST_ATTRIBUTES: CmuCommand = CmuCommand {
     name: "listAttributes",
     params: &[Param {
         syntax: "[-h]",
@@ -114,7 +114,7 @@ pub static LIST_ATTRIBUTES: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static SET_ATTRIBUTE: CmuCommand = CmuCommand {
+pub(crate) static SET_ATTRIBUTE: CmuCommand = CmuCommand {
     name: "setAttribute",
     params: &[
         KEY,
@@ -132,7 +132,7 @@ pub static SET_ATTRIBUTE: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static SHARE_KEY: CmuCommand = CmuCommand {
+pub(crate) static SHARE_KEY: CmuCommand = CmuCommand {
     name: "shareKey",
     params: &[
         KEY,
@@ -154,7 +154,7 @@ pub static SHARE_KEY: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static SYNC_KEY: CmuCommand = CmuCommand {
+pub(crate) static SYNC_KEY: CmuCommand = CmuCommand {
     name: "syncKey",
     params: &[
         KEY,

@@ -12,7 +12,7 @@ use crate::{
     inferred,
 };
 
-pub static LIST_USERS: CmuCommand = CmuCommand {
+pub(crate) static LIST_USERS: CmuCommand = CmuCommand {
     name: "listUsers",
     description: inferred::HELP_LIST_USERS,
     run: Run::Servers(ServerStages {
@@ -22,7 +22,7 @@ pub static LIST_USERS: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static GET_HSM_INFO: CmuCommand = CmuCommand {
+pub(crate) static GET_HSM_INFO: CmuCommand = CmuCommand {
     name: "getHSMInfo",
     description: inferred::HELP_GET_HSM_INFO,
     works_unencrypted: true,

@@ -17,7 +17,7 @@ use crate::{
     inferred,
 };
 
-pub static SERVER: CmuCommand = CmuCommand {
+pub(crate) static SERVER: CmuCommand = CmuCommand {
     name: "server",
     params: &[param(
         ParamKind::Server,
@@ -30,7 +30,7 @@ pub static SERVER: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static EXIT: CmuCommand = CmuCommand {
+pub(crate) static EXIT: CmuCommand = CmuCommand {
     name: "exit",
     description: inferred::HELP_EXIT,
     works_unencrypted: true,
@@ -39,7 +39,7 @@ pub static EXIT: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static QUIT: CmuCommand = CmuCommand {
+pub(crate) static QUIT: CmuCommand = CmuCommand {
     name: "quit",
     description: inferred::HELP_QUIT,
     works_unencrypted: true,
@@ -47,7 +47,7 @@ pub static QUIT: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static LOGIN: CmuCommand = CmuCommand {
+pub(crate) static LOGIN: CmuCommand = CmuCommand {
     name: "loginHSM",
     params: &[
         param(
@@ -71,7 +71,7 @@ pub static LOGIN: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static LOGOUT: CmuCommand = CmuCommand {
+pub(crate) static LOGOUT: CmuCommand = CmuCommand {
     name: "logoutHSM",
     description: inferred::HELP_LOGOUT,
     run: Run::Servers(ServerStages {
@@ -83,7 +83,7 @@ pub static LOGOUT: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static INFO: CmuCommand = CmuCommand {
+pub(crate) static INFO: CmuCommand = CmuCommand {
     name: "info",
     params: &[
         param(

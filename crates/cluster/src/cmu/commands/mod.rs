@@ -229,7 +229,7 @@ mod tests {
     /// It reads a file before CMU asks for confirmation, then prompts for a second file and a
     /// passphrase. On each server, it shows a prompt that includes the server's response. Finally,
     /// it writes a file.
-    pub static COLLECT: CmuCommand = CmuCommand {
+    pub(crate) static COLLECT: CmuCommand = CmuCommand {
         name: "collect",
         prepare,
         caution_prefix: Some(""),

@@ -25,7 +25,7 @@ use crate::{
 /// The maximum size of a registration token, in bytes (`docs/reference/hsm-model.md` §11).
 const MAX_REGISTRATION_TOKEN_SIZE: usize = 245;
 
-pub static REGISTER: CmuCommand = CmuCommand {
+pub(crate) static REGISTER: CmuCommand = CmuCommand {
     name: "registerQuorumPubKey",
     params: &[
         param(
@@ -61,7 +61,7 @@ pub static REGISTER: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static GET_TOKEN: CmuCommand = CmuCommand {
+pub(crate) static GET_TOKEN: CmuCommand = CmuCommand {
     name: "getToken",
     params: &[
         SERVICE_PARAM,
@@ -77,7 +77,7 @@ pub static GET_TOKEN: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static APPROVE_TOKEN: CmuCommand = CmuCommand {
+pub(crate) static APPROVE_TOKEN: CmuCommand = CmuCommand {
     name: "approveToken",
     params: &[param(
         ParamKind::Word,
@@ -94,7 +94,7 @@ pub static APPROVE_TOKEN: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static LIST_TOKENS: CmuCommand = CmuCommand {
+pub(crate) static LIST_TOKENS: CmuCommand = CmuCommand {
     name: "listTokens",
     description: inferred::HELP_LIST_TOKENS,
     run: Run::Servers(ServerStages {
@@ -105,7 +105,7 @@ pub static LIST_TOKENS: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static DELETE_TOKEN: CmuCommand = CmuCommand {
+pub(crate) static DELETE_TOKEN: CmuCommand = CmuCommand {
     name: "delToken",
     params: &[param(
         ParamKind::Number,
@@ -121,7 +121,7 @@ pub static DELETE_TOKEN: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static GET_M_VALUE: CmuCommand = CmuCommand {
+pub(crate) static GET_M_VALUE: CmuCommand = CmuCommand {
     name: "getMValue",
     params: &[SERVICE_PARAM],
     description: inferred::HELP_GET_M_VALUE,
@@ -132,7 +132,7 @@ pub static GET_M_VALUE: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static SET_M_VALUE: CmuCommand = CmuCommand {
+pub(crate) static SET_M_VALUE: CmuCommand = CmuCommand {
     name: "setMValue",
     params: &[
         SERVICE_PARAM,

@@ -23,7 +23,7 @@ use crate::{
     inferred::fill,
 };
 
-pub static SYNC_USER: CmuCommand = CmuCommand {
+pub(crate) static SYNC_USER: CmuCommand = CmuCommand {
     name: "syncUser",
     params: &[
         param(ParamKind::Number, "<user ID>", inferred::HELP_ARG_USER_ID),

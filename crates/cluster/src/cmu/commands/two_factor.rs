@@ -52,7 +52,7 @@ impl Authdata {
 
 /// Writes each server's challenge digest to the `-2fa` file, then prompts for the signed file and
 /// reads it. This stage runs before the command's per-server work and does nothing without `-2fa`.
-pub fn collect_signatures(
+pub(crate) fn collect_signatures(
     cmu: &mut Cmu,
     task: &mut Task,
     context: &mut Context,
@@ -113,7 +113,7 @@ fn request_challenges(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> 
 
 /// Verifies the signature on `target`'s challenge. Uses `key` if it's given, and otherwise the
 /// public key in the authentication data file.
-pub fn proof(target: &Target, task: &Task, key: Option<&str>) -> Result<Proof, Stop> {
+pub(super) fn proof(target: &Target, task: &Task, key: Option<&str>) -> Result<Proof, Stop> {
     let file = Authdata::from_task(task);
     let key = key.unwrap_or(&file.public_key);
     let digest = task

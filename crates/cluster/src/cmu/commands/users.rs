@@ -20,7 +20,7 @@ use crate::{
     secret::Secret,
 };
 
-pub static CREATE_USER: CmuCommand = CmuCommand {
+pub(crate) static CREATE_USER: CmuCommand = CmuCommand {
     name: "createUser",
     params: &[
         param(
@@ -51,7 +51,7 @@ pub static CREATE_USER: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static DELETE_USER: CmuCommand = CmuCommand {
+pub(crate) static DELETE_USER: CmuCommand = CmuCommand {
     name: "deleteUser",
     params: &[
         param(
@@ -72,7 +72,7 @@ pub static DELETE_USER: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
-pub static CHANGE_PASSWORD: CmuCommand = CmuCommand {
+pub(crate) static CHANGE_PASSWORD: CmuCommand = CmuCommand {
     name: "changePswd",
     params: &[
         param(
@@ -275,7 +275,7 @@ fn new_second_factor(
 
 /// Parses a user type argument. `AU` is rejected like an unknown type, because customers can't act
 /// as the appliance user (`docs/reference/cmu.md` §7.2).
-pub fn user_type(word: &str) -> Result<UserType, CommandError> {
+pub(crate) fn user_type(word: &str) -> Result<UserType, CommandError> {
     parse_user_type(word)
         .filter(|user_type| *user_type != UserType::Au)
         .ok_or_else(bad_user_type)
@@ -287,7 +287,7 @@ fn bad_user_type() -> CommandError {
 
 /// Returns the request's password. Fails with an invalid input error if there isn't one, which can
 /// only happen if saved data was corrupted.
-pub fn secret(request: &Request) -> Result<&Secret, CommandError> {
+pub(crate) fn secret(request: &Request) -> Result<&Secret, CommandError> {
     request
         .secret
         .as_ref()

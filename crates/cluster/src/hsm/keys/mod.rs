@@ -80,7 +80,7 @@ impl Hsm {
     ///
     /// # Errors
     /// Returns an error if no one is logged in.
-    pub fn visible_keys(
+    pub(crate) fn visible_keys(
         &self,
         session: SessionHandle,
     ) -> Result<impl Iterator<Item = &Rc<Key>>, HsmError> {
@@ -90,7 +90,7 @@ impl Hsm {
     }
 
     /// Looks up one of the [visible keys](Self::visible_keys) by its handle.
-    pub fn visible_key(&self, session: SessionHandle, handle: u32) -> Option<&Rc<Key>> {
+    pub(crate) fn visible_key(&self, session: SessionHandle, handle: u32) -> Option<&Rc<Key>> {
         let user = self.actor(session).ok()?;
         self.key(handle)
             .filter(|key| is_listed_for(key, user, session))
@@ -116,7 +116,11 @@ impl Hsm {
     /// # Errors
     /// Fails if no crypto user is logged in, the key doesn't exist, or the user can't access the
     /// key.
-    pub fn readable_key(&self, session: SessionHandle, handle: u32) -> Result<&Rc<Key>, HsmError> {
+    pub(crate) fn readable_key(
+        &self,
+        session: SessionHandle,
+        handle: u32,
+    ) -> Result<&Rc<Key>, HsmError> {
         let user = self.crypto_user(session)?;
         let key = self.key(handle).ok_or(HsmError::BadObjectHandle)?;
         if key.is_usable_by(user) {
@@ -130,7 +134,7 @@ impl Hsm {
     ///
     /// # Errors
     /// Fails if no one is logged in, or if the user isn't a crypto user.
-    pub fn crypto_user(&self, session: SessionHandle) -> Result<&User, HsmError> {
+    pub(crate) fn crypto_user(&self, session: SessionHandle) -> Result<&User, HsmError> {
         let user = self.actor(session)?;
         if user.user_type() == UserType::Cu {
             Ok(user)
@@ -140,13 +144,13 @@ impl Hsm {
     }
 
     /// Returns the user ID of `key`'s owner, or 0 if the owner doesn't exist on this HSM.
-    pub fn owner_id(&self, key: &Key) -> u32 {
+    pub(crate) fn owner_id(&self, key: &Key) -> u32 {
         self.user(UserType::Cu, &key.owner).map_or(0, User::id)
     }
 
     /// Returns the IDs of the users that `key` is shared with, in ascending order. Users who don't
     /// exist on this HSM are skipped.
-    pub fn shared_ids(&self, key: &Key) -> Vec<u32> {
+    pub(crate) fn shared_ids(&self, key: &Key) -> Vec<u32> {
         let mut ids: Vec<_> = key
             .shared_with
             .iter()
@@ -185,7 +189,7 @@ impl Hsm {
 
     /// Returns `true` if this HSM can store `key`: the handle is free, the key's owner exists on
     /// this HSM, and there's room for another key.
-    pub fn can_import_key(&self, key: &Key) -> bool {
+    pub(crate) fn can_import_key(&self, key: &Key) -> bool {
         self.check_import_key(key).is_ok()
     }
 

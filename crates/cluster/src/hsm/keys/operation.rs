@@ -71,7 +71,7 @@ impl MaskedKey {
     /// Returns a copy of the key with `handle` as its handle. Use this when copying a key to
     /// another cluster, which assigns its own handles.
     #[must_use]
-    pub fn with_handle(&self, handle: u32) -> Self {
+    pub(crate) fn with_handle(&self, handle: u32) -> Self {
         Self(Rc::new(Key {
             handle,
             ..Key::clone(&self.0)

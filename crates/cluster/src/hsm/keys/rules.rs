@@ -37,7 +37,11 @@ impl Hsm {
     /// # Errors
     /// Returns [`HsmError::InvalidInput`] for an unsupported size, or
     /// [`HsmError::PolicyViolation`] if this type of HSM doesn't support the algorithm.
-    pub fn check_algorithm(&self, algorithm: Algorithm, size: usize) -> Result<(), HsmError> {
+    pub(crate) fn check_algorithm(
+        &self,
+        algorithm: Algorithm,
+        size: usize,
+    ) -> Result<(), HsmError> {
         let kind = self.policy.hsm_type;
         match algorithm {
             Algorithm::Aes => require([16, 24, 32].contains(&size), HsmError::InvalidInput),
@@ -61,7 +65,7 @@ impl Hsm {
     ///
     /// # Errors
     /// Returns [`HsmError::PolicyViolation`] if FIPS mode no longer allows the mechanism.
-    pub fn check_wrapping_mechanism(
+    pub(crate) fn check_wrapping_mechanism(
         &self,
         at: LabTime,
         mechanism: &Wrapping,

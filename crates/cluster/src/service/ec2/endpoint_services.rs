@@ -8,7 +8,7 @@ use crate::service::{
     call::{ApiResult, not_simulated, strings},
 };
 
-pub fn describe(call: &mut Call) -> ApiResult {
+pub(crate) fn describe(call: &mut Call) -> ApiResult {
     let name = format!("com.amazonaws.{}.cloudhsmv2", call.region);
     if !asks_only_for(call, &name) {
         return Err(not_simulated(format!(

@@ -271,7 +271,7 @@ pub(super) const INSTANCES: Filters = Filters {
 
 impl Filters {
     /// Removes any resources that don't match `filter`, a JSON object with `Name` and `Values`.
-    pub fn apply(&self, filter: &Value, resources: &mut Vec<Value>) -> Result<(), Stop> {
+    pub(super) fn apply(&self, filter: &Value, resources: &mut Vec<Value>) -> Result<(), Stop> {
         let name = filter["Name"].as_str().unwrap_or("null");
         let attribute = self.attribute(name)?;
         let patterns: Vec<Vec<Token>> = strings(&filter["Values"])

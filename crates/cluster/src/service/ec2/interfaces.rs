@@ -21,7 +21,7 @@ pub(super) struct Interface<'a> {
 }
 
 impl Interface<'_> {
-    pub fn id(&self, call: &Call) -> String {
+    pub(super) fn id(&self, call: &Call) -> String {
         call.account
             .interface_id(self.owner, self.address, call.salt)
     }
@@ -100,7 +100,7 @@ pub(super) fn describe_groups(account: &Account, ids: &[String]) -> Value {
         .collect()
 }
 
-pub fn describe(call: &mut Call) -> ApiResult {
+pub(crate) fn describe(call: &mut Call) -> ApiResult {
     let listing = Listing {
         selectors: &[("NetworkInterfaceIds", "NetworkInterfaceId")],
         not_found_code: "InvalidNetworkInterfaceID.NotFound",

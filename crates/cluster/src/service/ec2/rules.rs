@@ -189,7 +189,7 @@ fn protocol_and_ports(permission: &Value) -> Result<(String, (i32, i32)), Stop> 
     Ok((protocol.to_owned(), ports))
 }
 
-pub fn authorize(call: &mut Call) -> ApiResult {
+pub(crate) fn authorize(call: &mut Call) -> ApiResult {
     let index = target_group(call)?;
     let added = requested_rules(call)?;
     let groups = &call.account.groups;
@@ -276,7 +276,7 @@ fn rules_by_id(call: &Call, index: usize, ids: &[&str]) -> Result<Vec<Rule>, Sto
     ids.iter().map(find).collect()
 }
 
-pub fn revoke(call: &mut Call) -> ApiResult {
+pub(crate) fn revoke(call: &mut Call) -> ApiResult {
     let index = target_group(call)?;
     let ids = strings(call.get("SecurityGroupRuleIds"));
     let removed = if ids.is_empty() {

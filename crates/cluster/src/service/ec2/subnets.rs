@@ -58,14 +58,14 @@ fn describe_subnet(call: &Call, subnet: &Subnet) -> Value {
     }))
 }
 
-pub fn describe(call: &mut Call) -> ApiResult {
+pub(crate) fn describe(call: &mut Call) -> ApiResult {
     let subnets = in_region(call)
         .map(|subnet| describe_subnet(call, subnet))
         .collect();
     Ok(json!({ "Subnets": LISTING.select(call, subnets)? }))
 }
 
-pub fn create(call: &mut Call) -> ApiResult {
+pub(crate) fn create(call: &mut Call) -> ApiResult {
     let vpc = vpcs::requested(call)?;
     let cidr = vpcs::requested_cidr(call, Some(vpc.cidr), "InvalidSubnet.Range")?;
     let zone = requested_zone(call)?;
@@ -133,7 +133,7 @@ fn changeable_subnet(call: &Call) -> Result<usize, Stop> {
     Ok(index)
 }
 
-pub fn modify(call: &mut Call) -> ApiResult {
+pub(crate) fn modify(call: &mut Call) -> ApiResult {
     let index = changeable_subnet(call)?;
     let value = call.get("MapPublicIpOnLaunch")["Value"]
         .as_bool()
@@ -147,7 +147,7 @@ pub fn modify(call: &mut Call) -> ApiResult {
     Ok(json!({}))
 }
 
-pub fn delete(call: &mut Call) -> ApiResult {
+pub(crate) fn delete(call: &mut Call) -> ApiResult {
     let index = changeable_subnet(call)?;
     let id = &call.account.network.subnets[index].id;
     if interfaces::in_region(call).any(|interface| interface.subnet == Some(id)) {

@@ -121,13 +121,13 @@ fn update(call: &mut Call, change: impl Fn(&mut Tags) -> Result<(), Stop>) -> Ap
     Ok(json!({}))
 }
 
-pub fn create(call: &mut Call) -> ApiResult {
+pub(crate) fn create(call: &mut Call) -> ApiResult {
     let list = call.get("Tags");
     update(call, |tags| merge(tags, list))
 }
 
 /// Handles `DeleteTags`. A tag without a value matches any value, and no list matches every tag.
-pub fn delete(call: &mut Call) -> ApiResult {
+pub(crate) fn delete(call: &mut Call) -> ApiResult {
     let list = call.get("Tags").as_array();
     update(call, |tags| {
         tags.retain(|(key, value)| {

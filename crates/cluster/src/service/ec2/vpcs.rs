@@ -82,12 +82,12 @@ fn describe_vpc(call: &Call, vpc: &Vpc) -> Value {
     }))
 }
 
-pub fn describe(call: &mut Call) -> ApiResult {
+pub(crate) fn describe(call: &mut Call) -> ApiResult {
     let vpcs = in_region(call).map(|vpc| describe_vpc(call, vpc)).collect();
     Ok(json!({ "Vpcs": LISTING.select(call, vpcs)? }))
 }
 
-pub fn create(call: &mut Call) -> ApiResult {
+pub(crate) fn create(call: &mut Call) -> ApiResult {
     if call.get("AmazonProvidedIpv6CidrBlock") == true {
         return Err(not_simulated("IPv6 addresses"));
     }
@@ -120,7 +120,7 @@ pub fn create(call: &mut Call) -> ApiResult {
 
 /// Validates a change to a VPC's DNS settings. Nothing that's simulated depends on them or reports
 /// them, so they aren't stored.
-pub fn modify(call: &mut Call) -> ApiResult {
+pub(crate) fn modify(call: &mut Call) -> ApiResult {
     requested(call)?;
     let attributes = ["EnableDnsHostnames", "EnableDnsSupport"];
     match attributes.map(|name| call.request.contains_key(name)) {
@@ -133,7 +133,7 @@ pub fn modify(call: &mut Call) -> ApiResult {
     }
 }
 
-pub fn delete(call: &mut Call) -> ApiResult {
+pub(crate) fn delete(call: &mut Call) -> ApiResult {
     let Vpc { placement, .. } = requested(call)?;
     let account = &mut *call.account;
     let has_attached_group = account

@@ -236,7 +236,7 @@ fn requested_tags(call: &Call) -> Result<Tags, Stop> {
     Ok(tags)
 }
 
-pub fn create(call: &mut Call) -> ApiResult {
+pub(crate) fn create(call: &mut Call) -> ApiResult {
     check_key_type(call)?;
     let tags = requested_tags(call)?;
     let index = call.store()?;
@@ -331,13 +331,13 @@ fn key_mut<'a>(call: &'a mut Call) -> Result<&'a mut KmsKey, Stop> {
     Ok(&mut call.account.key_stores[store].keys_mut()[key])
 }
 
-pub fn describe(call: &mut Call) -> ApiResult {
+pub(crate) fn describe(call: &mut Call) -> ApiResult {
     let (store, key) = find_key(call)?;
     let store = &call.account.key_stores[store];
     Ok(store.key_metadata(&store.keys()[key]))
 }
 
-pub fn list(call: &mut Call) -> ApiResult {
+pub(crate) fn list(call: &mut Call) -> ApiResult {
     let keys: Value = call
         .stores()
         .flat_map(KeyStore::keys)
@@ -347,7 +347,7 @@ pub fn list(call: &mut Call) -> ApiResult {
 }
 
 /// Handles `GetKeyPolicy`. Custom policies aren't simulated, so every key has the default one.
-pub fn get_policy(call: &mut Call) -> ApiResult {
+pub(crate) fn get_policy(call: &mut Call) -> ApiResult {
     find_key(call)?;
     if call
         .get_str("PolicyName")
@@ -374,7 +374,7 @@ pub fn get_policy(call: &mut Call) -> ApiResult {
     Ok(json!({ "Policy": policy.to_string(), "PolicyName": "default" }))
 }
 
-pub fn list_tags(call: &mut Call) -> ApiResult {
+pub(crate) fn list_tags(call: &mut Call) -> ApiResult {
     let tags: Value = key_mut(call)?
         .tags
         .iter()
@@ -383,17 +383,17 @@ pub fn list_tags(call: &mut Call) -> ApiResult {
     Ok(json!({ "Tags": tags }))
 }
 
-pub fn enable(call: &mut Call) -> ApiResult {
+pub(crate) fn enable(call: &mut Call) -> ApiResult {
     key_mut(call)?.change_state(KeyState::Enabled)?;
     Ok(json!({}))
 }
 
-pub fn disable(call: &mut Call) -> ApiResult {
+pub(crate) fn disable(call: &mut Call) -> ApiResult {
     key_mut(call)?.change_state(KeyState::Disabled)?;
     Ok(json!({}))
 }
 
-pub fn schedule_deletion(call: &mut Call) -> ApiResult {
+pub(crate) fn schedule_deletion(call: &mut Call) -> ApiResult {
     let days = call
         .get("PendingWindowInDays")
         .as_u64()
@@ -414,7 +414,7 @@ pub fn schedule_deletion(call: &mut Call) -> ApiResult {
 }
 
 /// Handles `CancelKeyDeletion`. The key stays disabled until it's enabled again.
-pub fn cancel_deletion(call: &mut Call) -> ApiResult {
+pub(crate) fn cancel_deletion(call: &mut Call) -> ApiResult {
     let key = key_mut(call)?;
     if key.deletion_time().is_none() {
         return Err(error(

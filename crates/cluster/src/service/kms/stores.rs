@@ -66,7 +66,7 @@ fn active_cluster<'a>(call: &'a Call, id: &str) -> Result<&'a Cluster, Stop> {
     Ok(cluster)
 }
 
-pub fn create(call: &mut Call) -> ApiResult {
+pub(crate) fn create(call: &mut Call) -> ApiResult {
     if call.get_str("CustomKeyStoreType") == Some("EXTERNAL_KEY_STORE") {
         return Err(not_simulated(EXTERNAL_KEY_STORES));
     }
@@ -123,7 +123,7 @@ pub fn create(call: &mut Call) -> ApiResult {
     Ok(response)
 }
 
-pub fn describe(call: &mut Call) -> ApiResult {
+pub(crate) fn describe(call: &mut Call) -> ApiResult {
     let id = call.get_str("CustomKeyStoreId");
     let name = call.get_str("CustomKeyStoreName");
     if id.is_some() && name.is_some() {
@@ -205,7 +205,7 @@ fn login_failure(node: &Node, password: &Secret) -> Option<ConnectionState> {
 }
 
 /// Handles `ConnectCustomKeyStore`, which only starts an attempt. The caller polls for the result.
-pub fn connect(call: &mut Call) -> ApiResult {
+pub(crate) fn connect(call: &mut Call) -> ApiResult {
     let index = call.store()?;
     let store = &call.account.key_stores[index];
     if store.has_failed() {
@@ -275,7 +275,7 @@ impl Account {
     }
 }
 
-pub fn disconnect(call: &mut Call) -> ApiResult {
+pub(crate) fn disconnect(call: &mut Call) -> ApiResult {
     let index = call.store()?;
     let now = *call.clock;
     let store = &mut call.account.key_stores[index];
@@ -296,7 +296,7 @@ pub fn disconnect(call: &mut Call) -> ApiResult {
 
 /// Handles `UpdateCustomKeyStore`, which can rename a key store, move it to a related cluster, or
 /// replace KMS's copy of the `kmsuser` password. Nothing changes on the HSMs.
-pub fn update(call: &mut Call) -> ApiResult {
+pub(crate) fn update(call: &mut Call) -> ApiResult {
     let index = call.store()?;
     let store = &call.account.key_stores[index];
     let name = call.get_str("NewCustomKeyStoreName");
@@ -351,7 +351,7 @@ pub fn update(call: &mut Call) -> ApiResult {
     Ok(json!({}))
 }
 
-pub fn delete(call: &mut Call) -> ApiResult {
+pub(crate) fn delete(call: &mut Call) -> ApiResult {
     let index = call.store()?;
     let store = &call.account.key_stores[index];
     if store.state != ConnectionState::Disconnected {

@@ -58,13 +58,13 @@ impl Stream {
         }
     }
 
-    pub fn group(&self) -> String {
+    pub(super) fn group(&self) -> String {
         format!("/aws/cloudhsm/{}", self.cluster)
     }
 
     /// Iterates over the time, sequence number, and text of each record in `range`, which is in Unix
     /// milliseconds.
-    pub fn records(
+    pub(super) fn records(
         &self,
         range: &RangeInclusive<u64>,
     ) -> impl Iterator<Item = (LabTime, u64, String)> {
@@ -84,7 +84,7 @@ impl Stream {
     }
 
     /// Returns the latest time that a missing event could have, if any are missing.
-    pub fn missing_until(&self) -> Option<LabTime> {
+    pub(crate) fn missing_until(&self) -> Option<LabTime> {
         match self.events.first() {
             Some(event) => (event.sequence > 0).then_some(event.at),
             None => Some(self.last),

@@ -9,7 +9,7 @@ pub(super) struct FilterPattern<'a> {
 
 impl<'a> FilterPattern<'a> {
     /// Returns `None` for syntax that isn't simulated.
-    pub fn parse(text: &'a str) -> Option<Self> {
+    pub(super) fn parse(text: &'a str) -> Option<Self> {
         let mut pattern = Self::default();
         let mut rest = text.trim();
         while !rest.is_empty() {
@@ -37,7 +37,7 @@ impl<'a> FilterPattern<'a> {
         (pattern.alternatives.is_empty() || has_only_alternatives).then_some(pattern)
     }
 
-    pub fn matches(&self, message: &str) -> bool {
+    pub(super) fn matches(&self, message: &str) -> bool {
         let has = |term: &&str| message.contains(term);
         self.required.iter().all(has)
             && !self.excluded.iter().any(has)

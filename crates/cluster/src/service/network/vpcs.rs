@@ -19,10 +19,10 @@ use crate::{
 };
 
 /// The sizes that EC2 allows for a VPC or subnet.
-pub const PREFIX_LENGTHS: RangeInclusive<u8> = 16..=28;
+pub(crate) const PREFIX_LENGTHS: RangeInclusive<u8> = 16..=28;
 
 /// EC2's default quota for subnets per VPC.
-pub const SUBNETS_MAX: usize = 200;
+pub(crate) const SUBNETS_MAX: usize = 200;
 
 /// How many IP addresses AWS reserves at the start of a subnet. It also reserves the last one.
 const RESERVED_ADDRESSES: u32 = 4;
@@ -215,7 +215,7 @@ impl Network {
 
     /// Converts an Availability Zone name to an ID such as `usw2-az1`. AWS varies this mapping by
     /// account, so unless it was imported, the simulator numbers the zones in order.
-    pub fn zone_id(&self, zone: &str) -> String {
+    pub(crate) fn zone_id(&self, zone: &str) -> String {
         if let Some(id) = self.zone_ids.get(zone) {
             return id.clone();
         }

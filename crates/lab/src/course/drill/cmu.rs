@@ -129,7 +129,7 @@ pub(super) struct CmuDrill {
 }
 
 impl CmuDrill {
-    pub fn generate(id: DrillId) -> Self {
+    pub(super) fn generate(id: DrillId) -> Self {
         let mut prng = id.prng();
         let officer = User {
             user_type: UserKind::Co,

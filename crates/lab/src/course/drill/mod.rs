@@ -29,9 +29,9 @@ pub use prng::Prng;
 /// The template ID for easy, medium, and hard drills. It's also the prefix of every drill ID.
 pub const TEMPLATE: &str = "drill";
 /// The ID of the template for [`Level::Coverage`] drills and CloudHSM CLI's other user drills.
-pub const COVERAGE: &str = "drill-coverage";
+pub(crate) const COVERAGE: &str = "drill-coverage";
 /// The ID of the template for [`Level::Quorum`] drills.
-pub const QUORUM: &str = "drill-quorum";
+pub(crate) const QUORUM: &str = "drill-quorum";
 
 /// The ID of the template for [`Level::Activation`] drills.
 const ACTIVATION: &str = "drill-activation";

@@ -24,7 +24,7 @@ pub(super) struct User {
 
 impl User {
     /// Returns the `admin` crypto officer, who already exists on every HSM when a drill starts.
-    pub fn admin() -> Self {
+    pub(super) fn admin() -> Self {
         Self {
             user_type: UserKind::Co,
             name: "admin",
@@ -32,7 +32,7 @@ impl User {
         }
     }
 
-    pub fn leftover(name: &'static str) -> Self {
+    pub(super) fn leftover(name: &'static str) -> Self {
         Self {
             user_type: UserKind::Cu,
             name,
@@ -42,7 +42,7 @@ impl User {
 
     /// Generates `count` crypto users with random passwords. Their names are consecutive entries
     /// of [`CRYPTO_USER_NAMES`], starting at index `first` and wrapping around.
-    pub fn crypto_users(first: usize, count: usize, prng: &mut Prng) -> Vec<Self> {
+    pub(super) fn crypto_users(first: usize, count: usize, prng: &mut Prng) -> Vec<Self> {
         (first..first + count)
             .map(|index| Self {
                 user_type: UserKind::Cu,
@@ -53,11 +53,11 @@ impl User {
     }
 
     /// Formats the user as a ticket row: type (such as `CU`), name, and password.
-    pub fn ticket_line(&self) -> String {
+    pub(crate) fn ticket_line(&self) -> String {
         format!("{}    {:<10}{}", self.user_type, self.name, self.password)
     }
 
-    pub fn exists(&self, on: Quantifier) -> Fact {
+    pub(super) fn exists(&self, on: Quantifier) -> Fact {
         Fact::UserExists {
             name: self.name.to_owned(),
             user_type: self.user_type,
@@ -65,7 +65,7 @@ impl User {
         }
     }
 
-    pub fn has_password(&self, on: Quantifier) -> Fact {
+    pub(super) fn has_password(&self, on: Quantifier) -> Fact {
         Fact::PasswordIs {
             name: self.name.to_owned(),
             password: self.password.clone(),
@@ -75,7 +75,7 @@ impl User {
 
     /// Builds a goal that checks the password on each HSM where the user exists. Skipping the other
     /// HSMs keeps a missing user from also being reported as having the wrong password.
-    pub fn has_password_where_present(&self) -> Goal {
+    pub(crate) fn has_password_where_present(&self) -> Goal {
         let per_server = SERVERS.map(|address| {
             let on = Quantifier::At(address.to_owned());
             Goal::AnyOf(vec![
@@ -88,7 +88,7 @@ impl User {
 
     /// Builds a goal that no HSM has a user with this name and the other type. Facts about
     /// passwords and lockouts go by name alone, so such a user could satisfy them instead.
-    pub fn has_no_namesake(&self) -> Goal {
+    pub(crate) fn has_no_namesake(&self) -> Goal {
         let user_type = if self.user_type == UserKind::Cu {
             UserKind::Co
         } else {
@@ -101,7 +101,7 @@ impl User {
         not(namesake.exists(Quantifier::Somewhere))
     }
 
-    pub fn locked_out(&self, on: Quantifier) -> Fact {
+    pub(super) fn locked_out(&self, on: Quantifier) -> Fact {
         Fact::LockedOut {
             name: self.name.to_owned(),
             on,

@@ -34,7 +34,7 @@ impl From<&ToolEvent> for MatchableEvent {
 impl MatchableEvent {
     /// Converts an audit log event so that goals can match it. `address` is the IP address of the
     /// HSM that logged the event.
-    pub fn from_audit_event(event: &AuditEvent, address: &str) -> Self {
+    pub(crate) fn from_audit_event(event: &AuditEvent, address: &str) -> Self {
         let mut fields = vec![
             ("response".to_owned(), event.response.code.to_string()),
             ("address".to_owned(), address.to_owned()),

@@ -300,7 +300,7 @@ impl Scene<'_> {
     /// whatever name the learner chose. `@deputy` resolves to `deputy` if that officer exists or if
     /// `admin` is the only officer. Otherwise, it resolves to the last officer other than `admin`.
     /// Names without `@` are returned unchanged.
-    pub fn resolve_username<'a>(&'a self, name: &'a str) -> &'a str {
+    pub(crate) fn resolve_username<'a>(&'a self, name: &'a str) -> &'a str {
         let Some(suggested) = name.strip_prefix('@') else {
             return name;
         };
@@ -321,7 +321,7 @@ impl Scene<'_> {
     ///
     /// Uses the numbering from the terminal's running tool if possible. Falls back to CMU's
     /// configuration file, then to the HSM's position in the cluster.
-    pub fn server_number(&self, address: &str) -> Option<usize> {
+    pub(crate) fn server_number(&self, address: &str) -> Option<usize> {
         let logins = self
             .session
             .map_or_else(Vec::new, |session| session.logins(self.cluster));

@@ -109,14 +109,14 @@ impl Judge {
     }
 
     /// Returns `true` if there's damage that can be found without starting a client.
-    pub fn sees_damage(&self, ledger: &Ledger, world: &World) -> bool {
+    pub(crate) fn sees_damage(&self, ledger: &Ledger, world: &World) -> bool {
         !self
             .without_exceptions(ledger, self.compare(ledger, world).quick())
             .is_empty()
     }
 
     /// Judges work whose last goal is met. Returns `true` if it completes the lesson.
-    pub fn accepts(&self, ledger: &mut Ledger, world: &World) -> bool {
+    pub(crate) fn accepts(&self, ledger: &mut Ledger, world: &World) -> bool {
         if self.retests {
             let steps = self.lesson.steps.iter().filter(|step| !step.optional);
             for need in steps.flat_map(|step| proofs::of_step(step, world)) {
@@ -179,7 +179,7 @@ impl Judge {
 
     /// Protects the results of the steps that were just `completed`, and excuses the damage that
     /// their scripted changes did between `before` and `after`. `done` has every completed step.
-    pub fn record_steps(
+    pub(crate) fn record_steps(
         &self,
         completed: &[String],
         done: &BTreeSet<String>,

@@ -46,7 +46,7 @@ pub(crate) struct Ledger {
 }
 
 impl Ledger {
-    pub fn starting_in(world: &World) -> Self {
+    pub(crate) fn starting_in(world: &World) -> Self {
         Self {
             baseline: digest(world),
             ..Self::default()
@@ -97,7 +97,7 @@ pub(crate) struct DamageCache {
 
 impl DamageCache {
     /// Call this when the ledger is replaced, since it describes a different world.
-    pub fn invalidate(&mut self) {
+    pub(crate) fn invalidate(&mut self) {
         self.last_compared = None;
     }
 

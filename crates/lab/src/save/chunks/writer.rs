@@ -221,7 +221,7 @@ impl ChunkWriter {
 
     /// Caches an audit log's new chunks and returns the last chunk's key. Only chunks after the
     /// newest cached chunk are read, so the rest don't have to be in memory.
-    pub fn add_log(&mut self, log: &[Rc<AuditChunk>]) -> Option<ChunkKey> {
+    pub(crate) fn add_log(&mut self, log: &[Rc<AuditChunk>]) -> Option<ChunkKey> {
         let key_of = |chunk: &Rc<AuditChunk>| {
             self.logs_by_address
                 .get(&Rc::as_ptr(chunk))

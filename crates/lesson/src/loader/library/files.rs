@@ -20,7 +20,7 @@ pub(super) struct File {
 }
 
 impl Files {
-    pub fn read(root: &Path) -> io::Result<Self> {
+    pub(super) fn read(root: &Path) -> io::Result<Self> {
         let mut files = BTreeMap::new();
         let mut directories = vec![String::new()];
         while let Some(directory) = directories.pop() {
@@ -42,7 +42,7 @@ impl Files {
         Ok(Self(files))
     }
 
-    pub fn get(&self, path: &str) -> Result<&File, LessonError> {
+    pub(super) fn get(&self, path: &str) -> Result<&File, LessonError> {
         self.0.get(path).ok_or_else(|| LessonError {
             file: format!("{DIRECTORY}/{path}"),
             line: 1,
@@ -50,7 +50,7 @@ impl Files {
         })
     }
 
-    pub fn except(&self, paths: &[String]) -> impl Iterator<Item = &File> {
+    pub(super) fn except(&self, paths: &[String]) -> impl Iterator<Item = &File> {
         self.0
             .iter()
             .filter(|(path, _)| !paths.contains(path))
@@ -59,15 +59,15 @@ impl Files {
 }
 
 impl File {
-    pub fn parse(&self) -> Result<DeTable<'_>, LessonError> {
+    pub(super) fn parse(&self) -> Result<DeTable<'_>, LessonError> {
         self.try_with(|source| source.parse().map(toml::Spanned::into_inner))
     }
 
-    pub fn deserialize<T: DeserializeOwned>(&self) -> Result<T, LessonError> {
+    pub(super) fn deserialize<T: DeserializeOwned>(&self) -> Result<T, LessonError> {
         self.try_with(|source| source.deserialize(source.parse()?))
     }
 
-    pub fn error(&self, span: Range<usize>, message: &str) -> LessonError {
+    pub(super) fn error(&self, span: Range<usize>, message: &str) -> LessonError {
         let source = Source::new(&self.path, &self.text);
         source.problem(source.line_number(span), message)
     }

@@ -13,7 +13,7 @@ const PRINTED_BYTES_MAX: usize = 8 << 10;
 
 /// How many more steps of each kind the session can take.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Budget {
+pub(crate) struct Budget {
     events: usize,
     /// Batches of work by a busy program. There are few, because each one can print a lot.
     turns: usize,
@@ -24,19 +24,19 @@ pub struct Budget {
 }
 
 impl Budget {
-    pub const FULL: Self = Self {
+    pub(super) const FULL: Self = Self {
         events: 256,
         turns: 6,
         piped_turns: 256,
         transfers: 2048,
     };
 
-    pub fn is_spent(&self) -> bool {
+    pub(crate) fn is_spent(&self) -> bool {
         [self.events, self.turns, self.piped_turns, self.transfers].contains(&0)
     }
 
     /// Deducts one step. The budget must not be spent.
-    pub fn charge(
+    pub(crate) fn charge(
         &mut self,
         action: Action,
         process: &Process,

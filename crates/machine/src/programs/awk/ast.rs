@@ -3,13 +3,13 @@
 use regex_lite::Regex;
 
 /// A `pattern { action }` pair. A program is a list of rules.
-pub struct Rule {
+pub(super) struct Rule {
     pub pattern: Pattern,
     /// The statements to run when the rule's pattern matches, or `None` to print the input record.
     pub action: Option<Vec<Statement>>,
 }
 
-pub enum Pattern {
+pub(super) enum Pattern {
     Begin,
     End,
     /// An omitted pattern, which matches every input record.
@@ -20,7 +20,7 @@ pub enum Pattern {
     Range(Expression, Expression),
 }
 
-pub enum Statement {
+pub(super) enum Statement {
     Print(Vec<Expression>),
     Printf(Vec<Expression>),
     Expression(Expression),
@@ -49,7 +49,7 @@ pub enum Statement {
     Exit(Option<Expression>),
 }
 
-pub enum Expression {
+pub(super) enum Expression {
     Number(f64),
     String(String),
     /// A `/pattern/` literal. When used as a value, it tests whether the current record matches.
@@ -79,7 +79,7 @@ pub enum Expression {
 }
 
 /// An expression that can be assigned to.
-pub enum LValue {
+pub(super) enum LValue {
     Variable(String),
     /// An array element, written `array[key]`. Holds `(array name, key)`.
     Element(String, Box<Expression>),

@@ -17,14 +17,14 @@ use super::{
 const MAX_STEPS: usize = 2_000_000;
 
 /// The number of bytes of string data that a program can store for the cost of one step.
-pub const BYTES_PER_STEP: usize = 16;
+pub(crate) const BYTES_PER_STEP: usize = 16;
 
 /// The maximum number of fields that a program can create by assigning to `NF` or a field.
 const MAX_FIELDS: usize = MAX_STRING_LEN / 1000;
 
 /// A control flow jump or error that propagates out of the current statement.
 #[derive(PartialEq)]
-pub enum Unwind {
+pub(super) enum Unwind {
     Next,
     Break,
     Continue,
@@ -34,14 +34,14 @@ pub enum Unwind {
 }
 
 /// The error raised when a program exceeds a size or step limit.
-pub const OUT_OF_MEMORY: Unwind = Unwind::Fatal(Cow::Borrowed(
+pub(crate) const OUT_OF_MEMORY: Unwind = Unwind::Fatal(Cow::Borrowed(
     "can't allocate memory (Cannot allocate memory)",
 ));
 
-pub type EvalResult<T = ()> = Result<T, Unwind>;
+pub(crate) type EvalResult<T = ()> = Result<T, Unwind>;
 
 /// Where an [`LValue`] is stored, once its array key or field number has been evaluated.
-pub enum Location {
+pub(super) enum Location {
     /// A variable or array element. The string is its key in [`Awk::variables`].
     Variable(String),
     /// A field of the current input record. Holds the field number, where 0 is the whole record.
@@ -50,7 +50,7 @@ pub enum Location {
 
 /// Builds the [`Awk::variables`] entry for `array[key] = text`. Like any input text, the value
 /// compares as a number if it looks like one.
-pub fn element_entry(array: &str, key: &str, text: String) -> (String, Value) {
+pub(crate) fn element_entry(array: &str, key: &str, text: String) -> (String, Value) {
     (format!("{array}\n{key}"), Value::StrNum(text))
 }
 
@@ -408,7 +408,7 @@ impl Awk {
 
 /// Splits `text` into fields using the `FS` rules. A `separator` of `" "` matches any run of
 /// whitespace.
-pub fn split_fields(text: &str, separator: &str) -> Vec<String> {
+pub(crate) fn split_fields(text: &str, separator: &str) -> Vec<String> {
     if text.is_empty() {
         return Vec::new();
     }

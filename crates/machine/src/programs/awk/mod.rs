@@ -48,7 +48,7 @@ const DEFAULT_SEPARATORS: [(&str, &str); 5] = [
 ];
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Awk {
+pub(crate) struct Awk {
     program: String,
     /// The values of all variables and array elements. Elements are keyed as `"{array}\n{key}"`.
     variables: BTreeMap<String, Value>,

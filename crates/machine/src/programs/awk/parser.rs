@@ -11,7 +11,7 @@ use crate::support::{
     expression::{PatternError, Syntax, compile, translate},
 };
 
-pub enum ParseError {
+pub(super) enum ParseError {
     /// A syntax error at this byte offset in the program.
     Syntax(usize),
     /// The program uses a feature that isn't simulated. The string describes that feature, for use
@@ -71,13 +71,13 @@ const MAX_DEPTH: usize = 40;
 const MAX_OPERATORS: usize = 300;
 
 /// Returns `true` if `name` has a special meaning in gawk that the simulator doesn't implement.
-pub fn is_unsupported(name: &str) -> bool {
+pub(crate) fn is_unsupported(name: &str) -> bool {
     UNSUPPORTED_NAMES
         .split_whitespace()
         .any(|unsupported| unsupported == name)
 }
 
-pub fn parse(source: &str) -> ParseResult<Vec<Rule>> {
+pub(super) fn parse(source: &str) -> ParseResult<Vec<Rule>> {
     if source.len() > MAX_PROGRAM_LEN {
         return Err(ParseError::Unsupported("awk programs this long".to_owned()));
     }
@@ -770,7 +770,7 @@ fn compound_operator(token: &str) -> Option<char> {
 /// # Errors
 /// Returns [`ParseError::Unsupported`] if the pattern uses a backreference or is invalid. gawk's
 /// handling of invalid patterns isn't simulated.
-pub fn compile_regex(pattern: &str) -> ParseResult<Regex> {
+pub(crate) fn compile_regex(pattern: &str) -> ParseResult<Regex> {
     let unescaped = pattern
         .replace(r"\t", "\t")
         .replace(r"\n", "\n")

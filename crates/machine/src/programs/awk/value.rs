@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 use serde::{Deserialize, Serialize};
 
 /// The precision that `%e` and `%g` use if none is specified.
-pub const DEFAULT_PRECISION: usize = 6;
+pub(crate) const DEFAULT_PRECISION: usize = 6;
 
 /// The number of significant decimal digits needed to represent any `f64` unambiguously.
 const MAX_SIGNIFICANT_DIGITS: usize = 17;
@@ -16,7 +16,7 @@ const INTEGER_LIMIT: f64 = 1e37;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Value {
+pub(super) enum Value {
     /// The value of a variable that was never assigned. It acts as both `""` and 0.
     #[default]
     #[serde(rename = "nothing")]
@@ -35,21 +35,21 @@ pub enum Value {
 mod bits {
     use serde::{Deserialize, Deserializer, Serializer};
 
-    pub fn serialize<S: Serializer>(number: &f64, serializer: S) -> Result<S::Ok, S::Error> {
+    pub(super) fn serialize<S: Serializer>(number: &f64, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_u64(number.to_bits())
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<f64, D::Error> {
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<f64, D::Error> {
         u64::deserialize(deserializer).map(f64::from_bits)
     }
 }
 
 impl Value {
-    pub fn from_bool(is_true: bool) -> Self {
+    pub(crate) fn from_bool(is_true: bool) -> Self {
         Self::Number(f64::from(u8::from(is_true)))
     }
 
-    pub fn to_text(&self) -> String {
+    pub(super) fn to_text(&self) -> String {
         match self {
             Self::Uninitialized => String::new(),
             Self::Number(number) => format_number(*number),
@@ -58,7 +58,7 @@ impl Value {
     }
 
     /// Coerces the value to a number. A string converts to its numeric prefix, or 0 if it has none.
-    pub fn to_number(&self) -> f64 {
+    pub(super) fn to_number(&self) -> f64 {
         match self {
             Self::Uninitialized => 0.0,
             Self::Number(number) => *number,
@@ -67,7 +67,7 @@ impl Value {
     }
 
     /// Returns the number to use in comparisons, or `None` if the value compares as a string.
-    pub fn as_number(&self) -> Option<f64> {
+    pub(crate) fn as_number(&self) -> Option<f64> {
         match self {
             Self::String(_) => None,
             Self::StrNum(text) => {
@@ -78,7 +78,7 @@ impl Value {
         }
     }
 
-    pub fn is_true(&self) -> bool {
+    pub(super) fn is_true(&self) -> bool {
         match self.as_number() {
             Some(number) => number != 0.0,
             None => !self.to_text().is_empty(),
@@ -86,7 +86,7 @@ impl Value {
     }
 
     /// Compares numerically if both values are numeric, and as strings otherwise.
-    pub fn compare(&self, other: &Self) -> Ordering {
+    pub(super) fn compare(&self, other: &Self) -> Ordering {
         match (self.as_number(), other.as_number()) {
             (Some(left), Some(right)) => left.partial_cmp(&right).unwrap_or(Ordering::Equal),
             _ => self.to_text().cmp(&other.to_text()),
@@ -96,7 +96,7 @@ impl Value {
 
 /// Parses the decimal number at the start of `text`. Returns the number and its length in bytes, or
 /// `(0.0, 0)` if `text` doesn't start with one.
-pub fn leading_number(text: &str) -> (f64, usize) {
+pub(super) fn leading_number(text: &str) -> (f64, usize) {
     let count_digits = |text: &str| text.bytes().take_while(u8::is_ascii_digit).count();
 
     let sign_len = usize::from(text.starts_with(['+', '-']));
@@ -136,7 +136,7 @@ fn format_number(number: f64) -> String {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Notation {
+pub(crate) enum Notation {
     /// The `%e` format, which always includes an exponent.
     Scientific,
     /// The `%g` format, which drops trailing zeros and uses an exponent only for very large or very
@@ -146,7 +146,7 @@ pub enum Notation {
 
 /// Formats a number like `printf`'s `%e` or `%g`. This is done by hand because the standard
 /// library's float formatting would noticeably increase the WebAssembly binary's size.
-pub fn format_float(number: f64, precision: usize, notation: Notation) -> String {
+pub(crate) fn format_float(number: f64, precision: usize, notation: Notation) -> String {
     let is_general = notation == Notation::General;
     let requested_digits = if is_general {
         precision.max(1)

@@ -8,7 +8,7 @@ use super::operations::{compare, index, resolve_index, set_path, slice_range, ty
 
 /// Returns `value` without the elements at `paths`, which must be sorted. Missing elements are
 /// ignored.
-pub fn delete_paths(mut value: Value, paths: &[&[Value]]) -> Result<Value, String> {
+pub(crate) fn delete_paths(mut value: Value, paths: &[&[Value]]) -> Result<Value, String> {
     if paths.iter().any(|path| path.is_empty()) {
         return Ok(Value::Null);
     }

@@ -18,7 +18,7 @@ use crate::support::base64::encode;
 
 /// A built-in function, called with the input value and the evaluated arguments. On failure, it
 /// returns jq's error message.
-pub type Function = fn(Value, &[Value]) -> Result<Value, String>;
+pub(super) type Function = fn(Value, &[Value]) -> Result<Value, String>;
 
 /// The jq built-ins that only need their input and argument values, as
 /// `(name, arity, implementation)` tuples.
@@ -242,7 +242,7 @@ const FUNCTIONS_IN_1_5: &[(&str, usize, Function)] = &[
 
 /// Looks up a function by name and number of arguments, since jq treats `f/0` and `f/1` as
 /// different functions.
-pub fn find(name: &str, arity: usize, version: Version) -> Option<Function> {
+pub(super) fn find(name: &str, arity: usize, version: Version) -> Option<Function> {
     let overrides = match version {
         Version::V1_5 => FUNCTIONS_IN_1_5,
         Version::V1_7 => &[],

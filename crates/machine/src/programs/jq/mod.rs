@@ -67,7 +67,7 @@ const USAGE_IN_1_5: &str =
     "jq - commandline JSON processor [version 1.5]\nUsage: jq [options] <jq filter> [file...]";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Jq {
+pub(crate) struct Jq {
     /// The filter's source, or `None` if none was given. The default filter is `.`.
     filter: Option<String>,
     /// The variables from `--arg` and `--argjson`, as pairs like `("$name", json_text)`.

@@ -1,7 +1,7 @@
 //! Tracks whether a stream of JSON is inside an array or object, without parsing it.
 
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Nesting {
+pub(crate) struct Nesting {
     depth: usize,
     is_in_string: bool,
     is_escaped: bool,
@@ -9,7 +9,7 @@ pub struct Nesting {
 
 impl Nesting {
     /// Advances past `bytes`. Returns `true` if they're all inside a value that was already open.
-    pub fn scan(&mut self, bytes: &[u8]) -> bool {
+    pub(super) fn scan(&mut self, bytes: &[u8]) -> bool {
         let mut stayed_open = self.depth > 0;
         for byte in bytes {
             match byte {

@@ -12,14 +12,14 @@ use super::{
 };
 
 /// The maximum length of a value quoted in an error message, in bytes, including any `...`.
-pub const MAX_EXCERPT_LEN: usize = 14;
+pub(crate) const MAX_EXCERPT_LEN: usize = 14;
 
 /// Returns `true` if `value` is truthy in jq, where only `null` and `false` are falsy.
-pub fn is_true(value: &Value) -> bool {
+pub(super) fn is_true(value: &Value) -> bool {
     !matches!(value, Value::Null | Value::Bool(false))
 }
 
-pub fn type_name(value: &Value) -> &'static str {
+pub(super) fn type_name(value: &Value) -> &'static str {
     match value {
         Value::Null => "null",
         Value::Bool(_) => "boolean",
@@ -31,12 +31,12 @@ pub fn type_name(value: &Value) -> &'static str {
 }
 
 /// Describes a value for an error message, as in `string ("abc")`. Long values are truncated.
-pub fn describe(value: &Value) -> String {
+pub(super) fn describe(value: &Value) -> String {
     format!("{} ({})", type_name(value), excerpt(value, MAX_EXCERPT_LEN))
 }
 
 /// Formats a value as JSON for an error message, shortened to `max_len` bytes.
-pub fn excerpt(value: &Value, max_len: usize) -> String {
+pub(super) fn excerpt(value: &Value, max_len: usize) -> String {
     let text = to_json(value, COMPACT);
     if text.len() <= max_len {
         return text;
@@ -46,7 +46,7 @@ pub fn excerpt(value: &Value, max_len: usize) -> String {
 }
 
 /// Converts a value as `tostring` does: a string is unchanged, and anything else becomes JSON.
-pub fn to_text(value: &Value) -> String {
+pub(super) fn to_text(value: &Value) -> String {
     value
         .as_str()
         .map_or_else(|| to_json(value, COMPACT), str::to_owned)
@@ -54,7 +54,7 @@ pub fn to_text(value: &Value) -> String {
 
 /// Compares two values in jq's sort order. Objects compare by their sorted keys first, and then by
 /// their values.
-pub fn compare(left: &Value, right: &Value) -> Ordering {
+pub(super) fn compare(left: &Value, right: &Value) -> Ordering {
     match (left, right) {
         (Value::Number(left), Value::Number(right)) => left
             .as_f64()
@@ -90,7 +90,7 @@ fn sorted_keys(object: &Map<String, Value>) -> Vec<&String> {
 }
 
 /// Returns the rank of `value`'s type in jq's sort order. Lower ranks sort first.
-pub fn type_rank(value: &Value) -> u8 {
+pub(crate) fn type_rank(value: &Value) -> u8 {
     match value {
         Value::Null => 0,
         Value::Bool(false) => 1,
@@ -103,7 +103,7 @@ pub fn type_rank(value: &Value) -> u8 {
 }
 
 /// Splits `text` into an array of strings. An empty separator splits it into characters.
-pub fn split(text: &str, separator: &str) -> Value {
+pub(super) fn split(text: &str, separator: &str) -> Value {
     match (text, separator) {
         ("", _) => json!([]),
         (text, "") => text
@@ -116,7 +116,7 @@ pub fn split(text: &str, separator: &str) -> Value {
 
 /// Applies `+`, `-`, `*`, `/`, or `%`. Some operators also accept non-numeric operands. For
 /// example, `+` concatenates arrays and `/` splits a string.
-pub fn calculate(
+pub(crate) fn calculate(
     left: Value,
     operator: char,
     right: Value,
@@ -204,7 +204,7 @@ fn merge(mut left: Map<String, Value>, right: Map<String, Value>) -> Map<String,
 
 /// Converts a jq index to an offset. Negative indexes count from the end. Returns `None` if the
 /// index falls before the start, but doesn't check the upper bound.
-pub fn resolve_index(key: f64, length: usize) -> Option<usize> {
+pub(crate) fn resolve_index(key: f64, length: usize) -> Option<usize> {
     let key = key.trunc();
     let position = if key < 0.0 { key + length as f64 } else { key };
     (position >= 0.0).then_some(position as usize)
@@ -212,7 +212,7 @@ pub fn resolve_index(key: f64, length: usize) -> Option<usize> {
 
 /// Returns `value[key]`, or `null` if the key doesn't exist. If `key` is an object with `start` and
 /// `end` fields, returns that slice of `value`.
-pub fn index(value: Value, key: &Value) -> Result<Value, String> {
+pub(super) fn index(value: Value, key: &Value) -> Result<Value, String> {
     match (value, key) {
         (Value::Object(mut object), Value::String(key)) => {
             Ok(object.swap_remove(key).unwrap_or_default())
@@ -232,7 +232,7 @@ pub fn index(value: Value, key: &Value) -> Result<Value, String> {
 }
 
 /// Returns every index at which `run` appears in `array`.
-pub fn find_subarray(array: &[Value], run: &[Value]) -> Value {
+pub(crate) fn find_subarray(array: &[Value], run: &[Value]) -> Value {
     if run.is_empty() {
         return json!([]);
     }
@@ -280,7 +280,7 @@ fn slice(value: Value, bounds: &Map<String, Value>) -> Result<Value, String> {
 }
 
 /// Resolves a slice's `start` and `end` fields to offsets in `value`, which has `length` elements.
-pub fn slice_range(
+pub(crate) fn slice_range(
     value: &Value,
     length: usize,
     bounds: &Map<String, Value>,
@@ -326,7 +326,7 @@ fn update_slice(
 }
 
 /// Returns `value` with `new` stored at `path`, creating any missing objects and arrays on the way.
-pub fn set_path(value: Value, path: &[Value], new: Value) -> Result<Value, String> {
+pub(crate) fn set_path(value: Value, path: &[Value], new: Value) -> Result<Value, String> {
     let Some((key, rest)) = path.split_first() else {
         return Ok(new);
     };

@@ -16,7 +16,7 @@ use super::{
 /// # Errors
 ///
 /// Returns the user-facing name of the feature that isn't simulated.
-pub fn check(input: &Value, arguments: &[Value], version: Version) -> Result<(), String> {
+pub(super) fn check(input: &Value, arguments: &[Value], version: Version) -> Result<(), String> {
     let Ok((text, pattern, flags)) = read_arguments(input, arguments) else {
         return Ok(());
     };
@@ -81,7 +81,11 @@ fn skipped_offsets(text: &str, start: usize) -> Vec<usize> {
 
 /// Returns an object with two fields. `found` lists each match, along with its groups and the text
 /// before it. `rest` is the text after the last match.
-pub fn matches(input: &Value, arguments: &[Value], version: Version) -> Result<Value, String> {
+pub(super) fn matches(
+    input: &Value,
+    arguments: &[Value],
+    version: Version,
+) -> Result<Value, String> {
     let (text, pattern, flags) = read_arguments(input, arguments)?;
     let matcher = Matcher::new(pattern, flags, text).map_err(|error| match error {
         RegexError::Invalid(message) => format!("Regex failure: {message}"),

@@ -16,7 +16,7 @@ const MAX_ARRAY_LEN: usize = MAX_STRING_LEN / 100;
 const FOUR_DIGIT_YEARS: Range<f64> = -30_610_224_000.0..253_402_300_800.0;
 
 /// Checks a call to one of the [`functions`](super::functions).
-pub fn check_call(
+pub(crate) fn check_call(
     name: &str,
     input: &Value,
     arguments: &[Value],
@@ -60,7 +60,7 @@ pub fn check_call(
 }
 
 /// Checks the operands of `+`, `-`, `*`, `/`, or `%`.
-pub fn check_arithmetic(left: &Value, operator: char, right: &Value) -> Result<(), Unwind> {
+pub(crate) fn check_arithmetic(left: &Value, operator: char, right: &Value) -> Result<(), Unwind> {
     let overflows = |value: &Value| value.as_f64().is_some_and(|it| it.abs() >= i64::MAX as f64);
     match (left, operator, right) {
         (_, '%', _) if overflows(left) || overflows(right) => reject("% with numbers this large"),

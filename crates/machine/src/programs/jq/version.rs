@@ -30,7 +30,7 @@ const BUILTINS_ONLY_IN_1_7: &str = "\
     scalb scalbln significand strflocaltime trunc utf8bytelength walk yn";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Version {
+pub(super) enum Version {
     /// jq 1.5, in Amazon Linux 2.
     V1_5,
     /// jq 1.7.1, in Amazon Linux 2023.
@@ -38,7 +38,7 @@ pub enum Version {
 }
 
 impl Version {
-    pub fn installed(context: &ProgramContext) -> Self {
+    pub(super) fn installed(context: &ProgramContext) -> Self {
         match context.machine().era.versions().linux {
             AmazonLinux::V2 => Self::V1_5,
             AmazonLinux::V2023 => Self::V1_7,
@@ -46,7 +46,7 @@ impl Version {
     }
 
     /// Returns the text that `jq --version` prints.
-    pub fn name(self) -> &'static str {
+    pub(super) fn name(self) -> &'static str {
         match self {
             Self::V1_5 => "jq-1.5",
             Self::V1_7 => "jq-1.7.1",
@@ -54,7 +54,7 @@ impl Version {
     }
 
     /// Returns the source of the functions that this release adds to `prelude.jq`.
-    pub fn prelude(self) -> &'static str {
+    pub(super) fn prelude(self) -> &'static str {
         match self {
             Self::V1_5 => include_str!("prelude_1_5.jq"),
             Self::V1_7 => include_str!("prelude_1_7.jq"),
@@ -62,7 +62,7 @@ impl Version {
     }
 
     /// Returns `true` if the real program has a function or format called `name`.
-    pub fn has_builtin(self, name: &str) -> bool {
+    pub(crate) fn has_builtin(self, name: &str) -> bool {
         let specific = match self {
             Self::V1_5 => BUILTINS_ONLY_IN_1_5,
             Self::V1_7 => BUILTINS_ONLY_IN_1_7,

@@ -10,12 +10,12 @@ use super::{
 };
 
 /// Checks a new value for infinity, which is stored as the largest finite number.
-pub fn for_infinity(value: &Value) -> Option<String> {
+pub(crate) fn for_infinity(value: &Value) -> Option<String> {
     (value.as_f64()?.abs() == f64::MAX).then(|| "infinity in jq".to_owned())
 }
 
 /// Checks text that should hold one JSON value.
-pub fn for_json(text: &str, version: Version) -> Option<String> {
+pub(crate) fn for_json(text: &str, version: Version) -> Option<String> {
     match parse_one(text) {
         Ok(_) => for_numbers(text, version),
         Err(_) => for_invalid_json(text),
@@ -23,7 +23,7 @@ pub fn for_json(text: &str, version: Version) -> Option<String> {
 }
 
 /// Checks the numbers in valid JSON for NaN, infinity, or digits that jq 1.7.1 would preserve.
-pub fn for_numbers(json: &str, version: Version) -> Option<String> {
+pub(crate) fn for_numbers(json: &str, version: Version) -> Option<String> {
     unquoted_words(json).find_map(|word| {
         let digits = word.trim_start_matches(['+', '-']);
         let value: f64 = digits.parse().ok()?;
@@ -41,7 +41,7 @@ pub fn for_numbers(json: &str, version: Version) -> Option<String> {
 }
 
 /// Checks text that the simulator rejected for something that real jq can accept.
-pub fn for_invalid_json(text: &str) -> Option<String> {
+pub(crate) fn for_invalid_json(text: &str) -> Option<String> {
     let text = text.to_ascii_lowercase();
     let is_nan = |word: &str| {
         matches!(

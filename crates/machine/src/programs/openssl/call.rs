@@ -121,7 +121,7 @@ pub(super) struct Call<'a, 'b> {
 }
 
 impl<'a, 'b> Call<'a, 'b> {
-    pub fn new(
+    pub(super) fn new(
         progress: &'a mut Progress,
         replies: &'a [Response],
         jobs: &'a [(Job, JobOutput)],
@@ -141,7 +141,7 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Parses the command's arguments. If they're invalid, prints an error and stops the command.
-    pub fn options(&mut self, spec: &OptionSpec) -> Result<Options, Stop> {
+    pub(super) fn options(&mut self, spec: &OptionSpec) -> Result<Options, Stop> {
         let options = Options::parse(self.arguments, spec).map_err(|error| match error {
             ParseError::Unsupported(option) => self.report_unsupported(&option),
             ParseError::Unknown(option)
@@ -164,18 +164,18 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Returns `true` if the machine has OpenSSL 3, and `false` if it has 1.0.2.
-    pub fn is_v3(&self) -> bool {
+    pub(crate) fn is_v3(&self) -> bool {
         self.context.machine().era.versions().openssl >= OpenSsl::V3
     }
 
     /// Returns when the command started, in Unix seconds. The value stays the same when a paused
     /// command is rerun.
-    pub fn start_time(&self) -> u64 {
+    pub(super) fn start_time(&self) -> u64 {
         self.progress.started.unix_micros() / MICROS_PER_SECOND
     }
 
     /// Fails with the usage error for an unknown option or an unexpected operand.
-    pub fn unknown_argument(&mut self, spec: &OptionSpec, argument: &str) -> Stop {
+    pub(crate) fn unknown_argument(&mut self, spec: &OptionSpec, argument: &str) -> Stop {
         if !self.is_v3() {
             return self.usage_error(&spec.unknown_argument_error(argument));
         }
@@ -194,7 +194,7 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Like [`Self::fail`], but also reports a rejection event. `reason` is an ID, such as
     /// `key-mismatch`, that lessons can match.
-    pub fn reject(&mut self, reason: Reason, lines: &str) -> Stop {
+    pub(super) fn reject(&mut self, reason: Reason, lines: &str) -> Stop {
         let stop = self.fail(lines);
         self.context
             .console
@@ -203,14 +203,14 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Like [`Self::fail`], but also reports a rejection event with the reason `usage`.
-    pub fn usage_error(&mut self, message: &str) -> Stop {
+    pub(super) fn usage_error(&mut self, message: &str) -> Stop {
         self.context.reject("openssl", Reason::Usage);
         self.fail(message)
     }
 
     /// Exits with a notice that a feature isn't simulated. `what` is appended to the command name,
     /// so "without -base64" produces a notice about "openssl enc without -base64".
-    pub fn report_unsupported(&mut self, what: &str) -> Stop {
+    pub(super) fn report_unsupported(&mut self, what: &str) -> Stop {
         Stop::Ended(
             self.context
                 .report_unsupported(&format!("openssl {} {what}", self.name)),
@@ -222,7 +222,7 @@ impl<'a, 'b> Call<'a, 'b> {
     ///
     /// On OpenSSL 3, this omits any library error lines in the 1.0.2 format, because we don't know
     /// how OpenSSL 3 words them.
-    pub fn print_stderr(&mut self, lines: &str) {
+    pub(super) fn print_stderr(&mut self, lines: &str) {
         if !self.count_write() {
             return;
         }
@@ -236,7 +236,7 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Prints `text` to standard output, unless it was already printed before the command paused
     /// and was rerun.
-    pub fn print_stdout(&mut self, text: &str) {
+    pub(crate) fn print_stdout(&mut self, text: &str) {
         if self.count_write() {
             self.context.print(text);
         }
@@ -252,12 +252,12 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Prompts for a line. Returns `None` at the end of input.
-    pub fn prompt(&mut self, prompt: &str) -> Result<Option<String>, Stop> {
+    pub(super) fn prompt(&mut self, prompt: &str) -> Result<Option<String>, Stop> {
         Ok(self.read_line(Need::Question(prompt.to_owned()))?.ok())
     }
 
     /// Writes a file other than the main output, such as a serial number file.
-    pub fn write_file(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
+    pub(super) fn write_file(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
         if self.count_write() {
             let sink = self.create(file, |file, error| {
                 messages::open_error_with_summary(file, "w", error)
@@ -268,7 +268,7 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Like [`Self::write_file`], but also sets the file's mode to 0600 on OpenSSL 3.
-    pub fn write_private_file(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
+    pub(crate) fn write_private_file(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
         self.write_file(file, bytes)?;
         self.restrict_to_owner(Some(file));
         Ok(())
@@ -276,7 +276,7 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Sets a private key file's mode to 0600, as OpenSSL 3 does. Does nothing on 1.0.2, or if
     /// `file` is `None` (standard output).
-    pub fn restrict_to_owner(&mut self, file: Option<&str>) {
+    pub(crate) fn restrict_to_owner(&mut self, file: Option<&str>) {
         if let Some(file) = file
             && self.is_v3()
         {
@@ -303,7 +303,7 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Prints an error and returns a [`Stop`] that exits with status 1.
-    pub fn fail(&mut self, lines: &str) -> Stop {
+    pub(super) fn fail(&mut self, lines: &str) -> Stop {
         self.print_stderr(lines);
         Stop::Ended(1)
     }
@@ -312,7 +312,7 @@ impl<'a, 'b> Call<'a, 'b> {
     ///
     /// `v1_error` formats the error message if the file can't be opened on OpenSSL 1.0.2, where the
     /// wording varies by command.
-    pub fn open_output(
+    pub(crate) fn open_output(
         &mut self,
         file: Option<&str>,
         v1_error: impl FnOnce(&str, FileError) -> String,
@@ -330,7 +330,7 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Opens the `-out` file with [`Self::open_output`], or selects standard output if there's no
     /// `-out`. On failure, prints the error that most commands use for an unwritable file.
-    pub fn open_out_option(&mut self, options: &Options) -> Result<(), Stop> {
+    pub(crate) fn open_out_option(&mut self, options: &Options) -> Result<(), Stop> {
         self.open_output(options.get("out"), |file, error| {
             messages::open_error_with_summary(file, "w", error)
         })
@@ -338,14 +338,14 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Writes to the `-out` file or standard output. Call this only after the command has finished
     /// waiting for input and jobs. Each wait reruns the command, which would repeat the write.
-    pub fn write(&mut self, bytes: &[u8]) {
+    pub(super) fn write(&mut self, bytes: &[u8]) {
         let output = self.progress.output.clone().unwrap_or_default();
         self.context.write_to(&output, bytes);
     }
 
     /// Reads `file` and caches its contents, so that later reads return the same bytes even if the
     /// command pauses and is rerun.
-    pub fn read(&mut self, file: &str) -> Result<Vec<u8>, FileError> {
+    pub(super) fn read(&mut self, file: &str) -> Result<Vec<u8>, FileError> {
         if let Some(Bytes(bytes)) = self.progress.files.get(file) {
             return Ok(bytes.clone());
         }
@@ -357,7 +357,7 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Returns all of standard input, waiting for it to end if necessary.
-    pub fn input(&mut self) -> Result<Vec<u8>, Stop> {
+    pub(super) fn input(&mut self) -> Result<Vec<u8>, Stop> {
         if self.progress.input_has_ended {
             Ok(self.progress.input.bytes.0.clone())
         } else {
@@ -366,7 +366,7 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Returns a job's output, waiting for the job if it hasn't run yet.
-    pub fn job(&mut self, job: Job) -> Result<JobOutput, Stop> {
+    pub(super) fn job(&mut self, job: Job) -> Result<JobOutput, Stop> {
         self.jobs
             .take(|(finished, output)| (*finished == job).then(|| output.clone()))
             .ok_or(Stop::Waiting(Need::Job(job)))
@@ -374,7 +374,7 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Derives pseudo-random bytes from `label` and the command's start time, so that a paused
     /// command gets the same bytes when it's rerun.
-    pub fn random_bytes(&self, label: &str) -> [u8; 32] {
+    pub(super) fn random_bytes(&self, label: &str) -> [u8; 32] {
         self.context
             .world
             .chance(&format!("{} {label}", self.progress.started.micros()))
@@ -382,7 +382,7 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Generates an RSA key. The search for primes may take several jobs. `bits` must be a key size
     /// that [`RsaKeySearch`] supports.
-    pub fn new_rsa_key(&mut self, bits: u32) -> Result<Bytes, Stop> {
+    pub(crate) fn new_rsa_key(&mut self, bits: u32) -> Result<Bytes, Stop> {
         if let Some(key) = &self.progress.key {
             return Ok(key.clone());
         }
@@ -396,7 +396,7 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Returns the next recorded line, or the reason why the prompt ended without one. Waits for
     /// `need` if the user hasn't responded yet.
-    pub fn read_line(&mut self, need: Need) -> Result<Result<String, NoLine>, Stop> {
+    pub(super) fn read_line(&mut self, need: Need) -> Result<Result<String, NoLine>, Stop> {
         let response = self.replies.take(|response| match response {
             Response::Line(line) => Some(Ok(line.clone())),
             Response::Other(reason) => Some(Err(*reason)),

@@ -44,7 +44,7 @@ impl Call<'_, '_> {
     ///
     /// If the file can't be opened, returns `Ok(Err(_))` so that each command can report the error
     /// in its own way.
-    pub fn read_all(
+    pub(super) fn read_all(
         &mut self,
         file: Option<&str>,
         kind: Kind,
@@ -80,7 +80,7 @@ impl Call<'_, '_> {
 
     /// Reads the first certificate in `file`. `name` is what OpenSSL 1.0.2 calls the certificate in
     /// error messages, such as `CA Certificate`.
-    pub fn read_certificate(
+    pub(crate) fn read_certificate(
         &mut self,
         file: Option<&str>,
         is_pem: bool,
@@ -111,7 +111,7 @@ impl Call<'_, '_> {
     }
 
     /// Reads the first CSR from the `-in` file, or from standard input if there's no `-in`.
-    pub fn read_request(&mut self, options: &Options) -> Result<Certificate, Stop> {
+    pub(crate) fn read_request(&mut self, options: &Options) -> Result<Certificate, Stop> {
         let file = options.get("in");
         let first = self
             .read_all(file, Kind::Request, is_pem(options.get("inform")))?
@@ -145,7 +145,7 @@ impl Call<'_, '_> {
 
     /// Writes `preamble` (the output of display options such as `-text`), followed by the encoded
     /// certificate or CSR unless `-noout` is given.
-    pub fn write_certificate(
+    pub(crate) fn write_certificate(
         &mut self,
         preamble: &str,
         certificate: &Certificate,
@@ -176,7 +176,7 @@ impl Call<'_, '_> {
     }
 
     /// Reports which parts of `certificate` the display options print.
-    pub fn report_shown(&mut self, certificate: &Certificate, options: &Options) {
+    pub(crate) fn report_shown(&mut self, certificate: &Certificate, options: &Options) {
         let has_any = |names: &[&str]| names.iter().any(|name| options.has(name));
         let has_expiration =
             certificate.issuance.is_some() && has_any(&["text", "dates", "enddate"]);
@@ -197,7 +197,7 @@ impl Call<'_, '_> {
 
     /// Creates a signed certificate or CSR from `template`. Exits with a notice if the simulator
     /// doesn't support the template's name, key, serial number, or date.
-    pub fn sign(&mut self, template: Template) -> Result<Certificate, Stop> {
+    pub(super) fn sign(&mut self, template: Template) -> Result<Certificate, Stop> {
         let output = self.job(Task::Sign(Box::new(template)).into_job())?;
         TaskOutput::certificates(&output)
             .pop()
@@ -206,7 +206,7 @@ impl Call<'_, '_> {
 
     /// Returns the validity period in days, from `-days` or the default. Only OpenSSL 1.0.2 accepts
     /// a negative value, which produces a certificate that has already expired.
-    pub fn days(&mut self, options: &Options) -> Result<i64, Stop> {
+    pub(super) fn days(&mut self, options: &Options) -> Result<i64, Stop> {
         let Some(value) = options.get("days") else {
             return Ok(DEFAULT_DAYS);
         };
@@ -226,7 +226,7 @@ impl Call<'_, '_> {
         }
     }
 
-    pub fn issuance(&self, issuer: Name, serial: Vec<u8>, days: i64) -> Issuance {
+    pub(super) fn issuance(&self, issuer: Name, serial: Vec<u8>, days: i64) -> Issuance {
         let not_before = self.start_time();
         Issuance {
             issuer,
@@ -238,7 +238,7 @@ impl Call<'_, '_> {
 
     /// Parses `-set_serial`, in decimal or `0x` hex, into big-endian bytes. Returns `None` if the
     /// option isn't given.
-    pub fn explicit_serial(&mut self, options: &Options) -> Result<Option<Vec<u8>>, Stop> {
+    pub(crate) fn explicit_serial(&mut self, options: &Options) -> Result<Option<Vec<u8>>, Stop> {
         let Some(value) = options.get("set_serial") else {
             return Ok(None);
         };
@@ -254,7 +254,7 @@ impl Call<'_, '_> {
 
     /// Returns a random serial number. It's 64 bits long on OpenSSL 1.0.2, and up to 159 bits long
     /// on OpenSSL 3.
-    pub fn random_serial(&self) -> Vec<u8> {
+    pub(crate) fn random_serial(&self) -> Vec<u8> {
         let mut bytes = self.random_bytes("serial");
         if self.is_v3() {
             bytes[0] = (bytes[0] & 0x7f) | 0x10;
@@ -268,7 +268,7 @@ impl Call<'_, '_> {
     /// Parses each line as an X.509 extension, such as `basicConstraints=CA:TRUE`, and adds it to
     /// `extensions` as an `(is_critical, extension)` pair. A new extension replaces any existing
     /// extension of the same type. `summary` is the first line of the error for an invalid value.
-    pub fn add_extensions<'t>(
+    pub(crate) fn add_extensions<'t>(
         &mut self,
         extensions: &mut Vec<(bool, Extension)>,
         lines: impl Iterator<Item = &'t str>,
@@ -294,7 +294,7 @@ impl Call<'_, '_> {
         Ok(())
     }
 
-    pub fn reject_key_mismatch(&mut self) -> Stop {
+    pub(crate) fn reject_key_mismatch(&mut self) -> Stop {
         let details = if self.is_v3() {
             version_3::error_lines(&[version_3::KEY_MISMATCH])
         } else {

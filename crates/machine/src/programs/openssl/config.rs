@@ -25,7 +25,7 @@ pub(super) struct Config {
 }
 
 impl Config {
-    pub fn load(call: &mut Call, file: &str) -> Result<Self, Stop> {
+    pub(super) fn load(call: &mut Call, file: &str) -> Result<Self, Stop> {
         let bytes = call.read(file).map_err(|error| {
             call.fail(&match (call.is_v3(), call.name) {
                 (true, _) => version_3::open_error(file, "reading", error),
@@ -65,7 +65,7 @@ impl Config {
     }
 
     /// Returns the extensions in `section` as `(is_critical, extension)` pairs.
-    pub fn extensions(
+    pub(super) fn extensions(
         &self,
         call: &mut Call,
         section: &str,
@@ -89,13 +89,13 @@ impl Config {
         Ok(extensions)
     }
 
-    pub fn section(&self, name: &str) -> Option<&Settings> {
+    pub(super) fn section(&self, name: &str) -> Option<&Settings> {
         self.sections.get(name)
     }
 
     /// Returns the subject fields for `req` as `(attribute, prompt)` pairs. Any other setting that
     /// `req` might read gets a notice.
-    pub fn subject_prompts(&self, call: &mut Call) -> Result<&[(String, String)], Stop> {
+    pub(crate) fn subject_prompts(&self, call: &mut Call) -> Result<&[(String, String)], Stop> {
         let mut prompts = None;
         for section in [DEFAULT_SECTION, "req"] {
             for (name, value) in self.sections.get(section).into_iter().flatten() {

@@ -33,7 +33,7 @@ pub(super) enum NameStyle {
 }
 
 impl NameStyle {
-    pub fn or_v3(self, is_v3: bool) -> Self {
+    pub(crate) fn or_v3(self, is_v3: bool) -> Self {
         if is_v3 { Self::Version3 } else { self }
     }
 }

@@ -52,7 +52,7 @@ pub(super) struct Key {
 
 impl Call<'_, '_> {
     /// Reads and parses a key, prompting for its passphrase if necessary.
-    pub fn read_key(&mut self, source: KeyFile) -> Result<Key, Stop> {
+    pub(super) fn read_key(&mut self, source: KeyFile) -> Result<Key, Stop> {
         let name = source.name;
         let is_public = source.is_public;
         // OpenSSL checks only the first letter of the format name: PEM, DER, or ASN1 (same as DER).
@@ -116,7 +116,7 @@ impl Call<'_, '_> {
     }
 
     /// Returns the first line of the error for a file that has no usable key.
-    pub fn unreadable_key(&self, source: &KeyFile) -> String {
+    pub(crate) fn unreadable_key(&self, source: &KeyFile) -> String {
         if self.is_v3() {
             version_3::read_error(source.v3_name(), source.file)
         } else {
@@ -166,14 +166,19 @@ impl Call<'_, '_> {
 
     /// Writes `preamble` (text such as the output of `-modulus`), followed by `key` in the given
     /// format.
-    pub fn write_key(&mut self, preamble: &str, key: Bytes, form: KeyFormat) -> Result<(), Stop> {
+    pub(super) fn write_key(
+        &mut self,
+        preamble: &str,
+        key: Bytes,
+        form: KeyFormat,
+    ) -> Result<(), Stop> {
         let bytes = self.encode_key(key, form)?;
         self.write(&[preamble.as_bytes(), &bytes].concat());
         Ok(())
     }
 
     /// Converts a DER key to the contents of a key file in the given format.
-    pub fn encode_key(&mut self, key: Bytes, form: KeyFormat) -> Result<Vec<u8>, Stop> {
+    pub(crate) fn encode_key(&mut self, key: Bytes, form: KeyFormat) -> Result<Vec<u8>, Stop> {
         let original = key.clone();
         match self.job(Job::Write { key, format: form })? {
             JobOutput::Data(Bytes(bytes)) => {
@@ -185,7 +190,7 @@ impl Call<'_, '_> {
     }
 
     /// Returns the encrypted PKCS#8 key format for the machine's OpenSSL version.
-    pub fn encrypted_pkcs8(&self, passphrase: String) -> KeyFormat {
+    pub(crate) fn encrypted_pkcs8(&self, passphrase: String) -> KeyFormat {
         let encryption = self.encryption(passphrase);
         if self.is_v3() {
             KeyFormat::Protected(encryption)
@@ -195,7 +200,7 @@ impl Call<'_, '_> {
     }
 
     /// Returns the parameters for encrypting a key: the passphrase and a random IV.
-    pub fn encryption(&self, passphrase: String) -> Encryption {
+    pub(super) fn encryption(&self, passphrase: String) -> Encryption {
         Encryption {
             passphrase,
             iv: Bytes(self.random_bytes("vector")[..IV_LENGTH].to_vec()),
@@ -204,7 +209,11 @@ impl Call<'_, '_> {
 
     /// Returns the format that `genrsa` and `rsa` use for a private key: PKCS#8 in OpenSSL 3, and
     /// the traditional format in 1.0.2.
-    pub fn default_private_form(&self, pem: bool, encryption: Option<Encryption>) -> KeyFormat {
+    pub(crate) fn default_private_form(
+        &self,
+        pem: bool,
+        encryption: Option<Encryption>,
+    ) -> KeyFormat {
         if !self.is_v3() {
             return KeyFormat::Traditional { pem, encryption };
         }

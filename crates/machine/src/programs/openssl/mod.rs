@@ -109,7 +109,7 @@ const NEWER_COMMANDS: [&str; 8] = [
 ];
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Openssl {
+pub(crate) struct Openssl {
     /// The command name, such as `genrsa`, followed by its arguments.
     arguments: Vec<String>,
     progress: Progress,

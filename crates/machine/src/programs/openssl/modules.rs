@@ -43,7 +43,7 @@ pub(super) struct Module {
 
 impl Call<'_, '_> {
     /// Loads the module that `-engine` or `-provider` names, if any.
-    pub fn load_module(&mut self, options: &Options) -> Result<Option<Module>, Stop> {
+    pub(crate) fn load_module(&mut self, options: &Options) -> Result<Option<Module>, Stop> {
         let Some(module) = self.select_module(options)? else {
             return Ok(None);
         };

@@ -36,19 +36,19 @@ pub(super) enum ParseError {
 
 impl OptionSpec {
     /// Returns the names of the simulated options, starting with those that take a value.
-    pub fn names(&self) -> impl Iterator<Item = &'static str> {
+    pub(super) fn names(&self) -> impl Iterator<Item = &'static str> {
         let flags = self.flags.split_ascii_whitespace();
         self.with_value.split_ascii_whitespace().chain(flags)
     }
 
-    pub fn takes_value(&self, name: &str) -> bool {
+    pub(crate) fn takes_value(&self, name: &str) -> bool {
         self.with_value
             .split_ascii_whitespace()
             .any(|option| option == name)
     }
 
     /// Returns OpenSSL 1.0.2's error message and usage line for an unrecognized argument.
-    pub fn unknown_argument_error(&self, argument: &str) -> String {
+    pub(crate) fn unknown_argument_error(&self, argument: &str) -> String {
         let message = self
             .unknown_message
             .replace("{}", argument)
@@ -58,7 +58,7 @@ impl OptionSpec {
 }
 
 impl Options {
-    pub fn parse(arguments: &[String], spec: &OptionSpec) -> Result<Self, ParseError> {
+    pub(super) fn parse(arguments: &[String], spec: &OptionSpec) -> Result<Self, ParseError> {
         let mut options = Self::default();
         let mut rest = arguments.iter();
         while let Some(argument) = rest.next() {
@@ -86,12 +86,12 @@ impl Options {
         Ok(options)
     }
 
-    pub fn has(&self, name: &str) -> bool {
+    pub(super) fn has(&self, name: &str) -> bool {
         self.get(name).is_some()
     }
 
     /// Returns every value of a repeatable option, in command-line order.
-    pub fn all(&self, name: &str) -> impl Iterator<Item = &str> {
+    pub(super) fn all(&self, name: &str) -> impl Iterator<Item = &str> {
         self.entries
             .iter()
             .filter(move |(option, _)| option == name)
@@ -99,7 +99,7 @@ impl Options {
     }
 
     /// Returns an option's value. If the option is repeated, the last value wins.
-    pub fn get(&self, name: &str) -> Option<&str> {
+    pub(super) fn get(&self, name: &str) -> Option<&str> {
         self.entries
             .iter()
             .rfind(|(option, _)| option == name)
@@ -107,13 +107,13 @@ impl Options {
     }
 
     /// Returns the names of the options that the user passed, in command-line order.
-    pub fn names(&self) -> impl DoubleEndedIterator<Item = &str> {
+    pub(super) fn names(&self) -> impl DoubleEndedIterator<Item = &str> {
         self.entries.iter().map(|(name, _)| name.as_str())
     }
 
     /// Returns the operands as input file names. If there are none, returns `[None]`, which means
     /// standard input.
-    pub fn input_files(&self) -> Vec<Option<&str>> {
+    pub(crate) fn input_files(&self) -> Vec<Option<&str>> {
         if self.operands.is_empty() {
             return vec![None];
         }

@@ -17,7 +17,10 @@ const MAX_PEM_LENGTH: usize = 1_024;
 impl Call<'_, '_> {
     /// Resolves a `-passin`-style argument (`pass:`, `env:`, `file:`, or `stdin`) to a passphrase.
     /// Returns `None` if the option wasn't given.
-    pub fn resolve_passphrase(&mut self, argument: Option<&str>) -> Result<Option<String>, Stop> {
+    pub(crate) fn resolve_passphrase(
+        &mut self,
+        argument: Option<&str>,
+    ) -> Result<Option<String>, Stop> {
         let Some(argument) = argument else {
             return Ok(None);
         };
@@ -58,7 +61,7 @@ impl Call<'_, '_> {
     /// too long. If `confirm` is set, the user has to type it twice.
     ///
     /// Prints an error and returns `None` if the user cancels or the two passphrases differ.
-    pub fn prompt_passphrase(
+    pub(crate) fn prompt_passphrase(
         &mut self,
         file: Option<&str>,
         confirm: bool,
@@ -104,7 +107,7 @@ impl Call<'_, '_> {
     /// or the two entries don't match, the user doesn't get to try again.
     ///
     /// The inner `Err` holds the library's error messages, which the caller may print.
-    pub fn prompt_pem_passphrase(&mut self) -> Result<Result<String, String>, Stop> {
+    pub(crate) fn prompt_pem_passphrase(&mut self) -> Result<Result<String, String>, Stop> {
         let prompt = "Enter PEM pass phrase:";
         let failure = if self.is_v3() {
             version_3::error_lines(&version_3::NO_NEW_PASSPHRASE)

@@ -23,7 +23,7 @@ pub(super) enum SigningKey {
 }
 
 impl SigningKey {
-    pub fn is_rsa(&self) -> bool {
+    pub(crate) fn is_rsa(&self) -> bool {
         match self {
             Self::InFile { kind, .. } => matches!(kind, KeyKind::Rsa(_)),
             Self::InModule(_, reference) => reference.is_rsa(),
@@ -33,7 +33,7 @@ impl SigningKey {
 
 impl Call<'_, '_> {
     /// Like [`Self::read_key`], but also accepts a reference to a key that `module` can use.
-    pub fn read_signing_key(
+    pub(crate) fn read_signing_key(
         &mut self,
         source: KeyFile,
         module: Option<Module>,
@@ -73,7 +73,11 @@ impl Call<'_, '_> {
     }
 
     /// Returns `true` if `key` is the private half of the DER-encoded `public_key`.
-    pub fn is_private_half(&mut self, key: &SigningKey, public_key: &[u8]) -> Result<bool, Stop> {
+    pub(crate) fn is_private_half(
+        &mut self,
+        key: &SigningKey,
+        public_key: &[u8],
+    ) -> Result<bool, Stop> {
         Ok(match key {
             SigningKey::InFile { der, .. } => {
                 self.encode_key(der.clone(), KeyFormat::Public { pem: false })? == public_key
@@ -84,7 +88,7 @@ impl Call<'_, '_> {
 
     /// Returns the key to compute one signature with. Call this last, because a module counts it as
     /// using the key.
-    pub fn use_key(&mut self, key: SigningKey, options: &Options) -> Result<Bytes, Stop> {
+    pub(super) fn use_key(&mut self, key: SigningKey, options: &Options) -> Result<Bytes, Stop> {
         let (module, reference) = match key {
             SigningKey::InFile { der, .. } => return Ok(der),
             SigningKey::InModule(module, reference) => (module, reference),

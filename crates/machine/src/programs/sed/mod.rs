@@ -38,7 +38,7 @@ const EXIT_IO_ERROR: i32 = 4;
 const MAX_LINE_LEN: usize = 16 << 20;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Sed {
+pub(crate) struct Sed {
     /// The script's source. A parsed script can't be serialized, so it's parsed again for each
     /// batch of input.
     script: String,

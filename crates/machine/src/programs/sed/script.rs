@@ -4,7 +4,7 @@ use regex_lite::Regex;
 
 use crate::support::expression::{PatternError, Syntax, compile, translate};
 
-pub struct Command {
+pub(super) struct Command {
     /// The lines that the command applies to, or `None` for every line.
     pub selector: Option<Selector>,
     /// Whether the selection is inverted (`!`), so that the command runs on all the other lines.
@@ -13,13 +13,13 @@ pub struct Command {
 }
 
 /// The address or address range in front of a command.
-pub enum Selector {
+pub(super) enum Selector {
     Single(Address),
     /// An inclusive range of lines, written `start,end`.
     Range(Address, RangeEnd),
 }
 
-pub enum Address {
+pub(super) enum Address {
     Number(usize),
     /// The `$` address, which selects the last line of input.
     Last,
@@ -32,7 +32,7 @@ pub enum Address {
     },
 }
 
-pub enum RangeEnd {
+pub(super) enum RangeEnd {
     Number(usize),
     Last,
     Regex(Regex),
@@ -40,7 +40,7 @@ pub enum RangeEnd {
     Offset(usize),
 }
 
-pub enum Action {
+pub(super) enum Action {
     /// The `{` that starts a block. Holds the index of the first command after the closing `}`.
     Block(usize),
     Substitute(Substitution),
@@ -67,7 +67,7 @@ pub enum Action {
 }
 
 /// The arguments and flags of an `s` command.
-pub struct Substitution {
+pub(super) struct Substitution {
     pub regex: Regex,
     pub replacement: Vec<ReplacementPart>,
     /// Which match to replace, counting from 1.
@@ -79,14 +79,14 @@ pub struct Substitution {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ReplacementPart {
+pub(super) enum ReplacementPart {
     Text(String),
     /// A reference to a capture group by number. Group 0 is the whole match.
     Group(usize),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ParseError {
+pub(super) enum ParseError {
     /// A syntax error. Holds `(character offset in the script, GNU sed's message)`.
     Syntax(usize, String),
     /// The script uses a feature that isn't simulated. Holds the feature's user-facing name.
@@ -95,7 +95,7 @@ pub enum ParseError {
 
 type ParseResult<T> = Result<T, ParseError>;
 
-pub fn parse(script: &str, is_extended: bool) -> ParseResult<Vec<Command>> {
+pub(super) fn parse(script: &str, is_extended: bool) -> ParseResult<Vec<Command>> {
     let syntax = if is_extended {
         Syntax::Extended
     } else {

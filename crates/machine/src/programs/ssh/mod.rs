@@ -29,7 +29,7 @@ use crate::{
 /// An `ssh` process. It keeps the result of its credential check while it waits for the user to
 /// accept the host key.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Ssh {
+pub(crate) struct Ssh {
     /// Whether the instance will accept the username and private key.
     #[serde(rename = "admitted")]
     is_authorized: bool,

@@ -48,7 +48,7 @@ pub(super) struct Options<'a> {
 }
 
 impl<'a> Options<'a> {
-    pub fn parse(arguments: &'a [String]) -> Result<Self, OptionError> {
+    pub(super) fn parse(arguments: &'a [String]) -> Result<Self, OptionError> {
         let mut options = Self::default();
         let mut accepts_options = true;
         let mut arguments = arguments.iter().map(String::as_str);

@@ -14,7 +14,7 @@ use crate::{
 const BASE64_LINE_WIDTH: usize = 64;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Certutil;
+pub(crate) struct Certutil;
 
 enum Error {
     /// A Windows system error, which is printed in the real `certutil`'s format.

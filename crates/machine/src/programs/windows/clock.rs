@@ -17,10 +17,10 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Date;
+pub(crate) struct Date;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Time;
+pub(crate) struct Time;
 
 impl Interactive for Date {
     fn waiting(&self, _view: View) -> Waiting {

@@ -19,7 +19,7 @@ use crate::{
 const EOF_MARKER: u8 = 0x1a;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Copy {
+pub(crate) struct Copy {
     target: Target,
     is_binary: bool,
     /// Whether to print each copied file's name, as `copy` does for a wildcard or directory source.

@@ -10,7 +10,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Del {
+pub(crate) struct Del {
     /// Whether to skip the confirmation before deleting everything in a directory (`/q`).
     is_quiet: bool,
     #[serde(rename = "asks_always")]

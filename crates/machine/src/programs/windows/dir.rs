@@ -13,7 +13,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Dir;
+pub(crate) struct Dir;
 
 /// The free space that `dir` reports, regardless of what's on the drive.
 const BYTES_FREE: u64 = 14_842_474_496;

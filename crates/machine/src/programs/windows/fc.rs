@@ -8,7 +8,7 @@ use super::{Arguments, lines};
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Fc;
+pub(crate) struct Fc;
 
 const UNSUPPORTED_SWITCHES: &[&str] = &["/a", "/c", "/l", "/lb", "/n", "/off", "/t", "/u", "/w"];
 

@@ -9,7 +9,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Find {
+pub(crate) struct Find {
     text: String,
     ignores_case: bool,
     #[serde(rename = "is_reversed")]

@@ -10,7 +10,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Findstr {
+pub(crate) struct Findstr {
     /// All of the search patterns, combined into one regular expression.
     pattern: String,
     ignores_case: bool,

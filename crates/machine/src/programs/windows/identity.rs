@@ -10,7 +10,7 @@ pub(super) const VOLUME: &str =
     " Volume in drive C has no label.\n Volume Serial Number is 4CA1-F3B2\n";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Whoami;
+pub(crate) struct Whoami;
 
 impl SimpleProgram for Whoami {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
@@ -24,7 +24,7 @@ impl SimpleProgram for Whoami {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Hostname;
+pub(crate) struct Hostname;
 
 impl SimpleProgram for Hostname {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
@@ -34,7 +34,7 @@ impl SimpleProgram for Hostname {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Ver;
+pub(crate) struct Ver;
 
 impl SimpleProgram for Ver {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
@@ -44,7 +44,7 @@ impl SimpleProgram for Ver {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Vol;
+pub(crate) struct Vol;
 
 impl SimpleProgram for Vol {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -9,7 +9,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Md;
+pub(crate) struct Md;
 
 impl SimpleProgram for Md {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -4,29 +4,29 @@
 //! This module also has the helpers that the commands share, such as [`Arguments`], which parses
 //! `/x` switches. Windows shells don't expand wildcards, so each command does that itself.
 
-pub mod certutil;
-pub mod clock;
-pub mod cmdlets;
-pub mod copy;
-pub mod del;
-pub mod dir;
-pub mod fc;
-pub mod find;
-pub mod findstr;
-pub mod identity;
-pub mod md;
-pub mod more;
-pub mod r#move;
-pub mod msiexec;
-pub mod net;
-pub mod rd;
-pub mod ren;
-pub mod sc;
-pub mod sort;
+pub(crate) mod certutil;
+pub(crate) mod clock;
+pub(crate) mod cmdlets;
+pub(crate) mod copy;
+pub(crate) mod del;
+pub(crate) mod dir;
+pub(crate) mod fc;
+pub(crate) mod find;
+pub(crate) mod findstr;
+pub(crate) mod identity;
+pub(crate) mod md;
+pub(crate) mod more;
+pub(crate) mod r#move;
+pub(crate) mod msiexec;
+pub(crate) mod net;
+pub(crate) mod rd;
+pub(crate) mod ren;
+pub(crate) mod sc;
+pub(crate) mod sort;
 mod target;
-pub mod tasklist;
-pub mod r#type;
-pub mod r#where;
+pub(crate) mod tasklist;
+pub(crate) mod r#type;
+pub(crate) mod r#where;
 
 use dojo_base::reason::Reason;
 

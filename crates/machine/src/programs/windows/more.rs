@@ -14,7 +14,7 @@ use crate::{
 const PAGE_LINES: usize = 29;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct More {
+pub(crate) struct More {
     lines: usize,
     /// Whether the output so far ends without a newline.
     #[serde(rename = "is_open")]

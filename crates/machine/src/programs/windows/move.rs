@@ -13,7 +13,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Move {
+pub(crate) struct Move {
     target: Target,
     #[serde(rename = "files")]
     files_moved: usize,

@@ -10,7 +10,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Msiexec;
+pub(crate) struct Msiexec;
 
 /// The exit status when a package can't be opened. The real `msiexec` explains this error in a
 /// dialog box, but the simulator has no GUI, so it shows a notice in the terminal.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Net;
+pub(crate) struct Net;
 
 const SYNTAX: &str = "The syntax of this command is:
 

@@ -10,7 +10,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Rd {
+pub(crate) struct Rd {
     #[serde(rename = "is_deep")]
     is_recursive: bool,
     /// Whether to skip the confirmation before a recursive removal (`/q`).

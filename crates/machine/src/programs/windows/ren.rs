@@ -9,7 +9,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Ren;
+pub(crate) struct Ren;
 
 impl SimpleProgram for Ren {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -13,7 +13,7 @@ const ERROR_SERVICE_DOES_NOT_EXIST: u16 = 1060;
 const ERROR_SERVICE_NOT_ACTIVE: u16 = 1062;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Sc;
+pub(crate) struct Sc;
 
 impl SimpleProgram for Sc {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

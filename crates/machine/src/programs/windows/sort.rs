@@ -13,7 +13,7 @@ use crate::{
 const MAX_INPUT_BYTES: usize = 16 << 20;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Sort {
+pub(crate) struct Sort {
     is_reversed: bool,
     #[serde(rename = "kept")]
     input: Bytes,

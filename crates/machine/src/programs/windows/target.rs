@@ -19,7 +19,7 @@ pub(super) struct Target {
 }
 
 impl Target {
-    pub fn new(path: &str, overwrite_all: bool, context: &ProgramContext) -> Self {
+    pub(super) fn new(path: &str, overwrite_all: bool, context: &ProgramContext) -> Self {
         let is_directory = context
             .files()
             .check_can_enter(&context.resolve(path), &context.user)
@@ -32,7 +32,7 @@ impl Target {
     }
 
     /// Returns the destination path for the source `file`. The path is relative if the target is.
-    pub fn path_for(&self, file: &str) -> String {
+    pub(crate) fn path_for(&self, file: &str) -> String {
         let name = file.rsplit(['\\', '/', ':']).next().unwrap_or_default();
         if !self.is_directory {
             self.path.clone()
@@ -45,7 +45,7 @@ impl Target {
 
     /// Returns the prompt to display before `file` overwrites its destination, or `None` if no
     /// prompt is needed. The prompt refers to the destination as `display_path`.
-    pub fn overwrite_prompt(
+    pub(crate) fn overwrite_prompt(
         &self,
         display_path: &str,
         file: &str,
@@ -62,7 +62,7 @@ impl Target {
     }
 
     /// Returns `true` if `answer` allows the overwrite. Answering "All" also skips later prompts.
-    pub fn confirm_overwrite(&mut self, answer: &str) -> bool {
+    pub(crate) fn confirm_overwrite(&mut self, answer: &str) -> bool {
         self.overwrite_all |= answer.trim_start().starts_with(['a', 'A']);
         self.overwrite_all || answer.trim_start().starts_with(['y', 'Y'])
     }

@@ -10,7 +10,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Tasklist;
+pub(crate) struct Tasklist;
 
 /// The processes that are always running, as `(image name, PID, session name, memory in KB)`.
 const SYSTEM_PROCESSES: &[(&str, u32, &str, u32)] = &[

@@ -12,7 +12,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Type;
+pub(crate) struct Type;
 
 impl SimpleProgram for Type {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

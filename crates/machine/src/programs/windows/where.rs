@@ -9,7 +9,7 @@ use crate::{
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Where;
+pub(crate) struct Where;
 
 impl SimpleProgram for Where {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {

@@ -21,7 +21,7 @@ const SKIPPED_ASSIGNMENTS_NOTICE: &str = "This lab doesn't evaluate any part of 
 ///
 /// Returns [`Halt::Error`] with Bash's message for a syntax error, division by zero, or negative
 /// exponent, and [`Halt::Unsupported`] if the expression is too complex.
-pub fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
+pub(super) fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt> {
     let text = text.trim_matches(WHITESPACE);
     if text.is_empty() {
         return Ok(0);

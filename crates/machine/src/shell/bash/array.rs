@@ -11,7 +11,7 @@ const FNV_OFFSET: u32 = 2_166_136_261;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Array {
+pub(crate) enum Array {
     /// Elements by index. There can be gaps between the indexes.
     Indexed(BTreeMap<u64, String>),
     /// `(key, value)` pairs, in the order that the keys were added.
@@ -20,7 +20,7 @@ pub enum Array {
 
 /// An evaluated subscript.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Key {
+pub(crate) enum Key {
     Index(u64),
     Name(String),
 }
@@ -36,15 +36,15 @@ impl fmt::Display for Key {
 
 impl Array {
     /// Creates an indexed array with no gaps.
-    pub fn from_values(values: impl IntoIterator<Item = String>) -> Self {
+    pub(crate) fn from_values(values: impl IntoIterator<Item = String>) -> Self {
         Self::Indexed((0..).zip(values).collect())
     }
 
-    pub fn is_associative(&self) -> bool {
+    pub(crate) fn is_associative(&self) -> bool {
         matches!(self, Self::Associative(_))
     }
 
-    pub fn get(&self, key: &Key) -> Option<&str> {
+    pub(crate) fn get(&self, key: &Key) -> Option<&str> {
         match (self, key) {
             (Self::Indexed(elements), Key::Index(index)) => elements.get(index),
             (Self::Indexed(_), Key::Name(_)) => None,
@@ -57,7 +57,7 @@ impl Array {
         .map(String::as_str)
     }
 
-    pub fn insert(&mut self, key: &Key, value: String) {
+    pub(crate) fn insert(&mut self, key: &Key, value: String) {
         match (self, key) {
             (Self::Indexed(elements), Key::Index(index)) => _ = elements.insert(*index, value),
             (Self::Indexed(_), Key::Name(_)) => {}
@@ -71,7 +71,7 @@ impl Array {
         }
     }
 
-    pub fn remove(&mut self, key: &Key) {
+    pub(crate) fn remove(&mut self, key: &Key) {
         match (self, key) {
             (Self::Indexed(elements), Key::Index(index)) => _ = elements.remove(index),
             (Self::Indexed(_), Key::Name(_)) => {}
@@ -83,7 +83,7 @@ impl Array {
     }
 
     /// Returns the index after the highest one in use, which is where `+=` adds elements.
-    pub fn end(&self) -> u64 {
+    pub(crate) fn end(&self) -> u64 {
         match self {
             Self::Indexed(elements) => elements
                 .last_key_value()
@@ -93,7 +93,7 @@ impl Array {
     }
 
     /// Returns the number of elements and the total size of their text in bytes.
-    pub fn size(&self) -> (usize, usize) {
+    pub(crate) fn size(&self) -> (usize, usize) {
         match self {
             Self::Indexed(elements) => (elements.len(), elements.values().map(String::len).sum()),
             Self::Associative(pairs) => {
@@ -105,7 +105,7 @@ impl Array {
 
     /// Returns the elements in the order that Bash lists them. For an associative array, that's the
     /// order of its hash table, with the newest key first in each bucket.
-    pub fn entries(&self, version: Version) -> Vec<(Key, String)> {
+    pub(crate) fn entries(&self, version: Version) -> Vec<(Key, String)> {
         match self {
             Self::Indexed(elements) => elements
                 .iter()

@@ -18,11 +18,11 @@ const ASSOCIATIVE_ELEMENTS_MAX: usize = 1 << 12;
 const ARRAY_BYTES_MAX: usize = 4 * EXPANSION_BYTES_MAX;
 
 /// The expanded elements of `(a [3]=b)`, as `(subscript, value)` pairs.
-pub type Elements = Vec<(Option<String>, String)>;
+pub(super) type Elements = Vec<(Option<String>, String)>;
 
 impl Expander<'_, '_> {
     /// Assigns to a variable, or to its element `key`. If `appends` is set, this acts like `+=`.
-    pub fn assign(
+    pub(super) fn assign(
         &mut self,
         name: &str,
         key: Option<&Key>,
@@ -157,7 +157,7 @@ impl Expander<'_, '_> {
     }
 
     /// Expands and evaluates a subscript of the array `name`.
-    pub fn expand_key(&mut self, name: &str, subscript: &str) -> Result<Key, Halt> {
+    pub(crate) fn expand_key(&mut self, name: &str, subscript: &str) -> Result<Key, Halt> {
         if self.is_associative(name) {
             reject_process_substitution(subscript)?;
             return named_key(name, self.expand_string(subscript)?);
@@ -170,7 +170,11 @@ impl Expander<'_, '_> {
 
     /// Like [`Self::expand_key`], for an element that's being changed. Bash 4.2 accepts a negative
     /// index only when reading.
-    pub fn expand_key_to_change(&mut self, name: &str, subscript: &str) -> Result<Key, Halt> {
+    pub(crate) fn expand_key_to_change(
+        &mut self,
+        name: &str,
+        subscript: &str,
+    ) -> Result<Key, Halt> {
         if self.is_associative(name) || self.version() == Version::V5_2 {
             return self.expand_key(name, subscript);
         }
@@ -190,17 +194,17 @@ impl Expander<'_, '_> {
     }
 
     /// Returns `true` if `set -u` allows using the array. In Bash 5.2, declaring it isn't enough.
-    pub fn is_array_set(&self, name: &str) -> bool {
+    pub(crate) fn is_array_set(&self, name: &str) -> bool {
         let variable = self.shell.find_variable(name, self.context);
         variable.is_some_and(|variable| !variable.is_unset || self.version() == Version::V4_2)
     }
 
-    pub fn is_associative(&self, name: &str) -> bool {
+    pub(crate) fn is_associative(&self, name: &str) -> bool {
         let variable = self.shell.bash.variables.get(name);
         variable.is_some_and(Variable::is_associative)
     }
 
-    pub fn element(&mut self, name: &str, key: &Key) -> Option<String> {
+    pub(super) fn element(&mut self, name: &str, key: &Key) -> Option<String> {
         self.warn_if_unsimulated(name);
         let variable = self.shell.find_variable(name, self.context)?;
         variable.element(key).map(str::to_owned)

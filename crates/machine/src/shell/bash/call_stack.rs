@@ -7,7 +7,7 @@ use super::{Bash, Mode, Version, frame::Frame, script::Script};
 
 /// A running function or sourced file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Call {
+pub(super) struct Call {
     /// The function's name, or `None` for a sourced file.
     function: Option<String>,
     file: String,

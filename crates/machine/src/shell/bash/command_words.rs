@@ -9,7 +9,7 @@ use super::{
 };
 
 /// Fails for a declaration such as `local a[i + 1]=x`, which would be split inside its subscript.
-pub fn check_subscripts(raw_words: &[String]) -> Result<(), Halt> {
+pub(crate) fn check_subscripts(raw_words: &[String]) -> Result<(), Halt> {
     let is_split = |word: &String| {
         let target = word.split('=').next().unwrap_or_default();
         target
@@ -27,7 +27,7 @@ pub fn check_subscripts(raw_words: &[String]) -> Result<(), Halt> {
 
 /// Shows a warning for a declaration such as `local a=(x) n=${#a[@]}`. Real Bash assigns an array
 /// before it expands the next argument.
-pub fn warn_about_array_order(
+pub(crate) fn warn_about_array_order(
     expander: &mut Expander,
     raw_words: &[String],
     arrays: &[Assignment],
@@ -51,7 +51,10 @@ pub fn warn_about_array_order(
     }
 }
 
-pub fn expand_words(expander: &mut Expander, raw_words: &[String]) -> Result<Vec<String>, Halt> {
+pub(crate) fn expand_words(
+    expander: &mut Expander,
+    raw_words: &[String],
+) -> Result<Vec<String>, Halt> {
     let takes_assignments = raw_words
         .first()
         .is_some_and(|name| is_declaration(name) || name == "alias");
@@ -93,7 +96,7 @@ fn protect_key(reference: String) -> String {
 
 /// Performs a command's leading `NAME=value` assignments in order, so that `b` sees the new `a` in
 /// `a=1 b=$a`, and returns their values. They're undone afterward unless `is_permanent` is set.
-pub fn expand_assignments(
+pub(crate) fn expand_assignments(
     expander: &mut Expander,
     assignments: &[Assignment],
     is_permanent: bool,

@@ -25,7 +25,7 @@ const UNSUPPORTED_DESCRIPTOR: Unsupported = Unsupported("file descriptors other 
 
 /// Compiles `program`, which was parsed from `text`. A syntax error or an unsupported statement
 /// becomes a step that reports it, so the statements before it still run.
-pub fn compile(program: &Program, text: &str) -> Script {
+pub(super) fn compile(program: &Program, text: &str) -> Script {
     let mut compiler = Compiler::default();
     for statement in &program.statements {
         let start = compiler.steps.len();

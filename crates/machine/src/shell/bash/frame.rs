@@ -14,7 +14,7 @@ use crate::kernel::streams::{PipeId, Streams};
 
 /// An entry on the call stack: a running script, its position, and what to restore when it ends.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Frame {
+pub(super) struct Frame {
     pub script: Script,
     /// The index of the next step to run.
     pub next: usize,
@@ -89,7 +89,7 @@ pub struct Frame {
 }
 
 impl Frame {
-    pub fn new(script: Script) -> Self {
+    pub(super) fn new(script: Script) -> Self {
         Self {
             script,
             next: 0,
@@ -119,7 +119,7 @@ impl Frame {
     }
 
     /// Creates a frame that restores `streams` when it ends.
-    pub fn restoring(script: Script, streams: Streams) -> Self {
+    pub(super) fn restoring(script: Script, streams: Streams) -> Self {
         Self {
             saved_streams: Some(streams),
             ..Self::new(script)
@@ -127,42 +127,42 @@ impl Frame {
     }
 
     /// Returns `true` if `return` can exit this frame, meaning it's a function or a sourced file.
-    pub fn can_return(&self) -> bool {
+    pub(crate) fn can_return(&self) -> bool {
         self.saved_arguments.is_some() || self.source.is_some()
     }
 
-    pub fn set_line(&mut self, line: usize) {
+    pub(super) fn set_line(&mut self, line: usize) {
         self.line = line.saturating_add(self.line_offset.or(self.outer_line_offset).unwrap_or(0));
     }
 
     /// Uses the line numbering of `outer`, whose text contains this frame's.
-    pub fn inherit_line_offset(&mut self, outer: &Self) {
+    pub(crate) fn inherit_line_offset(&mut self, outer: &Self) {
         self.outer_line_offset = outer.line_offset.or(outer.outer_line_offset);
     }
 
-    pub fn is_function(&self) -> bool {
+    pub(crate) fn is_function(&self) -> bool {
         self.can_return() && self.source.is_none()
     }
 
     /// Returns `true` if the frames above this one are running the `EXIT` trap.
-    pub fn is_exit_trap(&self) -> bool {
+    pub(crate) fn is_exit_trap(&self) -> bool {
         self.is_trap && matches!(self.script.last(), Some(Step::Exit))
     }
 
     /// Returns the value of `$?` to restore, if this is a trap's frame.
-    pub fn status_before_trap(&self) -> Option<i32> {
+    pub(crate) fn status_before_trap(&self) -> Option<i32> {
         match self.script.first() {
             Some(Step::SetStatus(status)) if self.is_trap => Some(*status),
             _ => None,
         }
     }
 
-    pub fn last_step(&self) -> Option<&Step> {
+    pub(crate) fn last_step(&self) -> Option<&Step> {
         self.script.get(self.next.checked_sub(1)?)
     }
 
     /// Returns the step that ran last, if it's a simple command.
-    pub fn last_command(&self) -> Option<&CommandStep> {
+    pub(crate) fn last_command(&self) -> Option<&CommandStep> {
         match self.last_step()? {
             Step::Command(command) => Some(command),
             _ => None,
@@ -170,7 +170,7 @@ impl Frame {
     }
 
     /// Returns `true` if the step that ran last redirects `descriptor`.
-    pub fn redirects(&self, descriptor: u8) -> bool {
+    pub(super) fn redirects(&self, descriptor: u8) -> bool {
         match self.last_step() {
             Some(
                 Step::Command(CommandStep { redirections, .. }) | Step::Group(_, redirections),
@@ -180,17 +180,17 @@ impl Frame {
     }
 
     /// Returns `true` if the frame has its own variable called `name`.
-    pub fn shadows(&self, name: &str) -> bool {
+    pub(crate) fn shadows(&self, name: &str) -> bool {
         self.saved_variables.iter().any(|(other, _)| other == name)
     }
 
     /// Returns `true` if `name` was assigned just for the command that started this frame.
-    pub fn has_temporary(&self, name: &str) -> bool {
+    pub(crate) fn has_temporary(&self, name: &str) -> bool {
         self.temporary_variables.iter().any(|other| other == name)
     }
 
     /// Marks the steps up to `end` as a condition, unless they're already inside one.
-    pub fn enter_condition(&mut self, end: usize) {
+    pub(crate) fn enter_condition(&mut self, end: usize) {
         let is_nested = self
             .condition
             .as_ref()
@@ -201,7 +201,7 @@ impl Frame {
     }
 
     /// Returns the steps of the outermost condition around the step that ran last.
-    pub fn current_condition(&self) -> Option<&Range<usize>> {
+    pub(crate) fn current_condition(&self) -> Option<&Range<usize>> {
         let last = self.next.saturating_sub(1);
         self.condition
             .as_ref()
@@ -209,14 +209,14 @@ impl Frame {
     }
 
     /// Returns `true` if the step that ran last is part of a condition.
-    pub fn is_in_condition(&self) -> bool {
+    pub(crate) fn is_in_condition(&self) -> bool {
         // Scripts in older saves have no `Step::Condition`.
         self.current_condition().is_some()
             || matches!(self.script.get(self.next), Some(Step::JumpUnless(..)))
     }
 
     /// Returns `true` if the exit status of the step that ran last is about to be inverted.
-    pub fn is_negated(&self) -> bool {
+    pub(super) fn is_negated(&self) -> bool {
         matches!(self.script.get(self.next), Some(Step::Not))
     }
 }

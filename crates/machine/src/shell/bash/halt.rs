@@ -4,7 +4,7 @@ use super::parser::ParseError;
 
 /// Why the interpreter couldn't finish a script step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Halt {
+pub(crate) enum Halt {
     /// The step needs a command substitution's output. Holds the command, which the interpreter
     /// runs before restarting the step.
     NeedsOutput(String),
@@ -53,7 +53,7 @@ impl Halt {
     }
 
     /// Returns `true` if the step runs again once a substitution is ready.
-    pub fn restarts_step(&self) -> bool {
+    pub(crate) fn restarts_step(&self) -> bool {
         matches!(
             self,
             Self::NeedsOutput(_) | Self::NeedsFile(_) | Self::NeedsReader(_)
@@ -62,11 +62,11 @@ impl Halt {
 
     /// Returns the error for a value that exceeds a size limit. It imitates Bash's message for
     /// running out of memory.
-    pub fn out_of_memory(bytes: usize) -> Self {
+    pub(crate) fn out_of_memory(bytes: usize) -> Self {
         Self::Strict(format!("xrealloc: cannot allocate {bytes} bytes"))
     }
 
-    pub fn invalid_identifier(word: &str) -> Self {
+    pub(crate) fn invalid_identifier(word: &str) -> Self {
         Self::Error(format!("`{word}': not a valid identifier"))
     }
 

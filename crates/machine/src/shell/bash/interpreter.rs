@@ -17,11 +17,11 @@ const EXTGLOB_NOTICE: &str = "A pattern such as @(a|b) is a syntax error unless 
 const STEPS_PER_TURN: usize = 500;
 
 /// The maximum depth of the call stack. This limits recursion in functions and scripts.
-pub const FRAMES_MAX: usize = 200;
+pub(crate) const FRAMES_MAX: usize = 200;
 
 /// What the interpreter does after a step.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Flow {
+pub(crate) enum Flow {
     Continue,
     /// The interpreter pauses until a child process exits or a line of input arrives.
     Wait,

@@ -143,7 +143,7 @@ impl Shell {
 
 /// Shows the notice that follows an `INT` trap if the trap jumped past it, as `break` does. `frame`
 /// has just been removed from the call stack.
-pub fn report_skipped_notice(frame: &Frame, context: &mut ProgramContext) {
+pub(crate) fn report_skipped_notice(frame: &Frame, context: &mut ProgramContext) {
     if frame.next == 0
         && let Some(Step::Notice(text)) = frame.script.first()
     {

@@ -9,7 +9,7 @@ use crate::kernel::context::ProgramContext;
 
 /// A running `for`, `while`, or `until` loop.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Loop {
+pub(super) struct Loop {
     /// The index of the step that starts each iteration.
     start: usize,
     /// The index of the loop's `Step::EndLoop`.

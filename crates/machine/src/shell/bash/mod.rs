@@ -37,7 +37,7 @@ mod parser;
 mod predefined;
 mod process;
 mod prompt;
-pub mod quoting;
+pub(crate) mod quoting;
 mod recording;
 mod recovery;
 mod redirections;
@@ -276,15 +276,15 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 
 impl Bash {
     /// Returns `true` if the shell is still in its default state and doesn't need to be saved.
-    pub fn is_new(&self) -> bool {
+    pub(super) fn is_new(&self) -> bool {
         *self == Self::default()
     }
 
-    pub fn is_login(&self) -> bool {
+    pub(super) fn is_login(&self) -> bool {
         self.mode == Mode::Login
     }
 
-    pub fn is_interactive(&self) -> bool {
+    pub(super) fn is_interactive(&self) -> bool {
         matches!(self.mode, Mode::Login | Mode::Interactive | Mode::UserLogin)
     }
 
@@ -299,23 +299,23 @@ impl Bash {
     }
 
     /// Returns `true` if the shell is waiting for the rest of a command.
-    pub fn has_pending_input(&self) -> bool {
+    pub(crate) fn has_pending_input(&self) -> bool {
         self.pending_input.is_some()
     }
 
-    pub fn unfinished_command(&self) -> Option<&str> {
+    pub(crate) fn unfinished_command(&self) -> Option<&str> {
         self.pending_input.as_deref()
     }
 
-    pub fn become_user_login(&mut self) {
+    pub(crate) fn become_user_login(&mut self) {
         self.mode = Mode::UserLogin;
     }
 
-    pub fn become_interactive(&mut self) {
+    pub(crate) fn become_interactive(&mut self) {
         self.mode = Mode::Interactive;
     }
 
-    pub fn become_script(&mut self, name: &str, text: &str) {
+    pub(crate) fn become_script(&mut self, name: &str, text: &str) {
         self.mode = Mode::Script(name.to_owned());
         self.is_before_first_command = true;
         self.pending_input = Some(text.into());
@@ -410,7 +410,7 @@ impl Bash {
     }
 
     /// Returns `true` if `pipe` holds the output of a command or process substitution.
-    pub fn captures(&self, pipe: PipeId) -> bool {
+    pub(super) fn captures(&self, pipe: PipeId) -> bool {
         self.capture == Some(pipe)
             || self
                 .readers
@@ -423,19 +423,19 @@ impl Bash {
     }
 
     /// Returns `true` if `pipe` is the input of a `>(...)` that may still get more.
-    pub fn feeds(&self, pipe: PipeId) -> bool {
+    pub(crate) fn feeds(&self, pipe: PipeId) -> bool {
         self.readers.iter().any(|reader| reader.pipe == pipe)
     }
 
     /// Returns the streams that the shell will use later, such as when a frame ends.
-    pub fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
+    pub(crate) fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
         self.frames
             .iter()
             .filter_map(|frame| frame.saved_streams.as_ref())
             .chain(self.readers.iter().map(|reader| &reader.streams))
     }
 
-    pub fn waiting(&self, directory: &Path, user: &str, machine: &Machine) -> Waiting {
+    pub(super) fn waiting(&self, directory: &Path, user: &str, machine: &Machine) -> Waiting {
         if let Some(read) = &self.pending_read {
             return read.waiting();
         }

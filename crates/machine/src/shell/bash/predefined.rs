@@ -35,7 +35,7 @@ fn is_listed(name: &str, list: &str) -> bool {
 }
 
 /// Shows a notice if an assignment would have an effect in real Bash that it doesn't have here.
-pub fn report_ignored_value(name: &str, value: &str, context: &mut ProgramContext) {
+pub(crate) fn report_ignored_value(name: &str, value: &str, context: &mut ProgramContext) {
     if name == "PATH" && !value.split(':').any(is_system_directory) {
         context.console.notice_once(
             "PATH no longer includes /usr/bin, so a real shell couldn't find commands such as ls. \
@@ -58,7 +58,7 @@ fn is_maintained(name: &str) -> bool {
 const OTHER_NAMES: &str =
     "BASH_VERSION EUID HOSTNAME HOSTTYPE IFS OPTERR OPTIND OSTYPE PPID PS4 UID";
 
-pub fn has_name_starting_with(prefix: &str) -> bool {
+pub(crate) fn has_name_starting_with(prefix: &str) -> bool {
     [UNSIMULATED, MAINTAINED, OTHER_NAMES]
         .into_iter()
         .flat_map(str::split_ascii_whitespace)

@@ -17,7 +17,7 @@ const FIRST_CHILD_ID: u32 = 20_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct ProcessState {
+pub(crate) struct ProcessState {
     /// The values of `$$` and `$PPID`, unless this is the login shell or one of its subshells.
     ids: Option<(u32, u32)>,
     /// Whether a subshell started this shell. Subshells have no IDs here, so `$PPID` might be wrong.

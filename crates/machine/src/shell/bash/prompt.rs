@@ -15,7 +15,7 @@ const PIPED_INPUT_NOTICE: &str = "This lab runs these commands as if you had typ
 
 /// Formats the primary prompt, such as `[ec2-user@ip-10-0-0-10 ~]$ ` on the instance or
 /// `learner@laptop:~$ ` on the laptop.
-pub fn format(directory: &Path, user: &str, machine: &Machine) -> String {
+pub(super) fn format(directory: &Path, user: &str, machine: &Machine) -> String {
     let host = &machine.host_name;
     let symbol = if user == "root" { '#' } else { '$' };
     let home = machine.home_of(user);

@@ -7,12 +7,12 @@ use super::Version;
 /// The characters that need quoting anywhere in a word.
 const SPECIAL: &str = " \t\n'\"\\|&;()<>!{}*[?]^$`";
 
-pub fn single(text: &str) -> String {
+pub(crate) fn single(text: &str) -> String {
     format!("'{}'", text.replace('\'', "'\\''"))
 }
 
 /// Quotes text as `${name@Q}` does.
-pub fn for_input(text: &str) -> String {
+pub(crate) fn for_input(text: &str) -> String {
     if text.contains(char::is_control) {
         ansi_c(text, Version::V5_2)
     } else {
@@ -21,7 +21,7 @@ pub fn for_input(text: &str) -> String {
 }
 
 /// Quotes text as `printf %q` does.
-pub fn for_printf(text: &str, version: Version) -> String {
+pub(crate) fn for_printf(text: &str, version: Version) -> String {
     if text.is_empty() {
         return single(text);
     }
@@ -44,7 +44,7 @@ pub fn for_printf(text: &str, version: Version) -> String {
 }
 
 /// Quotes a word for `set -x`, if it needs quotes.
-pub fn for_trace(word: &str) -> String {
+pub(crate) fn for_trace(word: &str) -> String {
     if word.is_empty() || has_special_characters(word) {
         single(word)
     } else {
@@ -53,7 +53,7 @@ pub fn for_trace(word: &str) -> String {
 }
 
 /// Quotes a value for `declare -p`.
-pub fn for_listing(text: &str, version: Version) -> String {
+pub(crate) fn for_listing(text: &str, version: Version) -> String {
     if version == Version::V5_2 && text.contains(char::is_control) {
         return ansi_c(text, version);
     }
@@ -68,7 +68,7 @@ pub fn for_listing(text: &str, version: Version) -> String {
 }
 
 /// Quotes an array's key for `declare -p`, if it needs quotes.
-pub fn subscript(key: &str, version: Version) -> String {
+pub(crate) fn subscript(key: &str, version: Version) -> String {
     if key == "@" || has_special_characters(key) {
         for_listing(key, version)
     } else {

@@ -25,7 +25,7 @@ use crate::{
 };
 
 /// Calls `change` with the command that's running, if it's being recorded.
-pub fn describe(context: &mut ProgramContext, change: impl FnOnce(&mut Command)) {
+pub(super) fn describe(context: &mut ProgramContext, change: impl FnOnce(&mut Command)) {
     if let Some(command) = context.console.record().and_then(|it| it.current_mut()) {
         change(command);
     }

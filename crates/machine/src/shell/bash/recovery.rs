@@ -188,6 +188,6 @@ impl Shell {
 }
 
 /// Returns `true` if `frame` runs `eval`, a trap, or a sourced file.
-pub fn is_nested_script(frame: &Frame) -> bool {
+pub(crate) fn is_nested_script(frame: &Frame) -> bool {
     frame.source.is_some() || frame.line_offset.is_some()
 }

@@ -11,13 +11,13 @@ use serde::{Deserialize, Serialize};
 use crate::shell::redirection::Redirection;
 
 /// A compiled script. It's reference-counted because loops and functions run it repeatedly.
-pub type Script = Rc<[Step]>;
+pub(super) type Script = Rc<[Step]>;
 
 /// One instruction in a [`Script`]. Jump targets are indexes into the same script, and words are
 /// stored unexpanded.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Step {
+pub(super) enum Step {
     Command(CommandStep),
     /// Runs a pipeline. Holds one script per stage, each of which runs in its own subshell.
     Pipeline(Vec<Script>),
@@ -115,7 +115,7 @@ pub enum Step {
 
 /// A simple command, such as `LANG=C sort -u < names`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct CommandStep {
+pub(super) struct CommandStep {
     /// The 1-based line number, for error messages.
     pub line: usize,
     #[serde(rename = "variables", default, skip_serializing_if = "Vec::is_empty")]
@@ -131,7 +131,7 @@ pub struct CommandStep {
 
 /// A `NAME=value` or `NAME+=value` at the start of a simple command.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Assignment {
+pub(super) struct Assignment {
     pub name: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subscript: Option<String>,

@@ -13,7 +13,7 @@ use crate::{
 
 /// A script's file, as it was when the script started.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct ScriptFile {
+pub(crate) struct ScriptFile {
     path: Path,
     size: usize,
     digest: Bytes,

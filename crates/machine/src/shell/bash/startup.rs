@@ -116,7 +116,7 @@ impl Shell {
 }
 
 /// Shows a notice if `path`, which couldn't be read, is one of the standard startup files.
-pub fn report_missing_startup_file(path: &str, context: &mut ProgramContext) {
+pub(crate) fn report_missing_startup_file(path: &str, context: &mut ProgramContext) {
     if matches!(path, "/etc/profile" | "/etc/bashrc")
         || STARTUP_FILES
             .iter()

@@ -17,7 +17,7 @@ use crate::kernel::{
 /// What a subshell is running. Real Bash ends each kind a little differently.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum SubshellKind {
+pub(crate) enum SubshellKind {
     Parentheses,
     CommandSubstitution,
     ProcessSubstitution,
@@ -176,7 +176,7 @@ impl Shell {
 }
 
 /// Records whether the substitution that `stage` runs is part of a condition.
-pub fn set_substitution_tested(stage: &mut PipelineStage, is_tested: bool) {
+pub(crate) fn set_substitution_tested(stage: &mut PipelineStage, is_tested: bool) {
     if let Program::Shell(shell) = &mut stage.program {
         shell.bash.is_in_condition = is_tested;
         shell.bash.is_in_tested_substitution = is_tested;

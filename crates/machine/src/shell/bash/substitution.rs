@@ -24,7 +24,7 @@ use crate::kernel::{
 
 /// The command in a `>(...)` whose input hasn't ended yet.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct PendingReader {
+pub(crate) struct PendingReader {
     /// The command, until it has started.
     pub script: Option<Script>,
     pub pipe: PipeId,

@@ -11,7 +11,7 @@ use crate::kernel::context::ProgramContext;
 
 /// The settings to restore when the built-in ends.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Suspension {
+pub(super) struct Suspension {
     had_errexit: bool,
     was_errexit_suspended: bool,
     error_trap: Option<String>,

@@ -16,10 +16,10 @@ use crate::kernel::{
 };
 
 /// The characters that separate fields when `IFS` is unset.
-pub const DEFAULT_IFS: &str = " \t\n";
+pub(crate) const DEFAULT_IFS: &str = " \t\n";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Variable {
+pub(crate) struct Variable {
     /// The value, unless the variable is an array.
     #[serde(rename = "text")]
     pub value: String,
@@ -45,44 +45,44 @@ pub struct Variable {
 }
 
 impl Variable {
-    pub fn new(value: String) -> Self {
+    pub(crate) fn new(value: String) -> Self {
         Self {
             value,
             ..Self::default()
         }
     }
 
-    pub fn new_exported(value: String) -> Self {
+    pub(crate) fn new_exported(value: String) -> Self {
         Self {
             exported: true,
             ..Self::new(value)
         }
     }
 
-    pub fn new_array(values: impl IntoIterator<Item = String>) -> Self {
+    pub(crate) fn new_array(values: impl IntoIterator<Item = String>) -> Self {
         Self {
             array: Some(Array::from_values(values)),
             ..Self::default()
         }
     }
 
-    pub fn without_value() -> Self {
+    pub(crate) fn without_value() -> Self {
         Self {
             is_unset: true,
             ..Self::default()
         }
     }
 
-    pub fn has(&self, attribute: char) -> bool {
+    pub(crate) fn has(&self, attribute: char) -> bool {
         self.attributes.contains(attribute)
     }
 
-    pub fn is_associative(&self) -> bool {
+    pub(crate) fn is_associative(&self) -> bool {
         self.array.as_ref().is_some_and(Array::is_associative)
     }
 
     /// Returns an element. As in Bash, a scalar acts as an array with one element.
-    pub fn element(&self, key: &Key) -> Option<&str> {
+    pub(crate) fn element(&self, key: &Key) -> Option<&str> {
         match &self.array {
             Some(array) => array.get(key),
             None => (!self.is_unset && *key == Key::Index(0)).then_some(&self.value),
@@ -90,7 +90,7 @@ impl Variable {
     }
 
     /// Returns the variable's elements as an array, which is empty if it's unset.
-    pub fn to_array(&self) -> Cow<'_, Array> {
+    pub(crate) fn to_array(&self) -> Cow<'_, Array> {
         match &self.array {
             Some(array) => Cow::Borrowed(array),
             None => Cow::Owned(Array::from_values(
@@ -117,7 +117,7 @@ impl Variable {
 
 impl Bash {
     /// Imports the parent process's environment variables and marks them as exported.
-    pub fn inherit(&mut self, variables: impl IntoIterator<Item = (String, String)>) {
+    pub(crate) fn inherit(&mut self, variables: impl IntoIterator<Item = (String, String)>) {
         for (name, value) in variables {
             let variable = if value == UNSET {
                 Variable::without_value()
@@ -128,7 +128,7 @@ impl Bash {
         }
     }
 
-    pub fn exported(&self) -> Variables {
+    pub(crate) fn exported(&self) -> Variables {
         self.variables
             .iter()
             .filter_map(|(name, variable)| {
@@ -316,23 +316,23 @@ impl Shell {
 }
 
 /// Returns `true` if `word` is a valid variable name.
-pub fn is_identifier(word: &str) -> bool {
+pub(crate) fn is_identifier(word: &str) -> bool {
     word.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')
         && word.chars().all(is_identifier_char)
 }
 
-pub fn is_identifier_char(c: char) -> bool {
+pub(crate) fn is_identifier_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '_'
 }
 
 /// Returns `true` if `name` appears in `text` as a whole word.
-pub fn mentions(text: &str, name: &str) -> bool {
+pub(super) fn mentions(text: &str, name: &str) -> bool {
     text.split(|c| !is_identifier_char(c))
         .any(|word| word == name)
 }
 
 /// Splits `name` or `name[subscript]` into its parts. Returns `None` for anything else.
-pub fn split_reference(text: &str) -> Option<(&str, Option<&str>)> {
+pub(crate) fn split_reference(text: &str) -> Option<(&str, Option<&str>)> {
     let (name, subscript) = match text.split_once('[') {
         Some((name, rest)) => (name, Some(rest.strip_suffix(']')?)),
         None => (text, None),

@@ -6,7 +6,7 @@ use super::Halt;
 use crate::{Machine, kernel::context::ProgramContext};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Version {
+pub(crate) enum Version {
     /// Bash 4.2.46, from Amazon Linux 2.
     V4_2,
     /// Bash 5.2.15, from Amazon Linux 2023.
@@ -14,11 +14,11 @@ pub enum Version {
 }
 
 impl Version {
-    pub fn of(context: &ProgramContext) -> Self {
+    pub(crate) fn of(context: &ProgramContext) -> Self {
         Self::on(context.machine())
     }
 
-    pub fn on(machine: &Machine) -> Self {
+    pub(crate) fn on(machine: &Machine) -> Self {
         match machine.era.versions().linux {
             AmazonLinux::V2 => Self::V4_2,
             AmazonLinux::V2023 => Self::V5_2,
@@ -43,7 +43,7 @@ impl Version {
     }
 
     /// Returns the elements of `BASH_VERSINFO`.
-    pub const fn parts(self) -> [&'static str; 6] {
+    pub(crate) const fn parts(self) -> [&'static str; 6] {
         match self {
             Self::V4_2 => ["4", "2", "46", "2", "release", "x86_64-koji-linux-gnu"],
             Self::V5_2 => ["5", "2", "15", "1", "release", "x86_64-amazon-linux-gnu"],
@@ -51,7 +51,7 @@ impl Version {
     }
 
     /// Returns the value of `BASH_VERSION`.
-    pub fn text(self) -> String {
+    pub(crate) fn text(self) -> String {
         let [major, minor, patch, build, status, _] = self.parts();
         format!("{major}.{minor}.{patch}({build})-{status}")
     }

@@ -6,7 +6,7 @@ use crate::shell::redirection::Redirection;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Node {
+pub(crate) enum Node {
     /// The text of a simple command without its redirections. In cmd, `^` escapes have already been
     /// removed, and a leading `@` means that the command isn't echoed.
     Command(String),
@@ -31,7 +31,7 @@ pub enum Node {
 }
 
 impl Node {
-    pub fn with_redirections(self, redirections: Vec<Redirection>) -> Self {
+    pub(crate) fn with_redirections(self, redirections: Vec<Redirection>) -> Self {
         if redirections.is_empty() {
             self
         } else {
@@ -40,7 +40,7 @@ impl Node {
     }
 
     /// Joins `commands` into a pipeline. A single command is returned unchanged.
-    pub fn pipeline(mut commands: Vec<Self>) -> Self {
+    pub(crate) fn pipeline(mut commands: Vec<Self>) -> Self {
         if commands.len() == 1 {
             commands.remove(0)
         } else {
@@ -50,7 +50,7 @@ impl Node {
 
     /// Returns the text that cmd echoes before running this node as a loop body. Returns `None` if
     /// the node contains an `@` command, a pipeline, an `if`, or a `for`.
-    pub fn echo_text(&self) -> Option<String> {
+    pub(crate) fn echo_text(&self) -> Option<String> {
         match self {
             Self::Command(text) if text.starts_with('@') => None,
             Self::Command(text) => Some(format!("{text} ")),
@@ -95,7 +95,7 @@ fn echo_redirection(redirection: &Redirection) -> Option<String> {
 
 /// The operator between the commands in a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ListOperator {
+pub(crate) enum ListOperator {
     /// The `&` operator, which runs every command whether or not the previous one succeeded.
     #[serde(rename = "always")]
     Sequence,
@@ -109,7 +109,7 @@ pub enum ListOperator {
 
 /// The condition of an `if`, including its `not` and `/i` modifiers.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Condition {
+pub(crate) struct Condition {
     pub is_negated: bool,
     pub ignores_case: bool,
     pub test: Test,
@@ -118,7 +118,7 @@ pub struct Condition {
 /// The test in an `if` condition. Operands keep their quotes and are expanded when the test runs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Test {
+pub(crate) enum Test {
     Exist(String),
     /// The `if errorlevel N` test, which is true if `%ERRORLEVEL%` is at least `N`. Holds `N`.
     ErrorLevel(String),
@@ -131,7 +131,7 @@ pub enum Test {
 /// What a `for` loop iterates over, as selected by its switch.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum ForKind {
+pub(crate) enum ForKind {
     /// A plain `for` loop, which iterates over words and expands wildcards to file names.
     Words,
     /// A `for /l` loop, which iterates over a range of numbers.

@@ -18,7 +18,7 @@ impl Interpreter<'_, '_> {
     /// Starts running `text`, the contents of the batch file at `path`. `name` and `tail` are the
     /// command name and arguments as typed. If one batch file starts another without `call`, the
     /// first one ends, and control never returns to it.
-    pub fn start_batch(&mut self, name: &str, path: String, text: &str, tail: &str) {
+    pub(crate) fn start_batch(&mut self, name: &str, path: String, text: &str, tail: &str) {
         let was_called = std::mem::take(&mut self.in_call);
         if !was_called && self.shell.cmd.is_in_batch() {
             self.end_batch_keeping_streams();
@@ -69,7 +69,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Undoes the effects of `echo off` and `setlocal` once `batch` has finished.
-    pub fn end_batch(&mut self, batch: Batch) {
+    pub(crate) fn end_batch(&mut self, batch: Batch) {
         self.shell.cmd.echo_off = batch.saved_echo_off;
         self.shell.cmd.delayed_expansion = batch.saved_delayed_expansion;
         if let Some(variables) = batch.saved_variables {
@@ -79,7 +79,7 @@ impl Interpreter<'_, '_> {
 
     /// Schedules a batch file's next command, which may span several lines. Ends the file if there
     /// are no more commands or the next one has a syntax error.
-    pub fn continue_batch(&mut self, mut batch: Batch) {
+    pub(crate) fn continue_batch(&mut self, mut batch: Batch) {
         let mut text = String::new();
         while let Some(line) = batch.lines.get(batch.next) {
             batch.next += 1;
@@ -111,7 +111,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Prints the prompt followed by a command that's about to run, unless echo is off.
-    pub fn echo_command(&mut self, text: &str) {
+    pub(crate) fn echo_command(&mut self, text: &str) {
         if !self.shell.cmd.echo_off {
             let directory = self.display_directory();
             self.context
@@ -121,7 +121,7 @@ impl Interpreter<'_, '_> {
 
     /// Jumps to `label` in the current batch file. Outside a batch file, `goto` only discards the
     /// rest of the command line.
-    pub fn run_goto(&mut self, label: &str) {
+    pub(crate) fn run_goto(&mut self, label: &str) {
         let Some(mut batch) = self.unwind_to_batch() else {
             return;
         };
@@ -137,7 +137,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Runs the lines after `label` as a subroutine, with `tail` as its arguments.
-    pub fn call_label(&mut self, label: &str, tail: &str) {
+    pub(crate) fn call_label(&mut self, label: &str, tail: &str) {
         let Some(batch) = self.shell.cmd.current_batch() else {
             let message = "Invalid attempt to call batch label outside of batch script.";
             self.fail("call", Reason::Usage, 1, message);
@@ -165,7 +165,7 @@ impl Interpreter<'_, '_> {
 }
 
 /// Returns `true` if `line` is a label or a `::` comment.
-pub fn is_label(line: &str) -> bool {
+pub(super) fn is_label(line: &str) -> bool {
     label_name(line).is_some()
 }
 

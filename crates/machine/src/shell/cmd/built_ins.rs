@@ -21,7 +21,7 @@ use crate::{
 
 impl Interpreter<'_, '_> {
     /// Expands a simple command, then runs it as a built-in or an external program.
-    pub fn run_command(&mut self, text: &str) {
+    pub(super) fn run_command(&mut self, text: &str) {
         let text = self.expand_at_run_time(text.strip_prefix('@').unwrap_or(text));
         if text.len() > LINE_MAX {
             self.report_parse_error(ParseError::TooLong);

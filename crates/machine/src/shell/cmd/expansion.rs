@@ -10,13 +10,13 @@ use super::{parser::LINE_MAX, words::split_leading_letters};
 use crate::files::PathStyle;
 
 /// The current value of each active `for` variable, keyed by its single-character name.
-pub type ForVariables = BTreeMap<char, String>;
+pub(super) type ForVariables = BTreeMap<char, String>;
 
 /// Expands `%NAME%`, `%NAME:old=new%`, and `%NAME:~start,length%`.
 ///
 /// `batch` is the running batch file's name and arguments, or `None` at the prompt. In a batch
 /// file, `%0` through `%9` and `%*` are also expanded, and `%%` becomes a literal percent sign.
-pub fn expand_percent(
+pub(crate) fn expand_percent(
     line: &str,
     batch: Option<(&str, &[String])>,
     lookup: impl Fn(&str) -> Option<String>,
@@ -54,7 +54,7 @@ pub fn expand_percent(
 
 /// Expands `!NAME!`, which supports the same forms as `%NAME%`. Undefined variables and unpaired
 /// exclamation marks are dropped.
-pub fn expand_delayed(text: &str, lookup: impl Fn(&str) -> Option<String>) -> String {
+pub(crate) fn expand_delayed(text: &str, lookup: impl Fn(&str) -> Option<String>) -> String {
     let mut parts = text.split('!');
     let mut expanded = parts.next().unwrap_or_default().to_owned();
     while expanded.len() <= LINE_MAX
@@ -71,7 +71,7 @@ pub fn expand_delayed(text: &str, lookup: impl Fn(&str) -> Option<String>) -> St
 }
 
 /// Expands `for` variables, such as `%i`, including those with path modifiers, such as `%~nxi`.
-pub fn expand_for_variables(text: &str, variables: &ForVariables) -> String {
+pub(crate) fn expand_for_variables(text: &str, variables: &ForVariables) -> String {
     if variables.is_empty() {
         return text.to_owned();
     }

@@ -121,7 +121,7 @@ impl LoopValues {
 
 impl Interpreter<'_, '_> {
     /// Starts a `for` loop. `set` is the text inside the parentheses of `in (...)`.
-    pub fn start_for_loop(&mut self, kind: ForKind, variable: char, set: &str, body: Node) {
+    pub(crate) fn start_for_loop(&mut self, kind: ForKind, variable: char, set: &str, body: Node) {
         let set = self.expand_at_run_time(set);
         match kind {
             ForKind::Words | ForKind::Directories => {
@@ -239,7 +239,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Starts a `for /f` loop over the lines of `text`, skipping lines that start with `;`.
-    pub fn loop_over_lines(
+    pub(crate) fn loop_over_lines(
         &mut self,
         text: &str,
         options: &LineOptions,
@@ -266,7 +266,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Schedules a loop's next iteration, or ends the loop if it's out of values.
-    pub fn next_iteration(&mut self, mut for_loop: ForLoop) {
+    pub(crate) fn next_iteration(&mut self, mut for_loop: ForLoop) {
         let Some(values) = for_loop.values.pop() else {
             self.shell.cmd.for_variables = for_loop.saved_variables;
             return;

@@ -10,7 +10,7 @@ use crate::shell::redirection::{Redirection, STDOUT};
 const DEPTH_MAX: usize = 10;
 
 /// The maximum length of a cmd command line, in bytes.
-pub const LINE_MAX: usize = 8191;
+pub(super) const LINE_MAX: usize = 8191;
 
 const COMPARISON_OPERATORS: [&str; 7] = ["==", "equ", "neq", "lss", "leq", "gtr", "geq"];
 
@@ -18,7 +18,7 @@ const UNSUPPORTED_HELP: ParseError = ParseError::Unsupported("this command's hel
 
 /// An error from parsing a cmd or PowerShell command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ParseError {
+pub(super) enum ParseError {
     /// The command continues on the next line, so an interactive shell prompts for more.
     Incomplete,
     /// A token appears where it isn't allowed. Holds the token.
@@ -32,7 +32,7 @@ pub enum ParseError {
 }
 
 /// Parses one command line. Blank text is a syntax error, so callers skip blank lines.
-pub fn parse(text: &str) -> Result<Node, ParseError> {
+pub(super) fn parse(text: &str) -> Result<Node, ParseError> {
     if text.lines().any(|line| line.len() > LINE_MAX) {
         return Err(ParseError::TooLong);
     }

@@ -39,7 +39,7 @@ const POWERSHELL_BANNER: &str =
 
 impl Interpreter<'_, '_> {
     /// Starts the program named in `line`, or reports why it can't run.
-    pub fn start_program(&mut self, line: &CommandLine) {
+    pub(crate) fn start_program(&mut self, line: &CommandLine) {
         let name = line.command.to_ascii_lowercase();
         let tail = line.tail.trim();
         match name.strip_suffix(".exe").unwrap_or(&name) {
@@ -82,7 +82,11 @@ impl Interpreter<'_, '_> {
     }
 
     /// Looks up an emulated program by name, skipping cmd's built-ins if `quoted` is `true`.
-    pub fn find_installed(&self, name: &str, quoted: bool) -> Option<&'static InstalledProgram> {
+    pub(crate) fn find_installed(
+        &self,
+        name: &str,
+        quoted: bool,
+    ) -> Option<&'static InstalledProgram> {
         let context = &self.context;
         installed::find(
             context.world.extension(),
@@ -94,7 +98,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Asks the kernel to start `program` with the shell's current streams.
-    pub fn launch(&mut self, program: Program, arguments: Vec<String>) {
+    pub(super) fn launch(&mut self, program: Program, arguments: Vec<String>) {
         let stage = PipelineStage {
             program,
             arguments,
@@ -107,7 +111,7 @@ impl Interpreter<'_, '_> {
 
     /// Launches the emulated program for the executable file `name`, or shows a notice if that
     /// program isn't simulated.
-    pub fn launch_executable(&mut self, name: &str, arguments: Vec<String>) {
+    pub(crate) fn launch_executable(&mut self, name: &str, arguments: Vec<String>) {
         match installed::find_file(self.context.world.extension(), name) {
             Some(program) => self.launch(Program::new(program), arguments),
             None => self.shell.report_unsupported(name, self.context),
@@ -166,7 +170,7 @@ impl Interpreter<'_, '_> {
 
     /// Resolves `command` to a file. A bare name is looked up in the working directory and then in
     /// `%PATH%`.
-    pub fn find_file(&self, command: &str) -> Option<(Path, Contents)> {
+    pub(crate) fn find_file(&self, command: &str) -> Option<(Path, Contents)> {
         let files = self.context.files();
         let style = files.style();
         let mut directories = vec![self.shell.directory.clone()];
@@ -227,7 +231,7 @@ impl Interpreter<'_, '_> {
 
     /// Starts a nested cmd, where `tail` is the rest of the command line. The new shell is
     /// interactive unless `tail` includes the `/c` switch.
-    pub fn start_cmd(&mut self, mut tail: &str) {
+    pub(crate) fn start_cmd(&mut self, mut tail: &str) {
         let mut shell = self.child_shell();
         while let Some((word, rest)) = tail.split_once(' ') {
             let switch = word.to_ascii_lowercase();
@@ -259,7 +263,7 @@ impl Interpreter<'_, '_> {
 
     /// Starts PowerShell, where `tail` is the rest of the command line. If `tail` includes a
     /// command, the new shell runs it and exits. Otherwise, the shell is interactive.
-    pub fn start_powershell(&mut self, mut tail: &str) {
+    pub(crate) fn start_powershell(&mut self, mut tail: &str) {
         let command = loop {
             let (word, rest) = tail.split_once([' ', '\t']).unwrap_or((tail, ""));
             match word.to_ascii_lowercase().as_str() {
@@ -341,6 +345,6 @@ impl Interpreter<'_, '_> {
 }
 
 /// Returns `true` if `command` includes a drive or directory, rather than being a bare name.
-pub fn is_path(command: &str) -> bool {
+pub(super) fn is_path(command: &str) -> bool {
     command.contains(['\\', '/', ':'])
 }

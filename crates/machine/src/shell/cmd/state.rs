@@ -23,7 +23,7 @@ use crate::{
 /// The part of a shell's state that's specific to Windows.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Cmd {
+pub(crate) struct Cmd {
     #[serde(rename = "purpose")]
     pub mode: Mode,
     /// The environment variables that have been set in this shell. An empty value means that the
@@ -61,35 +61,35 @@ pub struct Cmd {
 }
 
 impl Cmd {
-    pub fn is_powershell(&self) -> bool {
+    pub(crate) fn is_powershell(&self) -> bool {
         self.powershell.is_some()
     }
 
     /// Returns `true` if the shell is still in its default state and doesn't need to be saved.
-    pub fn is_new(&self) -> bool {
+    pub(crate) fn is_new(&self) -> bool {
         *self == Self::default()
     }
 
-    pub fn is_login(&self) -> bool {
+    pub(crate) fn is_login(&self) -> bool {
         self.mode == Mode::Login
     }
 
     /// Returns `true` if the shell is ready for a new command.
-    pub fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         self.tasks.is_empty() && self.pending_prompt.is_none() && self.pending_input.is_none()
     }
 
     /// Returns the variables that child processes inherit. In cmd, every variable is exported.
-    pub fn exported(&self) -> Variables {
+    pub(crate) fn exported(&self) -> Variables {
         self.variables.clone()
     }
 
-    pub fn inherit(&mut self, variables: impl IntoIterator<Item = (String, String)>) {
+    pub(crate) fn inherit(&mut self, variables: impl IntoIterator<Item = (String, String)>) {
         self.variables.extend(variables);
     }
 
     /// Returns `true` if a task is waiting to read a command's output from `pipe`.
-    pub fn captures(&self, pipe: PipeId) -> bool {
+    pub(crate) fn captures(&self, pipe: PipeId) -> bool {
         self.tasks.iter().any(|task| match task {
             Task::LoopOverOutput { pipe: source, .. } | Task::AssignOutput(_, source) => {
                 *source == pipe
@@ -99,14 +99,14 @@ impl Cmd {
     }
 
     /// Returns the streams that were in effect before each active redirection.
-    pub fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
+    pub(crate) fn saved_streams(&self) -> impl Iterator<Item = &Streams> {
         self.tasks.iter().filter_map(|task| match task {
             Task::RestoreStreams(streams) => Some(streams),
             _ => None,
         })
     }
 
-    pub fn waiting(&self, directory: &str) -> Waiting {
+    pub(crate) fn waiting(&self, directory: &str) -> Waiting {
         if let Some(prompt) = &self.pending_prompt {
             return Waiting::Line(Prompt::answer(prompt.text()));
         }
@@ -132,7 +132,7 @@ impl Cmd {
 
     /// Looks up a variable that was set in this shell, ignoring case. The value is empty if the
     /// variable was explicitly unset.
-    pub fn get(&self, name: &str) -> Option<&str> {
+    pub(crate) fn get(&self, name: &str) -> Option<&str> {
         self.variables
             .iter()
             .find(|(key, _)| key.eq_ignore_ascii_case(name))
@@ -140,7 +140,7 @@ impl Cmd {
     }
 
     /// Sets a variable. An existing variable keeps the capitalization of its name.
-    pub fn set(&mut self, name: &str, value: &str) {
+    pub(crate) fn set(&mut self, name: &str, value: &str) {
         let existing = self
             .variables
             .keys()
@@ -150,19 +150,19 @@ impl Cmd {
     }
 
     /// Returns the number of nested batch files and `call :label` subroutines that are running.
-    pub fn batch_depth(&self) -> usize {
+    pub(crate) fn batch_depth(&self) -> usize {
         self.tasks
             .iter()
             .filter(|task| matches!(task, Task::Batch(_)))
             .count()
     }
 
-    pub fn is_in_batch(&self) -> bool {
+    pub(crate) fn is_in_batch(&self) -> bool {
         self.tasks.iter().any(|task| matches!(task, Task::Batch(_)))
     }
 
     /// Returns the innermost running batch file.
-    pub fn current_batch(&mut self) -> Option<&mut Batch> {
+    pub(crate) fn current_batch(&mut self) -> Option<&mut Batch> {
         self.tasks.iter_mut().rev().find_map(|task| match task {
             Task::Batch(batch) => Some(batch),
             _ => None,
@@ -173,7 +173,7 @@ impl Cmd {
 /// How a shell was started, which determines whether it's interactive.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Mode {
+pub(crate) enum Mode {
     /// The shell that the user gets when logging in to a machine.
     #[default]
     Login,
@@ -188,7 +188,7 @@ pub enum Mode {
 /// A unit of work on the interpreter's stack.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Task {
+pub(crate) enum Task {
     Run(Node),
     /// Continues an `&`, `&&`, or `||` list, unless the last command's result short-circuits it.
     /// Holds the operator and the remaining commands, in reverse order.
@@ -218,7 +218,7 @@ pub enum Task {
 
 /// A running batch file or `call :label` subroutine.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Batch {
+pub(crate) struct Batch {
     /// The value of `%0`: the command name or label as typed.
     pub name: String,
     pub lines: Rc<[String]>,
@@ -245,7 +245,7 @@ pub struct Batch {
 /// An unanswered prompt from the shell itself, as opposed to one from a program.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum PendingPrompt {
+pub(crate) enum PendingPrompt {
     /// The prompt from `set /p`. Contains the variable's name and the prompt text.
     Variable(String, String),
     #[serde(rename = "key")]
@@ -266,7 +266,7 @@ impl PendingPrompt {
 
 /// A running `for` loop.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct ForLoop {
+pub(crate) struct ForLoop {
     /// The loop variable's letter. If an iteration has several values, they're assigned to
     /// consecutive letters starting with this one, such as `%a`, `%b`, and `%c`.
     pub variable: char,
@@ -280,7 +280,7 @@ pub struct ForLoop {
 /// The values for a loop's remaining iterations.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum LoopValues {
+pub(crate) enum LoopValues {
     /// One list of strings for each remaining iteration. Only `for /f` can have more than one
     /// string in a list.
     #[serde(rename = "texts")]
@@ -291,7 +291,7 @@ pub enum LoopValues {
 
 /// The options of a `for /f` loop, which control how it splits lines into tokens.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LineOptions {
+pub(crate) struct LineOptions {
     pub delimiters: String,
     /// The 1-based positions of the tokens to assign to variables.
     pub tokens: Vec<usize>,
@@ -307,7 +307,7 @@ pub struct LineOptions {
 /// The PowerShell-specific part of a shell's state.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct PowerShell {
+pub(crate) struct PowerShell {
     /// PowerShell variables, keyed by lowercase name. Child processes don't inherit them.
     pub variables: BTreeMap<String, String>,
     /// The current command line, which PowerShell quotes in its error messages.

@@ -2,7 +2,7 @@
 
 /// A simple command, split into its name and the rest of the line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct CommandLine {
+pub(super) struct CommandLine {
     /// The command name, with any quotes removed.
     pub command: String,
     /// Whether the command name was quoted. A quoted name never matches a built-in.
@@ -12,7 +12,7 @@ pub struct CommandLine {
 }
 
 impl CommandLine {
-    pub fn new(text: &str) -> Self {
+    pub(super) fn new(text: &str) -> Self {
         let text = text.trim_start_matches([' ', '\t']);
         let (command, tail) = text.split_at(command_end(text));
         Self {
@@ -23,14 +23,14 @@ impl CommandLine {
     }
 
     /// Returns the arguments with their quotes removed.
-    pub fn arguments(&self, rules: SplitRules) -> Vec<String> {
+    pub(super) fn arguments(&self, rules: SplitRules) -> Vec<String> {
         split(&self.tail, rules)
     }
 }
 
 /// The rules for splitting arguments, which differ between cmd's built-ins and external programs.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum SplitRules {
+pub(super) enum SplitRules {
     /// The rules for built-ins: commas, semicolons, and equals signs separate arguments, just as
     /// spaces and tabs do.
     BuiltIn,
@@ -61,24 +61,24 @@ fn command_end(text: &str) -> usize {
     text.len()
 }
 
-pub fn split_leading_letters(text: &str) -> (&str, &str) {
+pub(crate) fn split_leading_letters(text: &str) -> (&str, &str) {
     let end = text
         .find(|c: char| !c.is_ascii_alphabetic())
         .unwrap_or(text.len());
     text.split_at(end)
 }
 
-pub fn strip_prefix_ignoring_case<'a>(text: &'a str, prefix: &str) -> Option<&'a str> {
+pub(crate) fn strip_prefix_ignoring_case<'a>(text: &'a str, prefix: &str) -> Option<&'a str> {
     let (start, rest) = text.split_at_checked(prefix.len())?;
     start.eq_ignore_ascii_case(prefix).then_some(rest)
 }
 
-pub fn strip_enclosing(text: &str, quote: char) -> Option<&str> {
+pub(crate) fn strip_enclosing(text: &str, quote: char) -> Option<&str> {
     text.strip_prefix(quote)?.strip_suffix(quote)
 }
 
 /// Splits `text` into words at unquoted delimiters, and removes the quotes.
-pub fn split(text: &str, rules: SplitRules) -> Vec<String> {
+pub(super) fn split(text: &str, rules: SplitRules) -> Vec<String> {
     let mut words = Vec::new();
     let mut word: Option<String> = None;
     let mut is_quoted = false;
@@ -105,7 +105,7 @@ pub fn split(text: &str, rules: SplitRules) -> Vec<String> {
 }
 
 /// Splits `text` into words at unquoted whitespace, leaving the quotes in place.
-pub fn split_keeping_quotes(text: &str) -> Vec<String> {
+pub(crate) fn split_keeping_quotes(text: &str) -> Vec<String> {
     let mut is_quoted = false;
     let is_separator = |character: char| {
         if character == '"' {

@@ -19,7 +19,7 @@ const GROUPS_MAX: usize = 16;
 
 /// A glob pattern, in which a backslash escapes the next character. An invalid pattern matches
 /// nothing.
-pub struct Pattern {
+pub(crate) struct Pattern {
     source: String,
     /// Whether groups such as `@(a|b)` are recognized.
     is_extended: bool,
@@ -28,13 +28,13 @@ pub struct Pattern {
 
 /// Which match to use when a pattern matches more than one prefix or suffix.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum MatchLength {
+pub(crate) enum MatchLength {
     Shortest,
     Longest,
 }
 
 impl Pattern {
-    pub fn new(source: &str) -> Self {
+    pub(crate) fn new(source: &str) -> Self {
         Self {
             source: source.to_owned(),
             is_extended: false,
@@ -131,13 +131,13 @@ impl Pattern {
     }
 
     /// Returns `true` if the pattern matches all of `text`.
-    pub fn matches(&self, text: &str) -> bool {
+    pub(crate) fn matches(&self, text: &str) -> bool {
         self.anchored_regex()
             .is_some_and(|regex| regex.is_match(text))
     }
 
     /// Removes a matching suffix from `text`, as `${name%pattern}` and `${name%%pattern}` do.
-    pub fn remove_suffix(&self, text: &str, length: MatchLength) -> String {
+    pub(crate) fn remove_suffix(&self, text: &str, length: MatchLength) -> String {
         let Some(regex) = self.anchored_regex() else {
             return text.to_owned();
         };
@@ -150,7 +150,7 @@ impl Pattern {
     }
 
     /// Removes a matching prefix from `text`, as `${name#pattern}` and `${name##pattern}` do.
-    pub fn remove_prefix(&self, text: &str, length: MatchLength) -> String {
+    pub(crate) fn remove_prefix(&self, text: &str, length: MatchLength) -> String {
         let Some(regex) = self.anchored_regex() else {
             return text.to_owned();
         };

@@ -12,7 +12,7 @@ const DICTIONARY: &str = "0123456789aAbBcCdDeEfFgGhHiIjJkKlLmMnNoOpPqQrRsStTuUvV
 
 /// How to decide which characters are in a range such as `a-z`.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum RangeOrder {
+pub(crate) enum RangeOrder {
     CodePoint,
     /// Uppercase and lowercase letters alternate, so `a-z` includes `B`.
     Dictionary,
@@ -20,7 +20,7 @@ pub enum RangeOrder {
 
 /// A pattern, or one of its sets, in a form that `brush-parser` translates correctly.
 #[derive(Default)]
-pub struct NormalizedPattern {
+pub(crate) struct NormalizedPattern {
     pub source: String,
     /// The pattern with `?` instead of each set.
     pub without_sets: String,
@@ -34,7 +34,7 @@ pub struct NormalizedPattern {
     pub unsupported: Option<&'static str>,
 }
 
-pub fn normalize(pattern: &str, order: RangeOrder) -> NormalizedPattern {
+pub(super) fn normalize(pattern: &str, order: RangeOrder) -> NormalizedPattern {
     let mut result = NormalizedPattern::default();
     let mut rest = pattern.chars();
     let mut has_unclosed_set = false;

@@ -39,7 +39,7 @@ const ABBREVIATIONS: [(&str, &str); 9] = [
 ];
 
 /// Splits a file into `(heading, script)` pairs.
-pub fn blocks(text: &str) -> impl Iterator<Item = (&str, &str)> {
+pub(super) fn blocks(text: &str) -> impl Iterator<Item = (&str, &str)> {
     text.split("\n\n")
         .map(|block| block.split_once('\n').unwrap())
 }
@@ -64,7 +64,7 @@ fn expand(script: &str) -> Vec<String> {
 }
 
 /// Returns the diagnosis and the output of the script's last line.
-pub fn run(start: &str, script: &str) -> (Option<Diagnosis>, String) {
+pub(super) fn run(start: &str, script: &str) -> (Option<Diagnosis>, String) {
     let mut terminal = match start.split_once(':') {
         None => Terminal::sandbox(Preset::find(start).unwrap()),
         Some((lesson, "")) => Terminal::lesson(lesson),

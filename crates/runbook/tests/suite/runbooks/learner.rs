@@ -36,11 +36,11 @@ pub(super) struct Learner {
 }
 
 impl Learner {
-    pub fn new(runbook: &str) -> Self {
+    pub(super) fn new(runbook: &str) -> Self {
         Self::in_lab(&id(runbook))
     }
 
-    pub fn in_lab(id: &str) -> Self {
+    pub(super) fn in_lab(id: &str) -> Self {
         let exercise = Exercise::find_practice(id).unwrap();
         let template = course::built_in(exercise.entry.id).unwrap();
         let lesson = practice::lesson(exercise, template).unwrap();
@@ -55,22 +55,22 @@ impl Learner {
         }
     }
 
-    pub fn step(&self) -> Option<RunbookStep> {
+    pub(super) fn step(&self) -> Option<RunbookStep> {
         let id = &self.lab.current_step()?.id;
         self.runbook.steps().find(|step| step.id == *id).cloned()
     }
 
     /// The page updates after every command, so this is called again each time.
-    pub fn prompts(&self, step: &RunbookStep) -> Vec<Prompt> {
+    pub(super) fn prompts(&self, step: &RunbookStep) -> Vec<Prompt> {
         let turns = practice::turns(&self.runbook, step, &self.lab);
         turns.into_iter().flat_map(|turn| turn.prompts).collect()
     }
 
-    pub fn apply(&mut self, input: Input) {
+    pub(super) fn apply(&mut self, input: Input) {
         self.lab.apply(self.lab.world().clock, self.terminal, input);
     }
 
-    pub fn type_lines(&mut self, text: &str) -> String {
+    pub(super) fn type_lines(&mut self, text: &str) -> String {
         let text = (self.replacements.iter()).fold(text.to_owned(), |text, (shown, own)| {
             text.replace(shown, own)
         });
@@ -100,7 +100,7 @@ impl Learner {
         output.join(" ")
     }
 
-    pub fn switch(&mut self, terminal: Terminal) {
+    pub(super) fn switch(&mut self, terminal: Terminal) {
         let machine = match terminal {
             Terminal::First => return self.terminal = self.first,
             Terminal::Local => MachineId::Laptop,
@@ -127,7 +127,7 @@ impl Learner {
     }
 
     /// Closes every terminal, and runs only the resume block in the ones that replace them.
-    pub fn reconnect(&mut self) {
+    pub(super) fn reconnect(&mut self) {
         self.resume_block = practice::resume_code(&self.runbook, &self.lab);
         let old: Vec<_> = self.lab.terminals().collect();
         self.open_terminal(MachineId::Instance);
@@ -141,7 +141,7 @@ impl Learner {
     }
 
     /// Does `step` without checking it off. Returns its output, as `Err` if the step failed.
-    pub fn attempt(&mut self, step: &RunbookStep) -> Result<String, String> {
+    pub(super) fn attempt(&mut self, step: &RunbookStep) -> Result<String, String> {
         let expected = step.expected.as_deref().unwrap_or_default();
         let mut output = String::new();
         for index in 0..self.prompts(step).len() {
@@ -178,18 +178,18 @@ impl Learner {
         if has_passed { Ok(output) } else { Err(output) }
     }
 
-    pub fn is_asking(&self) -> bool {
+    pub(super) fn is_asking(&self) -> bool {
         self.lab.prompt(self.terminal).unwrap().kind != PromptKind::Command
     }
 
     /// Does `step`, which has to pass, without checking it off.
-    pub fn pass(&mut self, step: &RunbookStep) {
+    pub(super) fn pass(&mut self, step: &RunbookStep) {
         if let Err(output) = self.attempt(step) {
             panic!("{}/{}: {output}", self.runbook.id, step.id);
         }
     }
 
-    pub fn do_step(&mut self, step: &RunbookStep) {
+    pub(super) fn do_step(&mut self, step: &RunbookStep) {
         self.pass(step);
         assert_eq!(
             self.step().as_ref(),
@@ -199,13 +199,13 @@ impl Learner {
         self.apply(Input::CheckOff);
     }
 
-    pub fn find(&self, id: &str) -> RunbookStep {
+    pub(super) fn find(&self, id: &str) -> RunbookStep {
         let step = self.runbook.steps().find(|step| step.id == id);
         step.unwrap_or_else(|| panic!("{} has no step {id}", self.runbook.id))
             .clone()
     }
 
-    pub fn finish(&mut self) {
+    pub(super) fn finish(&mut self) {
         while let Some(step) = self.step() {
             self.do_step(&step);
             if step.number.is_multiple_of(10) {
@@ -214,11 +214,11 @@ impl Learner {
         }
     }
 
-    pub fn reload(&mut self) {
+    pub(super) fn reload(&mut self) {
         self.open(&self.lab.save());
     }
 
-    pub fn open(&mut self, saved: &str) {
+    pub(super) fn open(&mut self, saved: &str) {
         let lesson = self.lab.lesson().cloned().map(Rc::new);
         self.lab = SavedLab::read(saved).unwrap().open(lesson);
     }

@@ -4,7 +4,7 @@
 use self::Mistake::{Before, HsmDown, Hurry, Lists, Skip, Typo};
 
 #[derive(Clone, Copy, Debug)]
-pub enum Mistake {
+pub(super) enum Mistake {
     /// The step is left out.
     Skip,
     /// The step is left out, and the reader doesn't wait for anything afterward.
@@ -22,7 +22,7 @@ pub enum Mistake {
 const SAME_ZONE: Mistake = Typo("- $used ", "");
 
 /// Each entry is `(the check that must fail, the step that goes wrong, what goes wrong)`.
-pub const MISTAKES: &[(&str, &str, Mistake)] = &[
+pub(super) const MISTAKES: &[(&str, &str, Mistake)] = &[
     (
         "check-account",
         "check-account",

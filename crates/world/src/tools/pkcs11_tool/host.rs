@@ -27,7 +27,7 @@ pub(super) struct LabHost<'a> {
 }
 
 impl<'a> LabHost<'a> {
-    pub fn new(
+    pub(super) fn new(
         world: &World,
         client: Client,
         seed: u64,

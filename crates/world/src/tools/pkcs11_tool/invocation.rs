@@ -37,7 +37,7 @@ pub(super) struct Invocation<'a, 'w> {
 }
 
 impl<'a, 'w> Invocation<'a, 'w> {
-    pub fn new(
+    pub(super) fn new(
         context: &'a mut ProgramContext<'w>,
         seed: u64,
         responses: &'a [RecordedResponse],
@@ -54,56 +54,56 @@ impl<'a, 'w> Invocation<'a, 'w> {
         }
     }
 
-    pub fn printed(&self) -> usize {
+    pub(super) fn printed(&self) -> usize {
         self.produced
     }
 
     /// Runs `action` unless an earlier run already did.
-    pub fn once(&mut self, action: impl FnOnce(&mut ProgramContext)) {
+    pub(super) fn once(&mut self, action: impl FnOnce(&mut ProgramContext)) {
         if self.produced >= self.already_printed {
             action(self.context);
         }
         self.produced += 1;
     }
 
-    pub fn print(&mut self, line: &str) {
+    pub(super) fn print(&mut self, line: &str) {
         self.once(|context| context.print_line(line));
     }
 
-    pub fn print_error(&mut self, line: &str) {
+    pub(crate) fn print_error(&mut self, line: &str) {
         self.once(|context| context.print_error_line(line));
     }
 
     /// Prints `message` and ends the command.
-    pub fn exit(&mut self, message: &str) -> Stop<i32> {
+    pub(super) fn exit(&mut self, message: &str) -> Stop<i32> {
         self.context.print_error_line(message);
         Stop::Ended(1)
     }
 
     /// Like [`Self::exit`], but in the format of the tool's fatal errors.
-    pub fn abort(&mut self, message: &str) -> Stop<i32> {
+    pub(super) fn abort(&mut self, message: &str) -> Stop<i32> {
         self.exit(&format!("error: {message}\nAborting."))
     }
 
     /// Aborts because a search found no object.
-    pub fn not_found(&mut self, message: &str) -> Stop<i32> {
+    pub(super) fn not_found(&mut self, message: &str) -> Stop<i32> {
         self.context.reject(PROGRAM, Reason::NoObject);
         self.abort(message)
     }
 
-    pub fn unsupported(&mut self, feature: &str) -> Stop<i32> {
+    pub(super) fn unsupported(&mut self, feature: &str) -> Stop<i32> {
         let name = format!("{PROGRAM} {feature}");
         Stop::Ended(self.context.report_unsupported(&name))
     }
 
     /// Prompts for the PIN. Its password has already been replaced with a stand-in.
-    pub fn ask_for_pin(&mut self) -> Step<&'a str> {
+    pub(crate) fn ask_for_pin(&mut self) -> Step<&'a str> {
         self.library.0.salt.accepts_stand_ins = true;
         Ok(self.library.0.replay.line("Please enter User PIN: ")?)
     }
 
     /// Loads the library at `path` and initializes it.
-    pub fn load(&mut self, path: &str) -> Step {
+    pub(super) fn load(&mut self, path: &str) -> Step {
         let files = self.context.files();
         let entry = files.find(&self.context.resolve(path), &self.context.user);
         let problem = match entry.map(|entry| &entry.contents) {
@@ -140,7 +140,7 @@ impl<'a, 'w> Invocation<'a, 'w> {
     }
 
     /// Calls a function in the library, and leaves it to the caller to handle a failure.
-    pub fn attempt<T>(
+    pub(super) fn attempt<T>(
         &mut self,
         function: &str,
         action: impl FnOnce(&mut Library<LabHost>) -> dojo_pkcs11::Result<T>,
@@ -157,7 +157,7 @@ impl<'a, 'w> Invocation<'a, 'w> {
     }
 
     /// Calls a function in the library, and ends the command if it fails.
-    pub fn call<T>(
+    pub(super) fn call<T>(
         &mut self,
         function: &str,
         action: impl FnOnce(&mut Library<LabHost>) -> dojo_pkcs11::Result<T>,
@@ -188,7 +188,7 @@ impl<'a, 'w> Invocation<'a, 'w> {
     }
 
     /// Closes the library and applies this run's changes to the lab.
-    pub fn finish(mut self) {
+    pub(super) fn finish(mut self) {
         // This only closes connections, which can't fail on this host.
         _ = self.library.finalize();
         self.write_log();

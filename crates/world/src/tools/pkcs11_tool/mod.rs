@@ -37,7 +37,7 @@ const INTERRUPTED: i32 = 130;
 
 /// A running `pkcs11-tool` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Pkcs11Tool {
+pub(crate) struct Pkcs11Tool {
     arguments: Vec<String>,
     /// Makes this command's random bytes differ from those of every other command.
     seed: u64,

@@ -168,7 +168,7 @@ pub(super) struct Request {
 
 impl Request {
     /// Returns the exit status as the error if the command line is invalid.
-    pub fn parse(arguments: &[String], context: &mut ProgramContext) -> Result<Self, i32> {
+    pub(super) fn parse(arguments: &[String], context: &mut ProgramContext) -> Result<Self, i32> {
         let options = options::parse(PROGRAM, arguments, SUPPORTED, UNSUPPORTED, context)
             .map_err(|status| if status == 1 { USAGE } else { status })?;
         Self::new(&options).map_err(|(message, status)| {
@@ -211,7 +211,7 @@ impl Request {
         })
     }
 
-    pub fn has(&self, action: Action) -> bool {
+    pub(super) fn has(&self, action: Action) -> bool {
         self.actions.contains(&action)
     }
 }

@@ -73,7 +73,7 @@ const MAX_BUILTIN_ARITY: usize = 3;
 impl Filter<'_> {
     /// Fails if the filter uses something that isn't defined or isn't simulated. `variables` holds the
     /// names from `--arg` and `--argjson`. Returns the first behavior that needs a warning, if any.
-    pub fn check(&self, variables: &[&str]) -> Result<Option<String>, Unwind> {
+    pub(crate) fn check(&self, variables: &[&str]) -> Result<Option<String>, Unwind> {
         let mut globals: Vec<_> = variables.iter().map(|name| Name::Variable(name)).collect();
         globals.extend((self.version == Version::V1_7).then_some(Name::Variable("$ENV")));
         let mut pending = vec![(&self.term, globals)];
@@ -106,7 +106,7 @@ impl Filter<'_> {
 
     /// Returns the environment variables that the filter reads by name, as in `env.HOME`. Returns
     /// `None` if it could read any of them.
-    pub fn environment_names(&self) -> Option<Vec<&str>> {
+    pub(crate) fn environment_names(&self) -> Option<Vec<&str>> {
         let is_environment = |term: &Term| matches!(term, Term::Call("env", _) | Term::Var("$ENV"));
         let mut names = Vec::new();
         let mut pending = vec![&self.term];

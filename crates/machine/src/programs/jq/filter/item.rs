@@ -11,7 +11,7 @@ use crate::programs::jq::operations::{MAX_EXCERPT_LEN, excerpt};
 const PATH_EXCERPT_LEN: usize = 29;
 
 #[derive(Clone, Debug, Default)]
-pub struct Item {
+pub(super) struct Item {
     pub value: Value,
     path: Path,
 }
@@ -34,7 +34,7 @@ enum Path {
 }
 
 impl Item {
-    pub fn untracked(value: Value) -> Self {
+    pub(crate) fn untracked(value: Value) -> Self {
         Self {
             value,
             path: Path::Untracked,
@@ -42,25 +42,25 @@ impl Item {
     }
 
     /// Starts tracking paths, relative to `value`.
-    pub fn root(value: Value) -> Self {
+    pub(super) fn root(value: Value) -> Self {
         Self {
             value,
             path: Path::Keys(Vec::new()),
         }
     }
 
-    pub fn is_tracked(&self) -> bool {
+    pub(crate) fn is_tracked(&self) -> bool {
         !matches!(self.path, Path::Untracked)
     }
 
     /// Creates an item for `value`, which was computed from this item and so has no path. If this
     /// item has one, its value is cloned.
-    pub fn derive(&self, value: Value) -> Self {
+    pub(super) fn derive(&self, value: Value) -> Self {
         self.compute(value, false)
     }
 
     /// Like [`Self::derive`], for an array that's built each time it's evaluated.
-    pub fn derive_array(&self, values: Vec<Value>) -> Self {
+    pub(crate) fn derive_array(&self, values: Vec<Value>) -> Self {
         self.compute(values.into(), true)
     }
 
@@ -78,19 +78,19 @@ impl Item {
 
     /// Returns a placeholder with a `null` value, so that [`derive`](Self::derive) can still be
     /// called after this item has been moved.
-    pub fn template(&self) -> Self {
+    pub(super) fn template(&self) -> Self {
         self.derive(Value::Null)
     }
 
     /// Keeps the value but ends its path, which makes repeated calls to [`derive`](Self::derive)
     /// cheap.
-    pub fn into_computed(self) -> Self {
+    pub(crate) fn into_computed(self) -> Self {
         self.template().derive(self.value)
     }
 
     /// Returns this item as the input of a second operand. jq doesn't restore the path after the
     /// `first` operand, so the item loses its path if that operand read a key.
-    pub fn after(self, first: &Self) -> Self {
+    pub(super) fn after(self, first: &Self) -> Self {
         if self.selected() == first.selected() {
             self
         } else {
@@ -108,7 +108,7 @@ impl Item {
     }
 
     /// Creates an item for `value`, which was found by following `keys` from this item.
-    pub fn descendant(&self, keys: &[Value], value: Value) -> Self {
+    pub(crate) fn descendant(&self, keys: &[Value], value: Value) -> Self {
         let path = match &self.path {
             Path::Keys(outer) => Path::Keys([outer, keys].concat()),
             other => other.clone(),
@@ -117,7 +117,7 @@ impl Item {
     }
 
     /// Returns the item's path as an array. Fails if the value was computed.
-    pub fn into_path(self) -> Result<Value, Unwind> {
+    pub(crate) fn into_path(self) -> Result<Value, Unwind> {
         match self.path {
             Path::Keys(keys) => Ok(keys.into()),
             _ => Err(self.invalid_path_error("with result")),
@@ -125,7 +125,7 @@ impl Item {
     }
 
     /// Fails if a path can't continue from this item to `key`, or to every child if there's no key.
-    pub fn check_access(&self, key: Option<&Value>) -> Result<(), Unwind> {
+    pub(crate) fn check_access(&self, key: Option<&Value>) -> Result<(), Unwind> {
         if !matches!(self.path, Path::Computed { .. }) {
             return Ok(());
         }
@@ -137,7 +137,7 @@ impl Item {
     }
 
     /// Fails with a notice about `feature` if paths are being tracked.
-    pub fn reject_if_tracked(&self, feature: &str) -> Result<(), Unwind> {
+    pub(crate) fn reject_if_tracked(&self, feature: &str) -> Result<(), Unwind> {
         if self.is_tracked() {
             return Err(unsupported_in_path(feature));
         }

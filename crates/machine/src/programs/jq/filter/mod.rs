@@ -58,7 +58,7 @@ const VARIABLE_UNITS_PER_STEP: usize = 16;
 /// The maximum number of evaluations that can be in progress at once, which bounds stack use.
 const MAX_DEPTH: usize = 150;
 
-pub type Term<'t> = parse::Term<&'t str>;
+pub(super) type Term<'t> = parse::Term<&'t str>;
 type EvalResult = Result<(), Unwind>;
 
 /// A callback that receives each result of a filter as it's produced.
@@ -66,7 +66,7 @@ type Emit<'e> = &'e mut dyn FnMut(Item) -> EvalResult;
 
 /// An error or control flow jump that ends a filter early.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Unwind {
+pub(super) enum Unwind {
     /// A jq error that `try` can catch. Its payload can be any JSON value.
     Error(Value),
     /// The filter used an undefined function or variable. Holds its name, such as `foo/1` or `$x`.
@@ -116,7 +116,7 @@ fn extend_scope<'t>(name: &'t str, kind: BindingKind<'t>, outer: &Scope<'t>) -> 
     }))
 }
 
-pub struct Filter<'t> {
+pub(super) struct Filter<'t> {
     term: Term<'t>,
     version: Version,
     warning: OnceCell<String>,
@@ -124,7 +124,7 @@ pub struct Filter<'t> {
 
 impl<'t> Filter<'t> {
     /// Parses `source`. See [`parse_filter`] for the errors.
-    pub fn parse(source: &'t str, version: Version) -> Result<Self, Unwind> {
+    pub(super) fn parse(source: &'t str, version: Version) -> Result<Self, Unwind> {
         let term = parse_filter(source, version)?;
         Ok(Self {
             term,
@@ -134,7 +134,7 @@ impl<'t> Filter<'t> {
     }
 
     /// Returns the first behavior that [`Self::run`] only approximated.
-    pub fn into_warning(self) -> Option<String> {
+    pub(crate) fn into_warning(self) -> Option<String> {
         self.warning.into_inner()
     }
 
@@ -142,7 +142,7 @@ impl<'t> Filter<'t> {
     ///
     /// `arguments` holds the variables from `--arg` and `--argjson`, and each name includes its
     /// leading `$`. `environment` supplies `$ENV`.
-    pub fn run(
+    pub(super) fn run(
         &self,
         input: Value,
         arguments: &[(String, Value)],

@@ -6,7 +6,7 @@ use super::{Def, Version};
 use crate::programs::jq::parser::parse_definitions;
 
 /// Returns the functions that both releases share, followed by those specific to `version`.
-pub fn prelude(version: Version) -> &'static [Def] {
+pub(super) fn prelude(version: Version) -> &'static [Def] {
     static IN_1_5: OnceLock<Vec<Def>> = OnceLock::new();
     static IN_1_7: OnceLock<Vec<Def>> = OnceLock::new();
     let cache = match version {

@@ -9,7 +9,7 @@ use super::*;
 
 /// The array slices that a filter has taken so far.
 #[derive(Default)]
-pub struct Slices {
+pub(crate) struct Slices {
     /// Whether any slice might start after its array's first element.
     has_offset: bool,
     first_by_length: BTreeMap<usize, Value>,

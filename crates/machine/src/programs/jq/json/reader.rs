@@ -8,7 +8,7 @@ use super::{MAX_DEPTH, number};
 
 /// A position in the input, for error messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Position {
+pub(crate) struct Position {
     /// The number of newlines before this position.
     pub line: usize,
     /// The number of bytes since the last newline.
@@ -28,7 +28,7 @@ impl Position {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ReadError {
+pub(crate) enum ReadError {
     /// The remaining text has no complete value. One may still arrive if the input hasn't ended.
     Incomplete,
     /// The input isn't valid JSON. The string is jq's message, including the position.
@@ -46,7 +46,7 @@ impl ReadError {
 }
 
 /// Parses `text`, which must have exactly one value.
-pub fn parse_one(text: &str) -> Result<Value, ReadError> {
+pub(crate) fn parse_one(text: &str) -> Result<Value, ReadError> {
     let mut reader = Reader {
         rest: text,
         position: Position::default(),
@@ -61,7 +61,7 @@ pub fn parse_one(text: &str) -> Result<Value, ReadError> {
 }
 
 /// Reads consecutive JSON values from input that may still be arriving.
-pub struct Reader<'t> {
+pub(crate) struct Reader<'t> {
     pub rest: &'t str,
     /// Where `rest` starts, relative to the beginning of the input.
     pub position: Position,
@@ -72,7 +72,7 @@ pub struct Reader<'t> {
 impl Reader<'_> {
     /// Parses the next value and advances past it. If the value is incomplete, nothing is consumed,
     /// so the caller can retry when more input arrives.
-    pub fn next(&mut self) -> Result<Value, ReadError> {
+    pub(crate) fn next(&mut self) -> Result<Value, ReadError> {
         let text = self.rest;
         let mut position = self.position;
         let mut partial = PartialValue::default();

@@ -3,7 +3,7 @@
 use serde_json::{Number, Value};
 
 #[derive(Clone, Copy)]
-pub struct Style {
+pub(crate) struct Style {
     /// Whether to put each element on its own indented line.
     pub is_pretty: bool,
     /// Whether to sort object keys instead of keeping their insertion order.
@@ -11,12 +11,12 @@ pub struct Style {
 }
 
 /// The style of `jq -c`, which prints a value on one line with no spaces.
-pub const COMPACT: Style = Style {
+pub(crate) const COMPACT: Style = Style {
     is_pretty: false,
     is_sorted: false,
 };
 
-pub fn to_json(value: &Value, style: Style) -> String {
+pub(crate) fn to_json(value: &Value, style: Style) -> String {
     let mut text = String::new();
     write_value(&mut text, value, style, 0);
     text

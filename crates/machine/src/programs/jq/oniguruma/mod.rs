@@ -20,7 +20,7 @@ const SYMBOLS: [char; 9] = ['$', '+', '<', '=', '>', '^', '`', '|', '~'];
 /// The name prefix for the groups that stand in for `$`.
 const END_GROUP: &str = "_end.";
 
-pub enum RegexError {
+pub(super) enum RegexError {
     /// Contains Oniguruma's error message.
     Invalid(&'static str),
     /// Contains the user-facing name of a feature that isn't simulated.
@@ -33,14 +33,14 @@ impl<T: Into<String>> From<T> for RegexError {
     }
 }
 
-pub struct Matcher(Regex);
+pub(crate) struct Matcher(Regex);
 
-pub struct Match<'a> {
+pub(super) struct Match<'a> {
     pub range: Range<usize>,
     pub groups: Vec<Group<'a>>,
 }
 
-pub struct Group<'a> {
+pub(super) struct Group<'a> {
     pub name: Option<&'a str>,
     /// `None` if the group wasn't part of the match.
     pub text: Option<&'a str>,
@@ -54,7 +54,7 @@ impl Matcher {
     /// # Errors
     ///
     /// Fails if the pattern is invalid, or if real `jq` might match `text` differently.
-    pub fn new(pattern: &str, flags: &str, text: &str) -> Result<Self, RegexError> {
+    pub(super) fn new(pattern: &str, flags: &str, text: &str) -> Result<Self, RegexError> {
         let translation = translate(pattern, flags)?;
         check_characters(&translation, text)?;
 
@@ -86,13 +86,13 @@ impl Matcher {
     }
 
     /// Returns `true` if Oniguruma might find a different match or capture different groups.
-    pub fn repeats_empty_group(&self) -> bool {
+    pub(crate) fn repeats_empty_group(&self) -> bool {
         groups(&regex_tokens::tokenize(self.0.as_str()))
             .any(|group| group[0].repeats() && can_be_empty(group))
     }
 
     /// Returns the first match that starts at or after byte `offset`.
-    pub fn find_at<'a>(&'a self, text: &'a str, offset: usize) -> Option<Match<'a>> {
+    pub(crate) fn find_at<'a>(&'a self, text: &'a str, offset: usize) -> Option<Match<'a>> {
         let captures = self.0.captures_at(text, offset)?;
         let whole = captures.get(0)?;
         let (anchors, groups): (Vec<_>, Vec<_>) = self

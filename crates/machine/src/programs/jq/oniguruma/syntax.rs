@@ -17,7 +17,7 @@ const REPEAT_MAX: u32 = 100_000;
 const GROUPS_MAX: usize = 50;
 
 #[derive(Default)]
-pub struct Translation {
+pub(super) struct Translation {
     pub source: String,
     /// The POSIX classes that the pattern depends on, including through escapes such as `\w`.
     pub classes: BTreeSet<&'static str>,
@@ -28,7 +28,7 @@ pub struct Translation {
 }
 
 /// Translates `pattern`. `flags` is the optional argument of a function such as `test`.
-pub fn translate(pattern: &str, flags: &str) -> Result<Translation, RegexError> {
+pub(super) fn translate(pattern: &str, flags: &str) -> Result<Translation, RegexError> {
     if let Some(flag) = flags.chars().find(|flag| !"gix".contains(*flag)) {
         return Err(format!("the {flag} flag").into());
     }

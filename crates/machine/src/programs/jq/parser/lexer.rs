@@ -12,7 +12,7 @@ const LONG_SYMBOLS: [&str; 13] = [
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
+pub(super) enum Kind {
     Identifier,
     Keyword,
     /// A name after a period, such as `.id`.
@@ -27,18 +27,18 @@ pub enum Kind {
 }
 
 #[derive(Clone, Copy)]
-pub struct Token<'t> {
+pub(super) struct Token<'t> {
     pub kind: Kind,
     pub text: &'t str,
 }
 
 impl Token<'_> {
-    pub fn starts_string(self) -> bool {
+    pub(crate) fn starts_string(self) -> bool {
         self.kind == Kind::Format || self.text == "\""
     }
 
     /// Returns the name that jq's syntax errors use, such as `IDENT`.
-    pub fn name(self) -> String {
+    pub(super) fn name(self) -> String {
         match self.kind {
             Kind::Identifier => "IDENT",
             Kind::Field => "FIELD",
@@ -58,12 +58,12 @@ impl Token<'_> {
     }
 }
 
-pub fn is_keyword(word: &str) -> bool {
+pub(crate) fn is_keyword(word: &str) -> bool {
     KEYWORDS.contains(&word)
 }
 
 /// Returns the first token in `text`, along with the text after it.
-pub fn split_token(text: &str, version: Version) -> (Token<'_>, &str) {
+pub(crate) fn split_token(text: &str, version: Version) -> (Token<'_>, &str) {
     let text = skip_whitespace_and_comments(text, version);
     let (mut kind, mut length) = word_or_symbol(text, version);
     let digits = number_length(text, version);

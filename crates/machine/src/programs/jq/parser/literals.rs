@@ -10,7 +10,7 @@ use super::{Kind, ParseResult, Parser, Term, Unwind, Version, syntax_error, unsu
 /// The possible lengths of an escape sequence: `\n`, `\u00e9`, or a surrogate pair.
 const ESCAPE_LENGTHS: [usize; 3] = [2, 6, 12];
 
-pub fn plain_string(text: &str) -> Term<'_> {
+pub(crate) fn plain_string(text: &str) -> Term<'_> {
     Term::Str(None, vec![StrPart::Str(text)])
 }
 

@@ -20,7 +20,7 @@ use super::{
 const MAX_FILTER_LEN: usize = 1000;
 
 /// The maximum nesting depth of a filter, which keeps the parser from overflowing the stack.
-pub const MAX_NESTING: usize = 60;
+pub(crate) const MAX_NESTING: usize = 60;
 
 const TOO_COMPLEX: &str = "jq filters this long or complex";
 
@@ -31,7 +31,7 @@ type ParseResult<T> = Result<T, Unwind>;
 /// # Errors
 /// Returns [`Unwind::Error`] for a syntax error, [`Unwind::Compile`] for an invalid literal, or
 /// [`Unwind::Unsupported`] if the filter exceeds a limit or uses syntax that isn't simulated.
-pub fn parse_filter(source: &str, version: Version) -> ParseResult<Term<'_>> {
+pub(crate) fn parse_filter(source: &str, version: Version) -> ParseResult<Term<'_>> {
     if source.len() > MAX_FILTER_LEN {
         return unsupported(TOO_COMPLEX);
     }
@@ -61,7 +61,7 @@ pub fn parse_filter(source: &str, version: Version) -> ParseResult<Term<'_>> {
 ///
 /// # Errors
 /// Fails if there's a syntax error.
-pub fn parse_definitions(source: &str) -> ParseResult<Vec<Def<&str>>> {
+pub(crate) fn parse_definitions(source: &str) -> ParseResult<Vec<Def<&str>>> {
     let mut parser = Parser::new(source, Version::V1_7);
     let functions = parser.definitions()?;
     parser.expect_end()?;

@@ -48,7 +48,7 @@ const UNSUPPORTED_PARAMETERS: &[&str] = &[
 
 /// A PowerShell command as the user typed it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Call {
+pub(crate) struct Call {
     /// The command name as typed, which may be an alias.
     pub name: String,
     /// The entire command line, which error messages quote.
@@ -61,7 +61,12 @@ pub struct Call {
 }
 
 impl Call {
-    pub fn new(name: &str, line: String, text: &str, arguments: Vec<(String, bool)>) -> Self {
+    pub(crate) fn new(
+        name: &str,
+        line: String,
+        text: &str,
+        arguments: Vec<(String, bool)>,
+    ) -> Self {
         Self {
             name: name.to_owned(),
             line,
@@ -72,7 +77,12 @@ impl Call {
 
     /// Prints an error in PowerShell's format, underlining the part of the line that caused it.
     /// `cmdlet` is the cmdlet's full name, or empty if the command wasn't found.
-    pub fn print_error(&self, failure: &ErrorRecord, cmdlet: &str, context: &mut ProgramContext) {
+    pub(crate) fn print_error(
+        &self,
+        failure: &ErrorRecord,
+        cmdlet: &str,
+        context: &mut ProgramContext,
+    ) {
         let is_unknown_parameter = failure.id == UNKNOWN_PARAMETER;
         let target = if failure.target.is_empty() || is_unknown_parameter {
             ":".to_owned()
@@ -123,7 +133,7 @@ impl Call {
     }
 
     /// Returns `true` if `-ErrorAction` suppresses this command's error messages.
-    pub fn is_silent(&self) -> bool {
+    pub(crate) fn is_silent(&self) -> bool {
         self.arguments.windows(2).any(|pair| {
             let name = pair[0].0.to_ascii_lowercase();
             let value = pair[1].0.to_ascii_lowercase();
@@ -133,7 +143,7 @@ impl Call {
     }
 
     /// Binds the arguments to a cmdlet's parameters, first by name and then by position.
-    pub fn bind(&self, definition: &'static Definition) -> Result<Parameters, CmdletError> {
+    pub(crate) fn bind(&self, definition: &'static Definition) -> Result<Parameters, CmdletError> {
         let mut params = Parameters {
             cmdlet: definition.name,
             ..Parameters::default()
@@ -228,7 +238,7 @@ fn abbreviate(target: &str) -> String {
 }
 
 /// Wraps `text` at spaces to fit in `COLUMNS`. A word that's too long for one line isn't split.
-pub fn wrap(text: &str) -> String {
+pub(super) fn wrap(text: &str) -> String {
     let mut lines = Vec::new();
     let mut line = String::new();
     for word in text.split(' ') {

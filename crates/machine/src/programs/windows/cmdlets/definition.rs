@@ -4,7 +4,7 @@ use super::error::{CmdletError, ErrorRecord};
 use crate::kernel::context::ProgramContext;
 
 /// A cmdlet's names, parameters, and implementation.
-pub struct Definition {
+pub(crate) struct Definition {
     pub name: &'static str,
     /// The cmdlet's aliases. They must be lowercase, since lookup lowercases the command name.
     pub aliases: &'static [&'static str],
@@ -22,7 +22,7 @@ pub struct Definition {
 /// A cmdlet's bound arguments and pipeline input. Parameter names are spelled as in the
 /// [`Definition`], even if the user abbreviated them or used different capitalization.
 #[derive(Default)]
-pub struct Parameters {
+pub(crate) struct Parameters {
     /// The cmdlet's full name, even if it was called by an alias.
     pub cmdlet: &'static str,
     pub values: Vec<(&'static str, String)>,
@@ -35,7 +35,7 @@ pub struct Parameters {
 
 impl Parameters {
     /// Replaces a leading `~` in path parameters with the user's home directory (`%USERPROFILE%`).
-    pub fn expand_home(mut self, context: &ProgramContext) -> Self {
+    pub(crate) fn expand_home(mut self, context: &ProgramContext) -> Self {
         let paths = self
             .values
             .iter_mut()
@@ -48,20 +48,20 @@ impl Parameters {
         self
     }
 
-    pub fn get(&self, name: &str) -> Option<&str> {
+    pub(crate) fn get(&self, name: &str) -> Option<&str> {
         self.values
             .iter()
             .find(|(parameter, _)| *parameter == name)
             .map(|(_, value)| value.as_str())
     }
 
-    pub fn has(&self, switch: &str) -> bool {
+    pub(crate) fn has(&self, switch: &str) -> bool {
         self.switches.contains(&switch)
     }
 
     /// Returns the value of a mandatory parameter. The real PowerShell prompts for a missing value,
     /// but that prompt isn't simulated, so this fails with `CmdletError::Unsupported` instead.
-    pub fn require(&self, name: &str) -> Result<&str, CmdletError> {
+    pub(crate) fn require(&self, name: &str) -> Result<&str, CmdletError> {
         self.get(name).ok_or_else(|| {
             CmdletError::Unsupported(format!(
                 "prompting for the missing -{name} parameter of {}",
@@ -72,7 +72,7 @@ impl Parameters {
 
     /// Splits a mandatory parameter's value at commas and expands any wildcards in the resulting
     /// paths. Fails if a path without wildcards doesn't exist.
-    pub fn paths(
+    pub(crate) fn paths(
         &self,
         parameter: &str,
         context: &ProgramContext,

@@ -3,7 +3,7 @@
 use crate::files::FileError;
 
 /// Why a cmdlet didn't succeed.
-pub enum CmdletError {
+pub(crate) enum CmdletError {
     /// The cmdlet failed as it would in the real PowerShell. Holds the error to print.
     Failed(ErrorRecord),
     /// The command uses a feature that isn't simulated. Contains the feature's name as shown to the
@@ -18,7 +18,7 @@ impl From<ErrorRecord> for CmdletError {
 }
 
 /// A PowerShell error message and the details printed below it.
-pub struct ErrorRecord {
+pub(crate) struct ErrorRecord {
     pub message: String,
     /// The error category that starts the `CategoryInfo` line, such as `ObjectNotFound`.
     pub category: &'static str,
@@ -31,7 +31,7 @@ pub struct ErrorRecord {
 }
 
 impl ErrorRecord {
-    pub fn new(
+    pub(crate) fn new(
         message: String,
         category: &'static str,
         target: &str,
@@ -47,7 +47,7 @@ impl ErrorRecord {
         }
     }
 
-    pub fn path_not_found(path: &str) -> Self {
+    pub(crate) fn path_not_found(path: &str) -> Self {
         Self::new(
             format!("Cannot find path '{path}' because it does not exist."),
             "ObjectNotFound",
@@ -57,7 +57,7 @@ impl ErrorRecord {
         )
     }
 
-    pub fn command_not_found(command: &str) -> Self {
+    pub(crate) fn command_not_found(command: &str) -> Self {
         let message = format!(
             "The term '{command}' is not recognized as the name of a cmdlet, function, script \
              file, or operable program. Check the spelling of the name, or if a path was included, \
@@ -74,7 +74,7 @@ impl ErrorRecord {
 
     /// Converts a file system error to a PowerShell error. Anything other than a missing path or a
     /// full disk is reported as access denied.
-    pub fn from_file_error(path: &str, error: FileError) -> Self {
+    pub(crate) fn from_file_error(path: &str, error: FileError) -> Self {
         match error {
             FileError::Missing => Self::new(
                 format!("Could not find a part of the path '{path}'."),

@@ -23,7 +23,7 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-pub use self::{call::Call, error::ErrorRecord};
+pub(crate) use self::{call::Call, error::ErrorRecord};
 use self::{definition::Definition, error::CmdletError};
 use crate::kernel::{
     context::ProgramContext,
@@ -38,7 +38,7 @@ const TABLES: [&[Definition]; 4] = [content::TABLE, files::TABLE, packages::TABL
 
 /// A running cmdlet and the pipeline input it has received so far.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Cmdlet {
+pub(crate) struct Cmdlet {
     call: Call,
     input: Bytes,
 }
@@ -91,7 +91,7 @@ impl Run for Cmdlet {
 }
 
 /// Displays a notice that the PowerShell feature `what` isn't simulated. Returns exit status 1.
-pub fn report_unsupported(what: &str, context: &mut ProgramContext) -> i32 {
+pub(crate) fn report_unsupported(what: &str, context: &mut ProgramContext) -> i32 {
     context.console.not_simulated(format!(
         "{SIMULATOR} doesn't simulate {what} in PowerShell. Nothing was run."
     ));
@@ -101,7 +101,7 @@ pub fn report_unsupported(what: &str, context: &mut ProgramContext) -> i32 {
 
 impl Cmdlet {
     /// Creates the process for `call`. Returns `None` if no cmdlet has that name or alias.
-    pub fn find(call: Call) -> Option<Self> {
+    pub(crate) fn find(call: Call) -> Option<Self> {
         find_definition(&call.name).map(|_| Self {
             call,
             input: Bytes::default(),

@@ -1,17 +1,17 @@
 //! Splits the input of `read` into fields.
 
 /// A character of input, and whether a backslash protects it from being a separator.
-pub type Character = (char, bool);
+pub(super) type Character = (char, bool);
 
 /// Splits a line of input at the characters in `IFS`.
 #[derive(Clone)]
-pub struct Fields<'a> {
+pub(super) struct Fields<'a> {
     rest: &'a [Character],
     separators: &'a str,
 }
 
 impl<'a> Fields<'a> {
-    pub fn new(characters: &'a [Character], separators: &'a str) -> Self {
+    pub(super) fn new(characters: &'a [Character], separators: &'a str) -> Self {
         let mut fields = Self {
             rest: characters,
             separators,
@@ -38,7 +38,7 @@ impl<'a> Fields<'a> {
     }
 
     /// Returns the rest of the line. If only one field is left, its final separator is dropped.
-    pub fn remainder(&self) -> String {
+    pub(super) fn remainder(&self) -> String {
         let mut ahead = self.clone();
         let field = ahead.next().unwrap_or_default();
         if ahead.rest.is_empty() {
@@ -71,6 +71,6 @@ impl Iterator for Fields<'_> {
     }
 }
 
-pub fn to_text(characters: &[Character]) -> String {
+pub(super) fn to_text(characters: &[Character]) -> String {
     characters.iter().map(|(character, _)| character).collect()
 }

@@ -5,30 +5,30 @@ use crate::{kernel::context::ProgramContext, shell::Shell};
 const EXIT_USAGE: i32 = 2;
 
 /// The options that a built-in was given, and the arguments that follow them.
-pub struct Flags<'a> {
+pub(crate) struct Flags<'a> {
     options: Vec<(char, &'a str)>,
     pub operands: &'a [String],
 }
 
 impl<'a> Flags<'a> {
-    pub fn has(&self, letter: char) -> bool {
+    pub(super) fn has(&self, letter: char) -> bool {
         self.value(letter).is_some()
     }
 
     /// Returns the argument of the option's last occurrence.
-    pub fn value(&self, letter: char) -> Option<&'a str> {
+    pub(super) fn value(&self, letter: char) -> Option<&'a str> {
         let (_, value) = self.options.iter().rfind(|(other, _)| *other == letter)?;
         Some(value)
     }
 
     /// Returns whichever of `letters` was given last.
-    pub fn last_of(&self, letters: &str) -> Option<char> {
+    pub(super) fn last_of(&self, letters: &str) -> Option<char> {
         let mut given = self.options.iter().map(|(letter, _)| *letter);
         given.rfind(|letter| letters.contains(*letter))
     }
 
     /// Returns the first of `letters` that was given.
-    pub fn any_of(&self, letters: &str) -> Option<char> {
+    pub(crate) fn any_of(&self, letters: &str) -> Option<char> {
         letters.chars().find(|letter| self.has(*letter))
     }
 }

@@ -12,7 +12,7 @@ use crate::{
 
 /// Prints the variables in `names`. If there are none, prints those that have one of the attributes
 /// in `options`. Returns the exit status.
-pub fn variables(
+pub(super) fn variables(
     shell: &mut Shell,
     command: &str,
     options: &str,
@@ -59,7 +59,7 @@ pub fn variables(
 }
 
 /// Prints each variable as an assignment, as `set` does when it has no arguments.
-pub fn assignments(shell: &Shell, context: &mut ProgramContext) {
+pub(super) fn assignments(shell: &Shell, context: &mut ProgramContext) {
     for name in variable_names(shell, context) {
         let variable = shell.copy_variable(&name, context);
         let value = match &variable.array {
@@ -89,7 +89,7 @@ fn variable_names(shell: &Shell, context: &ProgramContext) -> BTreeSet<String> {
 }
 
 /// Runs `declare -F`, which fails unless every one of `names` is a function.
-pub fn functions(shell: &Shell, names: &[String], context: &mut ProgramContext) -> i32 {
+pub(super) fn functions(shell: &Shell, names: &[String], context: &mut ProgramContext) -> i32 {
     let functions = &shell.bash.functions;
     if names.is_empty() {
         for name in functions.keys() {

@@ -20,7 +20,7 @@ mod unset;
 
 use std::collections::BTreeMap;
 
-pub use self::{options::report_no_effect, read::PendingRead};
+pub(crate) use self::{options::report_no_effect, read::PendingRead};
 use dojo_base::reason::Reason;
 
 use super::{
@@ -35,7 +35,7 @@ use crate::{kernel::context::ProgramContext, programs::printf, support::integer:
 
 /// A command whose words have been expanded.
 #[derive(Clone, Copy)]
-pub struct Invocation<'a> {
+pub(super) struct Invocation<'a> {
     pub name: &'a str,
     pub arguments: &'a [String],
     /// The assignments before the command name, such as the `IFS=:` in `IFS=: read a b`.
@@ -55,7 +55,7 @@ impl Invocation<'_> {
 }
 
 /// Returns `true` if the command `name` treats its arguments as assignments.
-pub fn is_declaration(name: &str) -> bool {
+pub(crate) fn is_declaration(name: &str) -> bool {
     matches!(
         name,
         "declare" | "export" | "local" | "readonly" | "typeset"

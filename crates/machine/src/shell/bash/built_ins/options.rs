@@ -184,7 +184,7 @@ impl Shell {
     }
 }
 
-pub fn report_no_effect(command: &str, context: &mut ProgramContext) {
+pub(crate) fn report_no_effect(command: &str, context: &mut ProgramContext) {
     let message = format!("{command} has no effect in the simulator.");
     context.console.notice(message);
 }

@@ -35,7 +35,7 @@ const MAPFILE_USAGE: &str = "mapfile [-n count] [-O origin] [-s count] [-t] [-u 
 /// A `read` or `mapfile` command that's waiting for input.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct PendingRead {
+pub(crate) struct PendingRead {
     prompt: String,
     /// Whether echo is turned off, as with `read -s`.
     hidden: bool,
@@ -86,11 +86,11 @@ enum Target {
 }
 
 impl PendingRead {
-    pub fn is_mapfile(&self) -> bool {
+    pub(crate) fn is_mapfile(&self) -> bool {
         matches!(self.request.target, Target::Records { .. })
     }
 
-    pub fn waiting(&self) -> Waiting {
+    pub(crate) fn waiting(&self) -> Waiting {
         if self.request.is_piped {
             Waiting::Input
         } else if self.hidden {

@@ -13,7 +13,7 @@ use crate::shell::bash::{
 impl Expander<'_, '_> {
     /// Expands the expression in `((...))` or an index, where Bash 4.2 also honors single quotes and
     /// backslashes.
-    pub fn expand_arithmetic_command(&mut self, expression: &str) -> Result<String, Halt> {
+    pub(crate) fn expand_arithmetic_command(&mut self, expression: &str) -> Result<String, Halt> {
         match self.version() {
             Version::V4_2 => self.expand_as_unquoted(expression),
             Version::V5_2 => self.expand_arithmetic(expression),
@@ -21,13 +21,13 @@ impl Expander<'_, '_> {
     }
 
     /// Expands an operand of `-v` or a numeric comparison in `[[...]]`.
-    pub fn expand_test_operand(&mut self, word: &str) -> Result<String, Halt> {
+    pub(crate) fn expand_test_operand(&mut self, word: &str) -> Result<String, Halt> {
         self.expand_around_subscripts(word, Self::expand_string)
     }
 
     /// Calls `expand` on a subscript while its expression is being evaluated. If the subscript is out
     /// of range, this prints an error and returns `None`, and evaluation continues.
-    pub fn arithmetic_key(
+    pub(crate) fn arithmetic_key(
         &mut self,
         name: &str,
         subscript: &str,
@@ -147,7 +147,7 @@ fn reject_dollar_quotes(expression: &str) -> Result<(), Halt> {
 }
 
 /// Bash 5.2.15 escapes brackets even in an index, so `$((a[b[$i]]))` is a syntax error.
-pub fn escape_subscript(subscript: &str) -> String {
+pub(crate) fn escape_subscript(subscript: &str) -> String {
     let mut escaped = String::new();
     for character in subscript.chars() {
         if r#"$`\"'~[]"#.contains(character) {

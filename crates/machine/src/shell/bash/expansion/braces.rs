@@ -16,11 +16,11 @@ const WORD_BYTES_MIN: usize = 8;
 const BRACES_MAX: usize = 100;
 
 /// Expands the braces in `word`. The caller must apply all other expansions to the results.
-pub fn expand(word: &str, version: Version) -> Result<Vec<String>, Halt> {
+pub(super) fn expand(word: &str, version: Version) -> Result<Vec<String>, Halt> {
     expand_within(word, version, EXPANSION_BYTES_MAX)
 }
 
-pub fn has_brace_expansion(word: &str, version: Version) -> bool {
+pub(crate) fn has_brace_expansion(word: &str, version: Version) -> bool {
     expand(word, version).is_ok_and(|words| words.len() > 1)
 }
 

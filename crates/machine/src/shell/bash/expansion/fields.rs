@@ -23,13 +23,13 @@ pub(super) enum Segment {
 
 impl Segment {
     /// Creates a segment that's exempt from field splitting and globbing.
-    pub fn literal(text: String) -> Self {
+    pub(super) fn literal(text: String) -> Self {
         Self::substituted(text, true)
     }
 
     /// Creates a segment for the result of a parameter expansion or command substitution. Unless
     /// `quoted` is set, the text is subject to field splitting and globbing.
-    pub fn substituted(text: String, quoted: bool) -> Self {
+    pub(crate) fn substituted(text: String, quoted: bool) -> Self {
         Self::Text {
             text,
             quoted,
@@ -37,7 +37,7 @@ impl Segment {
         }
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         match self {
             Self::Text { text, .. } => text.is_empty(),
             Self::FieldBreak { .. } => false,

@@ -16,7 +16,7 @@ use crate::{
 
 impl Expander<'_, '_> {
     /// Expands the body of a here-document whose delimiter wasn't quoted.
-    pub fn expand_here_document(&mut self, body: &str) -> Result<String, Halt> {
+    pub(crate) fn expand_here_document(&mut self, body: &str) -> Result<String, Halt> {
         let body = migrate::here_document(body);
         if let Some(warning) = document_warning(&body, self.version()) {
             self.context.console.notice_once(warning);

@@ -37,7 +37,7 @@ pub(super) enum Origin {
 }
 
 impl Origin {
-    pub fn of(expression: &Expression) -> Self {
+    pub(super) fn of(expression: &Expression) -> Self {
         match expression {
             Expression::Conditional(_, it) if it.action == Action::UseAlternative => {
                 Self::OtherOperator

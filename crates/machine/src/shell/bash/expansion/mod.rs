@@ -41,7 +41,7 @@ use crate::{
 
 /// The maximum number of bytes that one word can expand to. A real machine has a similar limit on a
 /// command's arguments.
-pub const EXPANSION_BYTES_MAX: usize = 2 << 20;
+pub(crate) const EXPANSION_BYTES_MAX: usize = 2 << 20;
 
 /// How deeply variables can refer to each other in arithmetic and indirect expansions.
 const REFERENCE_DEPTH_MAX: usize = 16;
@@ -56,7 +56,7 @@ const TEXT_AFTER_SUBSCRIPT: &str = "unexpected text after a subscript in ${…}"
 ///
 /// The step restarts after each command substitution runs, and stored outputs are matched to
 /// substitutions by position. Callers must therefore expand the words in the same order every time.
-pub struct Expander<'a, 'b> {
+pub(super) struct Expander<'a, 'b> {
     pub shell: &'a mut Shell,
     pub context: &'a mut ProgramContext<'b>,
     /// How many command substitutions have been encountered so far while expanding this step.
@@ -72,7 +72,7 @@ pub struct Expander<'a, 'b> {
 }
 
 impl<'a, 'b> Expander<'a, 'b> {
-    pub fn new(shell: &'a mut Shell, context: &'a mut ProgramContext<'b>) -> Self {
+    pub(super) fn new(shell: &'a mut Shell, context: &'a mut ProgramContext<'b>) -> Self {
         Self {
             shell,
             context,
@@ -87,19 +87,19 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     /// Creates an expander for the subscripts and expressions in a built-in's arguments.
-    pub fn for_built_in(shell: &'a mut Shell, context: &'a mut ProgramContext<'b>) -> Self {
+    pub(crate) fn for_built_in(shell: &'a mut Shell, context: &'a mut ProgramContext<'b>) -> Self {
         Self {
             can_restart: false,
             ..Self::new(shell, context)
         }
     }
 
-    pub fn version(&self) -> Version {
+    pub(super) fn version(&self) -> Version {
         Version::of(self.context)
     }
 
     /// Calls `expand` to follow a reference from one variable to another.
-    pub fn nested<T>(
+    pub(super) fn nested<T>(
         &mut self,
         expand: impl FnOnce(&mut Self) -> Result<T, Halt>,
     ) -> Result<T, Halt> {
@@ -116,12 +116,12 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     /// Applies every expansion to a command argument. The result can have any number of fields.
-    pub fn expand_fields(&mut self, word: &str) -> Result<Vec<String>, Halt> {
+    pub(crate) fn expand_fields(&mut self, word: &str) -> Result<Vec<String>, Halt> {
         self.fields(word, true)
     }
 
     /// Like [`Self::expand_fields`], for a word in an array literal.
-    pub fn expand_element_fields(&mut self, word: &str) -> Result<Vec<String>, Halt> {
+    pub(crate) fn expand_element_fields(&mut self, word: &str) -> Result<Vec<String>, Halt> {
         self.fields(word, self.version() == Version::V4_2)
     }
 
@@ -151,17 +151,17 @@ impl<'a, 'b> Expander<'a, 'b> {
 
     /// Expands a word into a single string, without brace expansion, field splitting, or globbing.
     /// This is how assignment values and redirection targets are expanded.
-    pub fn expand_string(&mut self, word: &str) -> Result<String, Halt> {
+    pub(crate) fn expand_string(&mut self, word: &str) -> Result<String, Halt> {
         within_limit(join(self.segments(word)?).text)
     }
 
     /// Expands the value in an assignment, where a tilde can also follow a colon.
-    pub fn expand_assigned_value(&mut self, word: &str) -> Result<String, Halt> {
+    pub(crate) fn expand_assigned_value(&mut self, word: &str) -> Result<String, Halt> {
         self.at(Position::Assignment, |it| it.expand_value(word))
     }
 
     /// Like [`Self::expand_assigned_value`], for an argument of a command such as `local`.
-    pub fn expand_declared_value(&mut self, word: &str) -> Result<String, Halt> {
+    pub(crate) fn expand_declared_value(&mut self, word: &str) -> Result<String, Halt> {
         let position = match self.version() {
             Version::V4_2 => Position::Bash4Declaration,
             Version::V5_2 => Position::Assignment,
@@ -197,12 +197,12 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     /// Shows a notice about a `feature` that's only approximated. The command keeps running.
-    pub fn warn(&mut self, feature: &str) {
+    pub(super) fn warn(&mut self, feature: &str) {
         warn(feature, self.context.console);
     }
 
     /// Expands the word after `<<<`. Bash 4.2 splits it into fields and rejoins them with spaces.
-    pub fn expand_here_string(&mut self, word: &str) -> Result<String, Halt> {
+    pub(crate) fn expand_here_string(&mut self, word: &str) -> Result<String, Halt> {
         if self.version() == Version::V5_2 {
             return self.expand_assigned_value(word);
         }
@@ -276,7 +276,7 @@ impl<'a, 'b> Expander<'a, 'b> {
     }
 
     /// Converts the output of `feature` to a shell string, which ends at the first NUL byte.
-    pub fn decode(&mut self, feature: &str, bytes: &[u8]) -> String {
+    pub(super) fn decode(&mut self, feature: &str, bytes: &[u8]) -> String {
         let bytes = bytes.split(|byte| *byte == 0).next().unwrap_or_default();
         self.context.report_invalid_utf_8(feature, bytes);
         String::from_utf8_lossy(bytes).into_owned()

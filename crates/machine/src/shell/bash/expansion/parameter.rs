@@ -40,7 +40,7 @@ impl Value {
     }
 
     /// Transforms the text, or each item of a list.
-    pub fn map(self, transform: impl Fn(&str) -> String) -> Self {
+    pub(super) fn map(self, transform: impl Fn(&str) -> String) -> Self {
         match self {
             Self::Unset => Self::Unset,
             Self::Text(text) => Self::Text(transform(&text)),
@@ -52,7 +52,7 @@ impl Value {
     }
 
     /// Returns the text, or the items of a list.
-    pub fn items(&self) -> &[String] {
+    pub(super) fn items(&self) -> &[String] {
         match self {
             Self::Unset => &[],
             Self::Text(text) => std::slice::from_ref(text),
@@ -266,7 +266,7 @@ impl Expander<'_, '_> {
     }
 
     /// Fails if `set -u` is on. Call this after finding that `name` is unset.
-    pub fn check_unset(&self, name: &str) -> Result<(), Halt> {
+    pub(crate) fn check_unset(&self, name: &str) -> Result<(), Halt> {
         if self.shell.bash.has_option('u') {
             return Err(Halt::Fatal(format!("{name}: unbound variable")));
         }
@@ -274,7 +274,7 @@ impl Expander<'_, '_> {
     }
 
     /// Returns a variable's value. Unlike `Shell::variable`, this advances `RANDOM`.
-    pub fn scalar(&mut self, name: &str) -> Option<String> {
+    pub(crate) fn scalar(&mut self, name: &str) -> Option<String> {
         if name == "RANDOM" {
             return Some(self.next_random().to_string());
         }

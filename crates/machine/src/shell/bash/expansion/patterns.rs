@@ -24,7 +24,7 @@ const PATTERN_BYTES_MAX: usize = 100_000;
 impl Expander<'_, '_> {
     /// Expands a word into a glob pattern in which the quoted parts match literally. `text` is
     /// what the pattern will be matched against.
-    pub fn expand_pattern(&mut self, word: &str, text: &str) -> Result<Pattern, Halt> {
+    pub(crate) fn expand_pattern(&mut self, word: &str, text: &str) -> Result<Pattern, Halt> {
         let segments = self.segments(word)?;
         self.join_pattern(segments, text)
     }
@@ -40,7 +40,11 @@ impl Expander<'_, '_> {
     }
 
     /// Implements `==` in `[[ ... ]]`, which always recognizes groups such as `@(a|b)`.
-    pub fn matches_extended_pattern(&mut self, text: &str, word: &str) -> Result<bool, Halt> {
+    pub(crate) fn matches_extended_pattern(
+        &mut self,
+        text: &str,
+        word: &str,
+    ) -> Result<bool, Halt> {
         let field = join(self.segments(word)?);
         if !field.is_glob && !field.text.contains('\\') {
             return Ok(field.text == text);
@@ -51,7 +55,7 @@ impl Expander<'_, '_> {
 
     /// Expands the right side of `=~` into an extended regular expression in which the quoted parts
     /// match literally.
-    pub fn expand_regex(&mut self, word: &str) -> Result<String, Halt> {
+    pub(crate) fn expand_regex(&mut self, word: &str) -> Result<String, Halt> {
         let mut source = String::new();
         for segment in self.segments(word)? {
             let is_quoted = matches!(segment, Segment::Text { quoted: true, .. });

@@ -14,7 +14,7 @@ use crate::kernel::context::ProgramContext;
 const HISTORY_MAX: usize = 100;
 
 /// The entry in `named_options` for `set +H`. It's inverted because expansion starts out on.
-pub const NO_EXPANSION_OPTION: &str = "nohistexpand";
+pub(crate) const NO_EXPANSION_OPTION: &str = "nohistexpand";
 
 impl Bash {
     pub(super) fn expands_history(&self) -> bool {
@@ -96,7 +96,7 @@ impl Shell {
 }
 
 /// Removes the line continuations from `command`, unless it has other line breaks too.
-pub fn join_continued_lines(command: &str) -> String {
+pub(crate) fn join_continued_lines(command: &str) -> String {
     let mut joined = String::new();
     let mut quotes = Quotes::default();
     for character in command.chars() {

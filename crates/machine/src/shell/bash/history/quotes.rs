@@ -2,7 +2,7 @@
 //! own, simpler rules.
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Quote {
+pub(super) enum Quote {
     Double,
     Single,
     /// `$'...'`, where a backslash can escape the closing quote.
@@ -10,7 +10,7 @@ pub enum Quote {
 }
 
 #[derive(Clone, Default)]
-pub struct Quotes {
+pub(crate) struct Quotes {
     pub open: Option<Quote>,
     /// The previous character, unless it was escaped.
     previous: Option<char>,
@@ -19,7 +19,7 @@ pub struct Quotes {
 }
 
 impl Quotes {
-    pub fn new(open: Option<Quote>) -> Self {
+    pub(super) fn new(open: Option<Quote>) -> Self {
         Self {
             open,
             ..Self::default()
@@ -27,16 +27,16 @@ impl Quotes {
     }
 
     /// Returns `true` if a backslash escapes the next character.
-    pub fn is_escaping(&self) -> bool {
+    pub(crate) fn is_escaping(&self) -> bool {
         self.previous == Some('\\') && self.open != Some(Quote::Single)
     }
 
     /// Returns `true` if the next character has no special meaning.
-    pub fn is_literal(&self) -> bool {
+    pub(super) fn is_literal(&self) -> bool {
         self.is_escaping() || matches!(self.open, Some(Quote::Single | Quote::Dollar))
     }
 
-    pub fn advance(&mut self, character: char) {
+    pub(super) fn advance(&mut self, character: char) {
         if self.is_escaping() {
             self.previous = None;
             return;
@@ -52,7 +52,7 @@ impl Quotes {
     }
 
     /// Like [`Self::advance`], but quoting starts over inside `$(...)`.
-    pub fn advance_with_nesting(&mut self, character: char) {
+    pub(crate) fn advance_with_nesting(&mut self, character: char) {
         match character {
             _ if self.is_literal() => {}
             '(' if self.open.is_none() || self.previous == Some('$') => {

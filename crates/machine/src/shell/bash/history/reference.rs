@@ -115,6 +115,6 @@ fn count_digits(text: &str) -> usize {
     text.bytes().take_while(u8::is_ascii_digit).count()
 }
 
-pub fn unsupported_syntax() -> Halt {
+pub(crate) fn unsupported_syntax() -> Halt {
     Halt::unsupported("this form of history expansion")
 }

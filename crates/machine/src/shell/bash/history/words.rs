@@ -18,7 +18,7 @@ pub fn last_word(command: &str) -> &str {
 }
 
 /// Returns the words in `command`, with their quotes. Each operator counts as a word.
-pub fn split(command: &str, version: Version) -> Vec<&str> {
+pub(super) fn split(command: &str, version: Version) -> Vec<&str> {
     let mut words = Vec::new();
     let mut rest = command.trim_start_matches([' ', '\t']);
     while !rest.is_empty() && !rest.starts_with('#') {

@@ -6,13 +6,13 @@
 const CONTINUATION: &str = "\\\n";
 
 #[derive(Clone, Copy)]
-pub struct Position {
+pub(super) struct Position {
     pub offset: usize,
     pub line: usize,
     continuation_count: usize,
 }
 
-pub struct Cursor<'a> {
+pub(super) struct Cursor<'a> {
     text: &'a str,
     offset: usize,
     pub line: usize,
@@ -21,7 +21,7 @@ pub struct Cursor<'a> {
 }
 
 impl<'a> Cursor<'a> {
-    pub fn new(text: &'a str) -> Self {
+    pub(super) fn new(text: &'a str) -> Self {
         Self {
             text,
             offset: 0,
@@ -30,7 +30,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    pub fn position(&self) -> Position {
+    pub(super) fn position(&self) -> Position {
         Position {
             offset: self.offset,
             line: self.line,
@@ -38,13 +38,13 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    pub fn rewind(&mut self, position: Position) {
+    pub(super) fn rewind(&mut self, position: Position) {
         self.offset = position.offset;
         self.line = position.line;
         self.continuations.truncate(position.continuation_count);
     }
 
-    pub fn text_since(&self, start: Position) -> String {
+    pub(crate) fn text_since(&self, start: Position) -> String {
         let mut text = String::new();
         let mut offset = start.offset;
         for &continuation in &self.continuations[start.continuation_count..] {
@@ -54,12 +54,12 @@ impl<'a> Cursor<'a> {
         text + &self.text[offset..self.offset]
     }
 
-    pub fn peek(&self) -> Option<char> {
+    pub(super) fn peek(&self) -> Option<char> {
         self.raw_rest().chars().next()
     }
 
     /// Returns the text after `prefix`, if `prefix` comes next.
-    pub fn after(&self, prefix: &str) -> Option<&'a str> {
+    pub(super) fn after(&self, prefix: &str) -> Option<&'a str> {
         let mut rest = self.raw_rest();
         for character in prefix.chars() {
             rest = rest.strip_prefix(character)?;
@@ -70,12 +70,12 @@ impl<'a> Cursor<'a> {
         Some(rest)
     }
 
-    pub fn at(&self, prefix: &str) -> bool {
+    pub(super) fn at(&self, prefix: &str) -> bool {
         self.after(prefix).is_some()
     }
 
     /// Consumes `prefix` if it comes next.
-    pub fn eat(&mut self, prefix: &str) -> bool {
+    pub(crate) fn eat(&mut self, prefix: &str) -> bool {
         let is_next = self.at(prefix);
         if is_next {
             prefix.chars().for_each(|_| self.advance());
@@ -83,18 +83,18 @@ impl<'a> Cursor<'a> {
         is_next
     }
 
-    pub fn advance(&mut self) {
+    pub(super) fn advance(&mut self) {
         self.raw_next();
         self.skip_continuations();
     }
 
-    pub fn advance_while(&mut self, predicate: impl Fn(char) -> bool) {
+    pub(crate) fn advance_while(&mut self, predicate: impl Fn(char) -> bool) {
         while self.peek().is_some_and(&predicate) {
             self.advance();
         }
     }
 
-    pub fn skip_continuations(&mut self) {
+    pub(crate) fn skip_continuations(&mut self) {
         while self.raw_rest().starts_with(CONTINUATION) {
             self.continuations.push(self.offset);
             self.offset += CONTINUATION.len();
@@ -102,20 +102,20 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    pub fn ended_in_continuation(&self) -> bool {
+    pub(crate) fn ended_in_continuation(&self) -> bool {
         let last = self.continuations.last();
         last.is_some_and(|offset| offset + CONTINUATION.len() == self.text.len())
     }
 
-    pub fn raw_before(&self) -> &'a str {
+    pub(crate) fn raw_before(&self) -> &'a str {
         &self.text[..self.offset]
     }
 
-    pub fn raw_rest(&self) -> &'a str {
+    pub(crate) fn raw_rest(&self) -> &'a str {
         &self.text[self.offset..]
     }
 
-    pub fn raw_next(&mut self) -> Option<char> {
+    pub(crate) fn raw_next(&mut self) -> Option<char> {
         let character = self.peek()?;
         self.offset += character.len_utf8();
         self.line += usize::from(character == '\n');
@@ -123,7 +123,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// Consumes the rest of the line, but not its newline.
-    pub fn raw_line(&mut self) -> &'a str {
+    pub(crate) fn raw_line(&mut self) -> &'a str {
         let line = self.raw_rest().split('\n').next().unwrap_or_default();
         self.offset += line.len();
         line

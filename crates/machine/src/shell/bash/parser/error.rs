@@ -1,6 +1,6 @@
 //! The reasons that parsing can fail.
 
-pub enum ParseError {
+pub(crate) enum ParseError {
     /// The input ends in the middle of a command.
     UnexpectedEnd,
     /// The input ends inside the quotes or brackets that open on `line`.
@@ -30,7 +30,7 @@ impl ParseError {
     }
 
     /// Returns the innermost quote or bracket that's missing, if that's the error.
-    pub fn missing_delimiter(&self) -> Option<char> {
+    pub(crate) fn missing_delimiter(&self) -> Option<char> {
         match self {
             Self::Unclosed { closing, .. } => Some(*closing),
             Self::Inside(_, error) => error.missing_delimiter(),

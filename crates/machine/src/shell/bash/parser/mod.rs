@@ -31,7 +31,7 @@ const NESTING_MAX: usize = 80;
 
 type ParseResult<T> = Result<T, ParseError>;
 
-pub struct Program {
+pub(super) struct Program {
     /// The statements before the first error. Bash runs these before it reports the error.
     pub statements: Vec<Statement>,
     pub error: Option<ParseError>,
@@ -45,7 +45,7 @@ pub struct Program {
     pub is_incomplete: bool,
 }
 
-pub fn parse(text: &str, version: Version) -> Program {
+pub(super) fn parse(text: &str, version: Version) -> Program {
     // Bash supplies a missing newline, but 5.2 doesn't let it turn into a line continuation.
     let is_terminated = text.ends_with('\n') || (version == Version::V5_2 && text.ends_with('\\'));
     let text = [text, if is_terminated { "" } else { "\n" }].concat();
@@ -98,7 +98,7 @@ pub fn statement_lines(script: &str) -> Vec<Range<usize>> {
 }
 
 /// Returns the [`Statement::warning`] for the expansions in a here-document's `body`.
-pub fn document_warning(body: &str, version: Version) -> Option<String> {
+pub(crate) fn document_warning(body: &str, version: Version) -> Option<String> {
     let mut parser = Parser::new(body, version);
     while parser.cursor.peek().is_some() {
         parser.skip_quoted_unit().ok()?;

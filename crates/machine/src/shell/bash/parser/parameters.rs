@@ -12,9 +12,9 @@ use super::{
 use crate::shell::pattern::MatchLength;
 
 /// A parameter, and whether it's indirect.
-pub type Subject = (Parameter, bool);
+pub(crate) type Subject = (Parameter, bool);
 
-pub enum Expression<'a> {
+pub(crate) enum Expression<'a> {
     Plain(Subject),
     Conditional(Subject, Conditional<'a>),
     Modified(Subject, Operator<'a>),
@@ -34,7 +34,7 @@ pub enum Expression<'a> {
 
 impl Expression<'_> {
     /// Returns `true` if this could expand to a list, as `$@` does.
-    pub fn could_be_list(&self) -> bool {
+    pub(crate) fn could_be_list(&self) -> bool {
         match self {
             Self::Plain(subject) | Self::Conditional(subject, _) | Self::Modified(subject, _) => {
                 let (parameter, is_indirect) = subject;
@@ -51,7 +51,7 @@ impl Expression<'_> {
     }
 
     /// Returns the unexpanded words that follow the operator.
-    pub fn operands(&self) -> Vec<&str> {
+    pub(crate) fn operands(&self) -> Vec<&str> {
         match self {
             Self::Conditional(_, conditional) => vec![conditional.word],
             Self::Modified(_, operator) => match *operator {
@@ -73,7 +73,7 @@ impl Expression<'_> {
 }
 
 /// An operator such as `:-word`, which depends on whether the parameter is set.
-pub struct Conditional<'a> {
+pub(crate) struct Conditional<'a> {
     pub action: Action,
     /// Whether an empty value counts as unset, as it does when the operator has a colon.
     pub includes_empty: bool,
@@ -81,7 +81,7 @@ pub struct Conditional<'a> {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Action {
+pub(crate) enum Action {
     UseDefault,
     AssignDefault,
     UseAlternative,
@@ -89,7 +89,7 @@ pub enum Action {
 }
 
 /// An operator that derives a new value from a parameter.
-pub enum Operator<'a> {
+pub(crate) enum Operator<'a> {
     RemovePrefix(&'a str, MatchLength),
     RemoveSuffix(&'a str, MatchLength),
     /// Holds a pattern and the number of characters to consider.
@@ -135,7 +135,7 @@ pub(super) fn parse_unbraced(text: &str) -> Option<(Expression<'_>, usize)> {
 }
 
 /// Parses a parameter that has no operator, such as `1`, `name`, or `name[index]`.
-pub fn parse_reference(text: &str) -> Option<Parameter> {
+pub(crate) fn parse_reference(text: &str) -> Option<Parameter> {
     let (parameter, rest) = split_parameter(text)?;
     rest.is_empty().then_some(parameter)
 }

@@ -6,7 +6,7 @@
 use super::{ParseResult, Parser, Version};
 
 /// Returns the length of the quoted string, substitution, or bracketed expansion that starts `text`.
-pub fn enclosed_length(text: &str) -> ParseResult<usize> {
+pub(crate) fn enclosed_length(text: &str) -> ParseResult<usize> {
     let mut parser = Parser::new(text, Version::V5_2);
     let result = if parser.at_process_substitution() {
         parser.skip_substitution()
@@ -19,7 +19,7 @@ pub fn enclosed_length(text: &str) -> ParseResult<usize> {
 
 /// Returns the character, escape sequence, quoted string, substitution, or bracketed expansion that
 /// starts `text`. One that's malformed extends to the end of the text.
-pub fn first_unit(text: &str) -> &str {
+pub(crate) fn first_unit(text: &str) -> &str {
     let mut parser = Parser::new(text, Version::V5_2);
     let result = if parser.at_process_substitution() {
         // This could also be a comparison in arithmetic, so don't parse it as commands.
@@ -41,12 +41,15 @@ fn consumed_length(parser: &Parser) -> usize {
 }
 
 /// Splits `word` with [`first_unit`], and returns the offset and text of each unit.
-pub fn units(word: &str) -> impl Iterator<Item = (usize, &str)> {
+pub(crate) fn units(word: &str) -> impl Iterator<Item = (usize, &str)> {
     split_with(word, first_unit)
 }
 
 /// Like [`units`], with a different rule for finding each unit.
-pub fn split_with(word: &str, first: fn(&str) -> &str) -> impl Iterator<Item = (usize, &str)> {
+pub(crate) fn split_with(
+    word: &str,
+    first: fn(&str) -> &str,
+) -> impl Iterator<Item = (usize, &str)> {
     let unit_at = move |offset| (offset < word.len()).then(|| (offset, first(&word[offset..])));
     std::iter::successors(unit_at(0), move |(offset, unit)| {
         unit_at(offset + unit.len())
@@ -54,7 +57,11 @@ pub fn split_with(word: &str, first: fn(&str) -> &str) -> impl Iterator<Item = (
 }
 
 /// Splits `word` at the first unquoted `close` that doesn't pair with an earlier `open`.
-pub fn split_at_close<'a>(word: &'a str, open: &str, close: &str) -> Option<(&'a str, &'a str)> {
+pub(crate) fn split_at_close<'a>(
+    word: &'a str,
+    open: &str,
+    close: &str,
+) -> Option<(&'a str, &'a str)> {
     let index = find_close(units(word), open, close)?;
     Some((&word[..index], &word[index + close.len()..]))
 }
@@ -72,6 +79,6 @@ pub(super) fn find_close<'a>(
     })
 }
 
-pub fn has_process_substitution(word: &str) -> bool {
+pub(crate) fn has_process_substitution(word: &str) -> bool {
     units(word).any(|(_, unit)| unit.starts_with("<(") || unit.starts_with(">("))
 }

@@ -5,7 +5,7 @@ use std::{cell::OnceCell, rc::Rc};
 use crate::shell::bash::script::CommandStep;
 
 /// A top-level list of commands, which Bash reads in full before running any of it.
-pub struct Statement {
+pub(crate) struct Statement {
     pub list: List,
     /// Whether it has a pattern such as `@(a|b)` that's valid only if `extglob` is already on.
     pub needs_extglob: bool,
@@ -13,23 +13,23 @@ pub struct Statement {
     pub warning: Option<String>,
 }
 
-pub type List = Vec<Chain>;
+pub(crate) type List = Vec<Chain>;
 
 /// Pipelines joined by `&&` and `||`.
-pub struct Chain {
+pub(crate) struct Chain {
     pub first: Pipeline,
     pub rest: Vec<(Connective, Pipeline)>,
     pub is_background: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Connective {
+pub(crate) enum Connective {
     And,
     Or,
 }
 
 #[derive(Default)]
-pub struct Pipeline {
+pub(crate) struct Pipeline {
     pub timing: Option<TimeFormat>,
     pub is_negated: bool,
     /// Empty for a lone `!` or `time`.
@@ -37,19 +37,19 @@ pub struct Pipeline {
 }
 
 #[derive(Clone, Copy)]
-pub enum TimeFormat {
+pub(crate) enum TimeFormat {
     Default,
     Posix,
 }
 
-pub struct Command {
+pub(crate) struct Command {
     /// The value of `LINENO`, which is the last line for `(...)`, `((...))`, and `[[...]]`.
     pub line: usize,
     pub kind: CommandKind,
     pub redirects: Vec<Redirect>,
 }
 
-pub enum CommandKind {
+pub(crate) enum CommandKind {
     /// The compiler fills in the step's redirections.
     Simple(Box<CommandStep>),
     Group(List),
@@ -79,7 +79,7 @@ pub enum CommandKind {
     Function(String, Box<Command>),
 }
 
-pub struct CaseBranch {
+pub(crate) struct CaseBranch {
     pub patterns: Vec<String>,
     pub body: List,
     /// `;;`, `;&`, or `;;&`.
@@ -87,7 +87,7 @@ pub struct CaseBranch {
 }
 
 /// An expression in `[[ ... ]]`.
-pub enum Condition {
+pub(crate) enum Condition {
     /// Either `[operator, operand]` or `[left, operator, right]`.
     Test(Vec<String>),
     Not(Box<Self>),
@@ -95,19 +95,19 @@ pub enum Condition {
     Joined(Connective, Vec<Self>),
 }
 
-pub struct Redirect {
+pub(crate) struct Redirect {
     /// The number or `{name}` before the operator.
     pub descriptor: Option<String>,
     pub operator: &'static str,
     pub target: Target,
 }
 
-pub enum Target {
+pub(crate) enum Target {
     Word(String),
     Document(Rc<HereDocument>),
 }
 
-pub struct HereDocument {
+pub(crate) struct HereDocument {
     /// The delimiter, without its quotes.
     pub delimiter: String,
     pub line: usize,

@@ -11,7 +11,7 @@ use super::{
 };
 
 /// Part of a word, without its surrounding quotes or brackets.
-pub enum Piece<'a> {
+pub(crate) enum Piece<'a> {
     Text(&'a str),
     /// The character after a backslash.
     Escaped(char),
@@ -33,7 +33,7 @@ pub enum Piece<'a> {
 
 /// Where text appears, which determines what's special in it and whether it's split into fields.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Context {
+pub(crate) enum Context {
     Word,
     /// An assigned value, where a tilde can also follow a colon.
     Value,
@@ -50,7 +50,7 @@ pub enum Context {
 }
 
 impl Context {
-    pub fn is_quoted(self) -> bool {
+    pub(crate) fn is_quoted(self) -> bool {
         !matches!(
             self,
             Self::Word | Self::Value | Self::Operand | Self::ValueOperand
@@ -70,14 +70,14 @@ impl Context {
     }
 }
 
-pub enum WordError<'a> {
+pub(crate) enum WordError<'a> {
     /// A quote or expansion can't be parsed.
     Syntax(ParseError),
     /// Holds the word or quoted string that contains an invalid `${...}`.
     BadSubstitution(&'a str),
 }
 
-pub fn parse(text: &str, context: Context) -> Result<Vec<Piece<'_>>, WordError<'_>> {
+pub(crate) fn parse(text: &str, context: Context) -> Result<Vec<Piece<'_>>, WordError<'_>> {
     let mut pieces = Vec::new();
     let mut text_start = 0;
     let mut position = 0;

@@ -37,14 +37,14 @@ SerializationVersion           1.1.0.1
 
 /// A word in a command, with its variables expanded and its quotes removed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Word {
+pub(super) struct Word {
     pub text: String,
     /// Whether the word started with a quote. A quoted word is never treated as a parameter name.
     pub is_quoted: bool,
 }
 
 impl Word {
-    pub fn quoted(text: &str) -> Self {
+    pub(super) fn quoted(text: &str) -> Self {
         Self {
             text: text.to_owned(),
             is_quoted: true,
@@ -54,7 +54,7 @@ impl Word {
 
 /// A statement of the form `$name = value` or `$name += value`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Assignment<'a> {
+pub(super) struct Assignment<'a> {
     name: &'a str,
     appends: bool,
     /// The right-hand side: an expression, or a command whose output is assigned.
@@ -62,7 +62,7 @@ pub struct Assignment<'a> {
 }
 
 impl<'a> Assignment<'a> {
-    pub fn parse(text: &'a str) -> Option<Self> {
+    pub(super) fn parse(text: &'a str) -> Option<Self> {
         let (name, rest) = split_variable_name(text.strip_prefix('$')?);
         if name.is_empty() {
             return None;
@@ -128,7 +128,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Sets the variable `name` to the command output in `pipe`, without trailing newlines.
-    pub fn assign_output(&mut self, name: &str, pipe: PipeId) {
+    pub(crate) fn assign_output(&mut self, name: &str, pipe: PipeId) {
         let bytes = self.context.pipes.take(pipe);
         let output = String::from_utf8_lossy(&bytes);
         self.set_powershell_variable(name, output.trim_end_matches('\n'));
@@ -235,14 +235,14 @@ impl Interpreter<'_, '_> {
 
     /// Expands the first word in `text`. Returns an empty string if `text` is blank or uses an
     /// unsupported feature.
-    pub fn expand_powershell_word(&self, text: &str) -> String {
+    pub(crate) fn expand_powershell_word(&self, text: &str) -> String {
         let words = self.split_powershell_words(text).unwrap_or_default();
         words.into_iter().next().unwrap_or_default().text
     }
 }
 
 /// Returns `true` if PowerShell would parse `text` as an expression rather than a command.
-pub fn is_expression(text: &str) -> bool {
+pub(crate) fn is_expression(text: &str) -> bool {
     text.starts_with(['"', '\'', '$']) || text.starts_with(|c: char| c.is_ascii_digit())
 }
 

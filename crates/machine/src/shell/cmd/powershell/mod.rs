@@ -32,7 +32,7 @@ const REPLACE_OPERATOR: &str = "-replace ";
 
 impl Interpreter<'_, '_> {
     /// Handles a line entered at the PowerShell prompt. An empty line ends a multiline command.
-    pub fn handle_powershell_line(&mut self, line: &str) {
+    pub(crate) fn handle_powershell_line(&mut self, line: &str) {
         match self.shell.cmd.pending_input.take() {
             Some(pending) => {
                 self.schedule_powershell(format!("{pending}\n{line}"), line.is_empty());
@@ -43,7 +43,7 @@ impl Interpreter<'_, '_> {
 
     /// Parses `text` and schedules it to run. If `text` is incomplete, the shell waits for another
     /// line, or reports an error if `is_final` is `true`.
-    pub fn schedule_powershell(&mut self, text: String, is_final: bool) {
+    pub(crate) fn schedule_powershell(&mut self, text: String, is_final: bool) {
         if let Some(powershell) = &mut self.shell.cmd.powershell {
             powershell.line.clone_from(&text);
         }
@@ -104,7 +104,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Runs one pipeline stage, which can be an assignment, an expression, or a command.
-    pub fn run_powershell_command(&mut self, text: &str) {
+    pub(crate) fn run_powershell_command(&mut self, text: &str) {
         if let Err(feature) = self.try_powershell_command(text) {
             self.report_unsupported_in_powershell(feature);
         }

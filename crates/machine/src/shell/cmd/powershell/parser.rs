@@ -17,7 +17,7 @@ const UNSUPPORTED_BRACKETS: ParseError =
     ParseError::Unsupported("syntax that uses parentheses, brackets, or braces");
 
 /// Parses `text` into a `Node::List` of statements. Even a single statement is wrapped in a list.
-pub fn parse(text: &str) -> Result<Node, ParseError> {
+pub(super) fn parse(text: &str) -> Result<Node, ParseError> {
     let parser = Parser {
         chars: text.chars().peekable(),
         command: String::new(),
@@ -203,7 +203,7 @@ fn is_word_start(text: &str) -> bool {
 
 /// Returns the quoting state after reading `character`, where `open` is the previous state. Each
 /// state is the opening quote character, or `None` outside quotes.
-pub fn next_quote(open: Option<char>, character: char) -> Option<char> {
+pub(crate) fn next_quote(open: Option<char>, character: char) -> Option<char> {
     match open {
         Some(quote) if quote == character => None,
         None if matches!(character, '"' | '\'') => Some(character),

@@ -12,7 +12,7 @@ use super::operator::{CLI, Operator};
 
 /// Kinds of drift, in the order that they're applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Drift {
+pub(super) enum Drift {
     /// The trust anchor has another name, and CloudHSM CLI lists one HSM and has other options.
     ClientSettings,
     NewUser,
@@ -50,7 +50,7 @@ pub enum Drift {
 const NEW_PASSWORD: &str = "Newer-Passw0rd";
 
 /// Builds three HSMs with two admins, several crypto users, and a backup of them all.
-pub fn production() -> Operator {
+pub(super) fn production() -> Operator {
     let mut operator = Operator::new();
     for name in ["restore_test", "orders", "refunds", "intern"] {
         operator.create_user(name);
@@ -75,7 +75,7 @@ pub fn production() -> Operator {
 
 impl Drift {
     /// The states in which a runbook has to finish.
-    pub const HEALTHY: [Self; 16] = [
+    pub(super) const HEALTHY: [Self; 16] = [
         Self::ClientSettings,
         Self::NewUser,
         Self::NewKey,
@@ -95,7 +95,7 @@ impl Drift {
     ];
 
     /// The states in which a runbook may stop.
-    pub const HAZARDS: [Self; 9] = [
+    pub(super) const HAZARDS: [Self; 9] = [
         Self::KeyStore,
         Self::MissingOwnerFile,
         Self::StaleOwnerFile,
@@ -108,7 +108,7 @@ impl Drift {
     ];
 
     /// Returns the drift that can't happen together with this one.
-    pub fn excludes(self) -> &'static [Self] {
+    pub(super) fn excludes(self) -> &'static [Self] {
         match self {
             Self::KeyStore => &[Self::MutualTls, Self::OneHsm],
             // The quota is six HSMs.
@@ -123,7 +123,7 @@ impl Drift {
     }
 
     /// `odd_hsm` is the index of the HSM that's down or that missed a change.
-    pub fn apply(self, operator: &mut Operator, odd_hsm: usize) {
+    pub(super) fn apply(self, operator: &mut Operator, odd_hsm: usize) {
         const KEY: &str = "--filter attr.label=order-data";
         let now = operator.world().clock;
         let salt = operator.world().salt.clone();
@@ -276,7 +276,7 @@ impl Operator {
     }
 
     /// Has a crypto user write their file, using whichever cluster the client is configured for.
-    pub fn list_keys_as(&mut self, name: &str) {
+    pub(super) fn list_keys_as(&mut self, name: &str) {
         let runbook = super::find("tear-down");
         let step = runbook.steps().find(|step| step.is_for_each_owner);
         self.reader
@@ -314,7 +314,7 @@ impl Operator {
         }
     }
 
-    pub fn take_down(&mut self, hsm: usize) {
+    pub(super) fn take_down(&mut self, hsm: usize) {
         self.change_production(|cluster| {
             let address = cluster.nodes()[hsm].eni_ip.clone();
             cluster.set_fault(&address, Fault::Unreachable);

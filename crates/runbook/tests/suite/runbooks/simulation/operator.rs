@@ -8,7 +8,7 @@ use crate::{
     support::runbook::{Reader, Terminals, starting_point},
 };
 
-pub const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli";
+pub(super) const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli";
 
 /// The part that a reader has to follow even after stopping.
 const WAY_BACK: &str = "Return the client to production";
@@ -22,7 +22,7 @@ for name in admin deputy; do
 done"#;
 
 #[derive(Clone)]
-pub struct Operator {
+pub(super) struct Operator {
     pub reader: Reader<LabTerminals>,
     /// What the last runbook said to keep.
     pub kept: String,
@@ -32,14 +32,14 @@ pub struct Operator {
 
 /// The step that a reader couldn't get past.
 #[derive(Debug)]
-pub struct Stopped {
+pub(super) struct Stopped {
     pub step: String,
     pub output: String,
     advice: String,
 }
 
 impl Operator {
-    pub fn new() -> Self {
+    pub(super) fn new() -> Self {
         let runbook = super::find("mutual-tls");
         let mut reader = new_reader(&runbook);
         reader.perform(runbook.steps().next().unwrap()).unwrap();
@@ -60,12 +60,12 @@ impl Operator {
         operator
     }
 
-    pub fn world(&self) -> &World {
+    pub(super) fn world(&self) -> &World {
         self.reader.terminals.lab.world()
     }
 
     /// Runs lines that have to succeed.
-    pub fn run(&mut self, lines: &str) {
+    pub(super) fn run(&mut self, lines: &str) {
         for line in lines.lines() {
             let output = self.reader.type_lines(line);
             assert!(!self.has_failed(&output), "{line}: {output}");
@@ -79,7 +79,7 @@ impl Operator {
             || output.contains("error occurred")
     }
 
-    pub fn cli(&mut self, user: &str, command: &str) {
+    pub(super) fn cli(&mut self, user: &str, command: &str) {
         let role = if user == "admin" {
             "admin"
         } else {
@@ -91,20 +91,20 @@ impl Operator {
         ));
     }
 
-    pub fn configure(&mut self, cluster: &str, region: &str) {
+    pub(super) fn configure(&mut self, cluster: &str, region: &str) {
         self.run(&format!(
             "sudo /opt/cloudhsm/bin/configure-cli --cluster-id {cluster} --region {region}"
         ));
     }
 
-    pub fn install_old_client(&mut self) {
+    pub(super) fn install_old_client(&mut self) {
         self.run(&format!(
             "sudo dnf -y install {}",
             self.known_values["OLD_URL"]
         ));
     }
 
-    pub fn force_backup(&mut self) {
+    pub(super) fn force_backup(&mut self) {
         self.run(
             "extra=$(aws cloudhsmv2 create-hsm --cluster-id $production \
                  --availability-zone us-west-2a --output text --query Hsm.HsmId)
@@ -115,7 +115,7 @@ impl Operator {
     }
 
     /// Restores the production backup that `query` selects. The new cluster's ID is in `$clone`.
-    pub fn restore(&mut self, query: &str, hsms: usize) {
+    pub(super) fn restore(&mut self, query: &str, hsms: usize) {
         self.run(&format!(
             "backup=$(aws cloudhsmv2 describe-backups --filters clusterIds=$production \
                  --sort-ascending --output text --query '{query}.BackupId')
@@ -132,7 +132,7 @@ impl Operator {
         ));
     }
 
-    pub fn follow(&mut self, runbook: &Runbook) -> Result<(), Stopped> {
+    pub(super) fn follow(&mut self, runbook: &Runbook) -> Result<(), Stopped> {
         match self.follow_once(runbook) {
             Err(stopped)
                 if stopped
@@ -196,7 +196,7 @@ impl Operator {
         Ok(())
     }
 
-    pub fn follow_part(&mut self, runbook: &Runbook, title: &str) {
+    pub(super) fn follow_part(&mut self, runbook: &Runbook, title: &str) {
         let part = runbook
             .parts
             .iter()

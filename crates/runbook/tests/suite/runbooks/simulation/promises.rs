@@ -81,7 +81,7 @@ fn everything_in(cluster: &Cluster) -> BTreeSet<Item> {
 }
 
 /// Iterates over the clusters from oldest to newest, so production is first.
-pub fn clusters(world: &World) -> impl Iterator<Item = &Cluster> {
+pub(super) fn clusters(world: &World) -> impl Iterator<Item = &Cluster> {
     world
         .account()
         .unwrap()
@@ -110,7 +110,12 @@ fn require_same(
 }
 
 /// Checks that nothing changed except what the runbook is for. That's nothing at all if it stopped.
-pub fn no_harm(id: &str, has_finished: bool, before: &World, after: &World) -> Result<(), String> {
+pub(super) fn no_harm(
+    id: &str,
+    has_finished: bool,
+    before: &World,
+    after: &World,
+) -> Result<(), String> {
     let is_deleted = has_finished && id == "tear-down";
     for (index, old) in clusters(before).enumerate().skip(is_deleted.into()) {
         let new = find(after, old.id()).ok_or("a cluster was deleted")?;
@@ -146,7 +151,7 @@ pub fn no_harm(id: &str, has_finished: bool, before: &World, after: &World) -> R
 }
 
 /// Checks that a finished runbook did what its title says.
-pub fn kept(id: &str, before: &World, mut operator: Operator) -> Result<(), String> {
+pub(super) fn kept(id: &str, before: &World, mut operator: Operator) -> Result<(), String> {
     let original = clusters(before).next().unwrap();
     let after = operator.world().clone();
     let production = find(&after, original.id());
@@ -218,7 +223,7 @@ fn clients_work(world: &World, cluster: &Cluster) -> Result<(), String> {
         .map_or(Ok(()), |reason| Err(format!("a client {reason}")))
 }
 
-pub fn newest_cluster_replaces(original: &Cluster, world: &World) -> Result<(), String> {
+pub(super) fn newest_cluster_replaces(original: &Cluster, world: &World) -> Result<(), String> {
     let copy = clusters(world).last().unwrap();
     assert_ne!(copy.id(), original.id());
     for node in copy.nodes() {
