@@ -15,7 +15,7 @@ use super::{
     chunks::owned_chunks,
     dates::Dates,
     export::records_file,
-    keys::{RECORD_PREFIX, RECOVERY_PREFIX},
+    keys::RECOVERY_PREFIX,
 };
 
 /// Why a recovery copy was made. The reason is stored as a suffix on the copy's key.

@@ -77,7 +77,7 @@ pub(crate) struct ButtonProps {
 
 /// A button, or a link that looks like one.
 #[function_component]
-pub fn Button(props: &ButtonProps) -> Html {
+pub(crate) fn Button(props: &ButtonProps) -> Html {
     let icon_only = props.label.is_empty().then_some("icon-only");
     let class = classes!(
         "button",

@@ -58,7 +58,7 @@ pub(crate) struct StatusProps {
 ///
 /// Render it even when there's no message, so that screen readers announce the next one.
 #[function_component]
-pub fn Status(StatusProps { feedback, name }: &StatusProps) -> Html {
+pub(crate) fn Status(StatusProps { feedback, name }: &StatusProps) -> Html {
     html! {
         <div role="status" class="status-message" aria-label={name.clone()}>
             if let Some(Feedback { tone, text }) = feedback {

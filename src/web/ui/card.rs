@@ -32,7 +32,7 @@ pub(crate) struct CardProps {
 
 /// A bordered surface with an optional title, which can be a link.
 #[function_component]
-pub fn Card(props: &CardProps) -> Html {
+pub(crate) fn Card(props: &CardProps) -> Html {
     let title = props.title.as_deref().map(|title| match &props.href {
         Some(href) => {
             html! { <a class="card-link" href={safe_text(href)}>{ safe_text(title) }</a> }

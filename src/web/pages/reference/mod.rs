@@ -38,7 +38,7 @@ pub(super) struct ReferenceProps {
 }
 
 #[function_component]
-pub fn Reference(ReferenceProps { path }: &ReferenceProps) -> Html {
+pub(super) fn Reference(ReferenceProps { path }: &ReferenceProps) -> Html {
     let query = use_state_eq(|| INTERRUPTED_QUERY.take().unwrap_or_default());
     use_effect_with((*query).clone(), |query| {
         let query = query.clone();
