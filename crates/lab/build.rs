@@ -13,7 +13,6 @@
 )]
 
 use std::{
-    collections::BTreeMap,
     env,
     error::Error,
     fmt::Write,
@@ -23,7 +22,7 @@ use std::{
 };
 
 use dojo_lesson::{
-    IndexedEvents, Lesson,
+    Lesson,
     loader::library::{LessonKind, Library, Listing, Section},
 };
 use serde_json::json;
@@ -69,20 +68,16 @@ fn compile() -> Result<(), Box<dyn Error>> {
         }
         Ok(catalog_entry(lesson, &name, digest, unaided))
     };
-    let mut indexed_events = read_indexed_events()?;
     let mut ids = Vec::new();
     for (section, listed) in library.manifest.lessons() {
         for version in library.load(section, listed)? {
-            let mut lesson = version.lesson;
-            let mut unaided = version.unaided.map(|version| version.lesson);
-            for lesson in [&mut lesson].into_iter().chain(&mut unaided) {
+            let lesson = version.lesson;
+            let unaided = version.unaided.map(|version| version.lesson);
+            for lesson in [&lesson].into_iter().chain(&unaided) {
                 let (id, highest) = (&lesson.id, lesson.highest_since());
                 if lesson.revision < highest {
                     return Err(format!("{id}: set revision = {highest} after the ID").into());
                 }
-                // While a lesson's events are unchanged, its own goals say the same thing.
-                lesson.indexed_events = (indexed_events.remove(&lesson.id))
-                    .filter(|events| events.digests != [lesson.goals_digest.as_str()]);
             }
             let unaided_entry = match &unaided {
                 Some(unaided) => format!("Some(&{})", write_lesson(unaided, "None")?),
@@ -129,11 +124,6 @@ fn compile() -> Result<(), Box<dyn Error>> {
         copy_lessons(&lessons_dir, profile_dir)?;
     }
     Ok(())
-}
-
-fn read_indexed_events() -> Result<BTreeMap<String, IndexedEvents>, Box<dyn Error>> {
-    let text = fs::read_to_string("../../static/courses/indexed-events.json")?;
-    Ok(serde_json::from_str(&text)?)
 }
 
 /// Formats what the manifest says about a lesson as a Rust expression.

@@ -11,10 +11,7 @@
 //! a records file if the app hasn't finished loading.
 
 use super::{
-    BrowserStorage, StorageError,
-    chunks::owned_chunks,
-    dates::Dates,
-    export::records_file,
+    BrowserStorage, StorageError, chunks::owned_chunks, dates::Dates, export::records_file,
     keys::RECOVERY_PREFIX,
 };
 

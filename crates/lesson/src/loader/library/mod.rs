@@ -12,7 +12,7 @@
 mod files;
 mod manifest;
 
-use std::{io, path::Path};
+use std::{collections::BTreeMap, fs, io, path::Path};
 
 use self::files::Files;
 pub use self::{
@@ -20,6 +20,9 @@ pub use self::{
     manifest::{KeptFiles, LessonKind, Listing, Manifest, Section},
 };
 use super::{LessonError, LoadedLesson, raw::RawShared, source::Source};
+use crate::{IndexedEvents, Lesson};
+
+const INDEXED_EVENTS: &str = "static/courses/indexed-events.json";
 
 /// The files in a lesson's directory that can follow `lesson.toml`, and the table that each holds.
 const PARTS: [(&str, &str); 6] = [
@@ -38,6 +41,7 @@ pub struct Library {
     /// The contents of the `shared` directory, as one file.
     pub shared: JoinedText,
     files: Files,
+    indexed_events: BTreeMap<String, IndexedEvents>,
 }
 
 impl Library {
@@ -47,10 +51,14 @@ impl Library {
     /// Fails if a file can't be read, the manifest or a shared file is invalid, or there's a TOML
     /// file that the manifest doesn't account for.
     pub fn read(root: &Path) -> io::Result<Self> {
-        Self::new(Files::read(root)?).map_err(io::Error::other)
+        let indexed_events = serde_json::from_slice(&fs::read(root.join(INDEXED_EVENTS))?)?;
+        Self::new(Files::read(root)?, indexed_events).map_err(io::Error::other)
     }
 
-    fn new(files: Files) -> Result<Self, LessonError> {
+    fn new(
+        files: Files,
+        indexed_events: BTreeMap<String, IndexedEvents>,
+    ) -> Result<Self, LessonError> {
         let manifest: Manifest = files.get(manifest::FILE)?.deserialize()?;
         manifest.check(files.get(manifest::FILE)?)?;
 
@@ -81,6 +89,7 @@ impl Library {
             manifest,
             shared,
             files,
+            indexed_events,
         })
     }
 
@@ -144,6 +153,13 @@ impl Library {
             return Err(source.error(1, &message));
         }
 
+        for version in &mut versions {
+            self.add_indexed_events(&mut version.lesson);
+            if let Some(unaided) = &mut version.unaided {
+                self.add_indexed_events(&mut unaided.lesson);
+            }
+        }
+
         // A drill's template leads to a generated drill, which the manifest doesn't list.
         if section.kind == LessonKind::DrillTemplate {
             return Ok(versions);
@@ -160,6 +176,13 @@ impl Library {
             }
         }
         Ok(versions)
+    }
+
+    fn add_indexed_events(&self, lesson: &mut Lesson) {
+        // While a lesson's events are unchanged, its own goals say the same thing.
+        lesson.indexed_events = (self.indexed_events.get(&lesson.id))
+            .filter(|events| events.digests != [lesson.goals_digest.as_str()])
+            .cloned();
     }
 }
 
