@@ -59,8 +59,13 @@ fn rejects_invalid_state_files_without_modifying_them() {
     run_dojo(&native, &["--lesson", "users", "--state", "lab"]);
     let world = fs::read_to_string(native.path("world")).unwrap();
     let lab = fs::read_to_string(native.path("lab")).unwrap();
-    let with_format =
-        |text: &str, format: u32| text.replacen("\"format\":1", &format!("\"format\":{format}"), 1);
+    let with_format = |text: &str, saved: u32, format: u32| {
+        text.replacen(
+            &format!("\"format\":{saved}"),
+            &format!("\"format\":{format}"),
+            1,
+        )
+    };
     let damaged = |text: &str| text.replacen("\"clock\"", "\"clack\"", 1);
 
     let cases = [
@@ -87,12 +92,8 @@ fn rejects_invalid_state_files_without_modifying_them() {
             "an HSM Dojo state file",
         ),
         ("--state", damaged(&lab), "corrupted"),
-        (
-            "--state",
-            lab.replacen("\"format\":4", "\"format\":6", 1),
-            "newer version",
-        ),
-        ("--state", with_format(&lab, 2), "\"Export this lab\""),
+        ("--state", with_format(&lab, 4, 6), "newer version"),
+        ("--state", with_format(&lab, 4, 2), "\"Export this lab\""),
         ("--state", "[".repeat(200), "nested deeper"),
         (
             "--state",

@@ -51,8 +51,9 @@ fn every_included_file_is_part_of_the_digest() {
 
 #[test]
 fn a_module_is_left_out_exactly_when_it_is_test_only() {
-    let files = source_digest::files(root()).unwrap();
-    assert!(!files.contains(&root().join("crates/cluster/tests/suite/main.rs")));
+    let root = root().canonicalize().unwrap();
+    let files = source_digest::files(&root).unwrap();
+    assert!(!files.contains(&root.join("crates/cluster/tests/suite/main.rs")));
 
     let mut test_modules = 0;
     for parent in files.iter().filter(|path| is_rust(path)) {
@@ -75,7 +76,7 @@ fn a_module_is_left_out_exactly_when_it_is_test_only() {
             ]
             .into_iter()
             .flat_map(|path| [path.with_extension("rs"), path.join("mod.rs")])
-            .find(|path| path.exists())
+            .find_map(|path| path.canonicalize().ok())
             .unwrap();
             let is_test = previous == "#[cfg(test)]";
             assert_eq!(files.contains(&module), !is_test, "{}", module.display());
