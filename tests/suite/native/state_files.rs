@@ -85,7 +85,7 @@ fn rejects_invalid_state_files_without_modifying_them() {
             "corrupted",
         ),
         ("HSM_DOJO_STATE", damaged(&world), "corrupted"),
-        ("HSM_DOJO_STATE", with_format(&world, 2), "newer version"),
+        ("HSM_DOJO_STATE", with_format(&world, 1, 2), "newer version"),
         (
             "--state",
             "shopping list\n".to_owned(),
@@ -105,7 +105,7 @@ fn rejects_invalid_state_files_without_modifying_them() {
             lab.replacen("\"stack\":[{", "\"stack\":[],\"x\":[{", 1),
             "corrupted",
         ),
-        ("--state", with_format(&world, 2), "newer version"),
+        ("--state", with_format(&world, 1, 2), "newer version"),
     ];
 
     for (source, text, message) in cases {

@@ -517,7 +517,58 @@ fn leaf_values(tree: &Value) -> Vec<String> {
 
 fn assert_nothing_lost(old: &str, new: &str) {
     let tree = |text: &str| serde_json::from_str::<Value>(text).unwrap();
-    assert_eq!(find_lost_value(&tree(old), &tree(new), ""), None);
+    let mut old = tree(old);
+    if old["start"]["lesson"].is_string() {
+        old["format"] = json!(if [3, 5].map(Value::from).contains(&old["format"]) {
+            5
+        } else {
+            4
+        });
+        clear_indexed_matches(&mut old);
+    }
+    assert_eq!(find_lost_value(&old, &tree(new), ""), None);
+}
+
+/// Empties what `indexed_matches_become_patterns` covers.
+fn clear_indexed_matches(value: &mut Value) {
+    match value {
+        Value::Object(progress) if progress.contains_key("happened") => {
+            progress.insert("happened".to_owned(), json!({}));
+            progress.insert("goals".to_owned(), json!(""));
+        }
+        Value::Object(fields) => fields.values_mut().for_each(clear_indexed_matches),
+        Value::Array(items) => items.iter_mut().for_each(clear_indexed_matches),
+        _ => {}
+    }
+}
+
+#[test]
+fn indexed_matches_become_patterns() {
+    let progress = |text: &str| text.parse::<Value>().unwrap()["state"]["progress"].take();
+    let mut converted = 0;
+    for record in records_of_kind("lab") {
+        let lab = load_lab(record).unwrap();
+        let (old, new) = (progress(record), progress(&lab.save()));
+        let Some(lesson) = lab.lesson() else { continue };
+        let earlier = lesson.indexed_events.iter().flat_map(|it| &it.digests);
+        if !earlier
+            .chain([&lesson.goals_digest])
+            .any(|it| old["goals"] == **it)
+        {
+            continue;
+        }
+        for (step, indexes) in old["happened"].as_object().unwrap() {
+            let count = |list: &Value| list.as_array().map_or(0, Vec::len);
+            assert_eq!(
+                count(&new["matched"][step]),
+                count(indexes),
+                "{}",
+                lesson.id
+            );
+            converted += count(indexes);
+        }
+    }
+    assert!(converted > 0);
 }
 
 #[test]
