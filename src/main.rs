@@ -35,7 +35,7 @@ mod chunks {
     use hsm_dojo::web::deferred::{self, Chunk};
     use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
-    pub fn fetch(chunk: Chunk, on_done: Box<dyn FnOnce()>) {
+    pub(crate) fn fetch(chunk: Chunk, on_done: Box<dyn FnOnce()>) {
         wasm_bindgen_futures::spawn_local(async move {
             // The caller detects a failed download with `deferred::is_loaded`.
             _ = match chunk {

@@ -224,7 +224,7 @@ mod lookup {
         static MISSES: Cell<u64> = const { Cell::new(0) };
     }
 
-    pub fn code(id: &str) -> Option<&'static ProgramCode> {
+    pub(super) fn code(id: &str) -> Option<&'static ProgramCode> {
         count_miss(GROUPS.with_borrow(|groups| ProgramCode::find(groups, id)))
     }
 
