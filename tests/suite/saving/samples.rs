@@ -546,7 +546,11 @@ fn clear_indexed_matches(value: &mut Value) {
 fn indexed_matches_become_patterns() {
     let progress = |text: &str| text.parse::<Value>().unwrap()["state"]["progress"].take();
     let mut converted = 0;
-    for record in records_of_kind("lab") {
+    for sample in crate::support::release_samples::read("partway-labs") {
+        let record = sample["lab"].as_str().unwrap();
+        if record.contains(r#""happened":{},"#) {
+            continue;
+        }
         let lab = load_lab(record).unwrap();
         let (old, new) = (progress(record), progress(&lab.save()));
         let Some(lesson) = lab.lesson() else { continue };
@@ -563,7 +567,7 @@ fn indexed_matches_become_patterns() {
                 count(&new["matched"][step]),
                 count(indexes),
                 "{}",
-                lesson.id
+                sample["lab"]
             );
             converted += count(indexes);
         }
