@@ -143,6 +143,9 @@ impl Lab {
 
     /// Like [`Lab::step_feedback`], but lists the unmet conditions even during an exam.
     pub fn unmet_conditions(&self, terminal: TerminalId, requested: bool) -> Vec<Vec<Inline>> {
+        if let Some(sentence) = self.running_line_feedback(terminal, requested) {
+            return vec![sentence];
+        }
         let damage = self.damage_feedback(requested);
         let mut sentences: Vec<_> = damage
             .iter()
@@ -421,6 +424,7 @@ impl Lab {
     ) -> Option<Observation> {
         self.track_damage(id);
         let judge = self.judge();
+        let is_finished = self.unfinished_terminal(id).is_none();
         let lesson = self.lesson.as_deref()?;
         let State {
             world,
@@ -440,9 +444,7 @@ impl Lab {
             &console.take_events(),
             cause,
             &mut || {
-                judge
-                    .as_ref()
-                    .is_none_or(|judge| judge.accepts(damage, world))
+                is_finished && (judge.as_ref()).is_none_or(|judge| judge.accepts(damage, world))
             },
         );
 

@@ -7,13 +7,13 @@ use dojo_lab::{FIRST_TERMINAL, Input, Lab};
 use super::common::is_completed;
 use crate::support::Terminal;
 
-const HAS_FILE: &str = "fact = 'file', name = 'a'";
+pub(super) const HAS_FILE: &str = "fact = 'file', name = 'a'";
 const NEVER: &str = "fact = 'file', name = 'never'";
 /// The MD5 digest of an empty file.
 const EMPTY: &str = "d41d8cd98f00b204e9800998ecf8427e";
 
 /// Starts a lesson on the client instance, with a step for each goal: `step-0`, `step-1`, and so on.
-fn start(host: &str, goals: &[&str], tables: &str) -> Terminal {
+pub(super) fn start(host: &str, goals: &[&str], tables: &str) -> Terminal {
     let mut sections = vec![format!(
         "format = 2\nid = 'x'\ntitle = 'X'\nsummary = 'X.'\nminutes = 5\naudience = 'X.'\n\
          host = '{host}'\nworld = 'three-hsms'\nclient = 'sdk-3'\ntext = 'X.'\n\

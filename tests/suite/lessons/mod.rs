@@ -45,4 +45,5 @@ mod story;
 mod tally;
 mod texts;
 mod unaided;
+mod whole_line;
 mod writing;

@@ -236,7 +236,7 @@ impl Claim {
     }
 
     /// Returns `true` if this replay keeps everything that `claimed` earned, and either earns more or
-    /// completes the lesson sooner.
+    /// completes the lesson at another point.
     fn improves_on(&self, claimed: &Self) -> bool {
         let goals = || claimed.goals.iter().zip(&self.goals);
         // A ticket's goals are listed only by replay.
@@ -249,14 +249,14 @@ impl Claim {
             && self.achievement >= claimed.achievement
             && keeps_goals;
 
-        // The counts stop at completion, so accepting the work sooner can only lower them.
+        // The counts stop at completion, which can come later now that it waits for the whole line.
         let counts = |claim: &Self| [claim.seconds, claim.commands, claim.hints, claim.undone];
         let took_no_more = iter::zip(counts(self), counts(claimed)).all(|(now, was)| now <= was);
         let is_better = self.reached > claimed.reached
             || goals().any(|(before, now)| now.met && !before.met)
             || (self.complete
                 && (counts(self) != counts(claimed) || self.checked_early < claimed.checked_early));
-        keeps_credit && took_no_more && is_better
+        keeps_credit && (took_no_more || claimed.complete) && is_better
     }
 
     /// Returns the name and value of each field that doesn't depend on the lesson's wording.

@@ -317,6 +317,9 @@ async fn replay(
     };
 
     replay_inputs(&mut lab, &entry.inputs, runner).await?;
+    if entry.version != VERSION && entry.claim.complete {
+        lab.stop_running_lines();
+    }
 
     let mut replayed = Claim::new(lesson, &lab.outcome());
     if lesson.unaided {

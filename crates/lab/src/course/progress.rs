@@ -414,8 +414,12 @@ impl Progress {
         }
 
         self.record_matches(&step.id, new_matches);
-        can_complete
-            && self.open_checkpoints(step).next().is_none()
+        can_complete && self.meets_goal_of(step, scene)
+    }
+
+    /// Returns `true` if an open step's goal and checkpoints are all met.
+    pub(crate) fn meets_goal_of(&self, step: &Step, scene: &Scene) -> bool {
+        self.open_checkpoints(step).next().is_none()
             && self.meets(&step.id, self.goal_of(step), scene)
     }
 

@@ -2,5 +2,6 @@
 
 pub(crate) mod damage;
 mod drill_goals;
+mod running_lines;
 pub(crate) mod task_goals;
 mod ticket_goals;

@@ -192,6 +192,16 @@ impl Session {
             .any(|shell| shell.machine() == MachineId::Instance)
     }
 
+    /// Returns `true` if a line or script will run more commands once the current one ends. What
+    /// follows `ssh` on the laptop doesn't count while the connection is open.
+    pub fn has_commands_left(&self) -> bool {
+        let is_connected = self.is_connected();
+        self.processes
+            .shells()
+            .filter(|shell| !is_connected || shell.machine() == MachineId::Instance)
+            .any(Shell::has_commands_left)
+    }
+
     /// Returns `true` if a program is reading the terminal without a prompt, as `cat` does.
     pub fn reads_input(&self, world: &dyn World) -> bool {
         self.reader(world)

@@ -99,10 +99,29 @@ impl Shell {
     pub(crate) fn might_run_more(&self) -> bool {
         !self.cmd.tasks.is_empty()
             || self.has_cleanup_trap()
-            || self.bash.frames.iter().any(|frame| {
-                let mut rest = frame.script.iter().skip(frame.next);
-                rest.any(|step| !matches!(step, Step::Boundary | Step::Exit))
-            })
+            || (self.steps_left()).any(|step| !matches!(step, Step::Boundary | Step::Exit))
+    }
+
+    /// Returns `true` if the shell's line or script has another command after the current one.
+    pub(crate) fn has_commands_left(&self) -> bool {
+        let is_command = |step: &Step| {
+            matches!(
+                step,
+                Step::Command(_)
+                    | Step::Pipeline(_)
+                    | Step::Subshell(..)
+                    | Step::Group(..)
+                    | Step::Repeat
+            )
+        };
+        self.cmd.has_commands_left()
+            || (self.has_cleanup_trap() && !self.bash.is_interactive())
+            || self.steps_left().any(is_command)
+    }
+
+    fn steps_left(&self) -> impl Iterator<Item = &Step> {
+        let frames = self.bash.frames.iter();
+        frames.flat_map(|frame| frame.script.iter().skip(frame.next))
     }
 
     /// Returns the file name of the script that this shell was started for. A subshell has none.

@@ -79,6 +79,16 @@ impl Cmd {
         self.tasks.is_empty() && self.pending_prompt.is_none() && self.pending_input.is_none()
     }
 
+    pub(crate) fn has_commands_left(&self) -> bool {
+        self.tasks.iter().any(|task| match task {
+            Task::RestoreStreams(_) | Task::AssignOutput(..) => false,
+            Task::ContinueList(_, rest) => !rest.is_empty(),
+            Task::Run(_) | Task::ContinueLoop(_) | Task::LoopOverOutput { .. } | Task::Batch(_) => {
+                true
+            }
+        })
+    }
+
     /// Returns the variables that child processes inherit. In cmd, every variable is exported.
     pub(crate) fn exported(&self) -> Variables {
         self.variables.clone()
