@@ -166,6 +166,8 @@ pub struct Console {
     effects: Vec<Effect>,
     events: Vec<ToolEvent>,
     record: Option<Box<Record>>,
+    /// Whether to report [`ToolEvent::FileNamed`], which costs a lookup for every argument.
+    pub reports_files: bool,
 }
 
 impl Console {

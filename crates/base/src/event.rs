@@ -151,6 +151,11 @@ pub enum ToolEvent {
         program: &'static str,
         status: i32,
     },
+    /// A program was started with an existing file or directory as an argument. It's reported only
+    /// if [`Console::reports_files`](crate::console::Console::reports_files) is set.
+    FileNamed { path: String },
+    /// `describe-clusters` succeeded without a `clusterIds` filter.
+    ClustersListed,
     /// A `describe` command succeeded, but showed a resource that has failed. `state` is the state
     /// or error code in the response, such as `DEGRADED`. Lessons can't match this event.
     FailedResource { state: String },

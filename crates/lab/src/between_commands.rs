@@ -38,7 +38,9 @@ impl Lab {
             progress,
             ..
         } = &mut self.state;
-        if let (Some(lesson), Some(progress)) = (&self.lesson, progress) {
+        if let (Some(lesson), Some(progress)) = (&self.lesson, progress)
+            && progress.ending.is_none()
+        {
             progress.observe_command(lesson, &Scene::new(world, sessions.get(&id)), console);
         }
     }

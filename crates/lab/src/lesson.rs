@@ -362,6 +362,7 @@ impl Lab {
                 self.count(Counter::Completed, 1);
             }
         }
+        self.record_ending();
 
         let mut effects = console.into_effects();
         if explains_username {
@@ -415,7 +416,8 @@ impl Lab {
     }
 
     /// Checks an input's events and the new state against the lesson, then applies any scripted
-    /// changes triggered by newly completed steps. Returns `None` in the sandbox.
+    /// changes triggered by newly completed steps. Returns `None` in the sandbox, and once a
+    /// surprise has ended.
     fn observe(
         &mut self,
         id: TerminalId,
@@ -433,7 +435,7 @@ impl Lab {
             damage,
         } = &mut self.state;
         let session = sessions.get(&id);
-        let progress = progress.as_mut()?;
+        let progress = progress.as_mut().filter(|it| it.ending.is_none())?;
 
         if lesson.reads_output() {
             console.report_printed();

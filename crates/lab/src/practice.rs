@@ -1,11 +1,15 @@
 //! What's different in a runbook's practice lab, where the learner judges their own work.
 
 use dojo_base::console::{Console, Effect};
-use dojo_lesson::Step;
+use dojo_cluster::{
+    cloud::ClusterState,
+    service::{Account, ClusterRecord},
+};
+use dojo_lesson::{Goal, Step};
 use dojo_world::World;
 
 use super::{Lab, state::State, terminals::CONNECT_LABEL};
-use crate::course::ExerciseKind;
+use crate::course::{ExerciseKind, Scene};
 
 impl Lab {
     /// Returns `true` in a runbook's practice lab. It isn't recorded or checked for damage,
@@ -29,6 +33,47 @@ impl Lab {
         match self.kind? {
             ExerciseKind::Practice { surprise, .. } => surprise,
             ExerciseKind::Lesson | ExerciseKind::Drill(_) => None,
+        }
+    }
+
+    /// Returns the cluster that the runbook is about, which is the newest that wasn't restored. A
+    /// surprise can add someone else's, which it never initializes.
+    pub fn production<'a>(&self, account: &'a Account) -> Option<&'a ClusterRecord> {
+        let is_surprise = self.surprise().is_some();
+        let is_initialized = |record: &ClusterRecord| {
+            let state = record.cluster.state();
+            matches!(state, ClusterState::Initialized | ClusterState::Active)
+        };
+        (account.live_records())
+            .filter(|record| !record.is_restored())
+            .max_by_key(|record| is_surprise && is_initialized(record))
+    }
+
+    /// Evaluates a goal that has no events on the [production](Self::production) cluster.
+    pub fn production_meets(&self, goal: &Goal) -> bool {
+        let world = self.world();
+        let account = world.effective_account();
+        let id = self.production(&account).map(|record| record.cluster.id());
+        let mut scene = Scene::new(world, None);
+        if let Some(production) = world.cluster.all().find(|it| Some(it.id()) == id) {
+            scene.cluster = production;
+        }
+        goal.is_met(&scene, &|_| false)
+    }
+
+    /// Runs the final checks if a surprise has just ended.
+    pub(super) fn record_ending(&mut self) {
+        let is_open = self.progress().is_some_and(|it| it.ending.is_none());
+        if self.surprise().is_none() || !is_open || self.current_step().is_some() {
+            return;
+        }
+        let met = (self.lesson().into_iter())
+            .flat_map(|lesson| &lesson.final_checks)
+            .filter(|check| self.production_meets(&check.goal))
+            .map(|check| check.id.clone())
+            .collect();
+        if let Some(progress) = &mut self.state.progress {
+            progress.ending = Some(met);
         }
     }
 

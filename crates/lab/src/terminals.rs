@@ -273,6 +273,7 @@ impl Lab {
         let had_token = has_token(session, world);
         session.pause_between_commands(self.lesson.is_some() || self.record.is_some());
         console.replace_record(self.record.take());
+        console.reports_files = (self.lesson.as_ref()).is_some_and(|it| it.watches("file-named"));
 
         match input {
             Input::Line(_) | Input::Show(_) if prompt.is_none() => {

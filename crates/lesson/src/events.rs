@@ -99,6 +99,8 @@ pub static EVENTS: &[EventKind] = &[
     event("public-keys-equal", &[]),
     event("chain-verified", &["root", "length"]),
     event("service-answered", &["operation"]),
+    event("clusters-listed", &[]).missing("listed the account's clusters"),
+    event("file-named", &["path"]).missing("run a command on the required file"),
     event("placeholder-typed", &[]),
     event("password-shown", &["alone"]),
     event("shell-command-typed", &[]),

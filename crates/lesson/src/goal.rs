@@ -34,6 +34,20 @@ impl Goal {
         patterns
     }
 
+    /// Makes the goal ignore every event that happens before `step` is complete.
+    pub fn count_events_after(&mut self, step: &str) {
+        match self {
+            Self::AllOf(goals) | Self::AnyOf(goals) | Self::NoneOf(goals) => {
+                for goal in goals {
+                    goal.count_events_after(step);
+                }
+            }
+            Self::WithMessage(goal, _) => goal.count_events_after(step),
+            Self::Event(pattern) => pattern.after = Some(step.to_owned()),
+            Self::Fact(_) => {}
+        }
+    }
+
     fn collect_patterns<'a>(&'a self, patterns: &mut Vec<&'a EventPattern>) {
         match self {
             Self::AllOf(goals) | Self::AnyOf(goals) | Self::NoneOf(goals) => {

@@ -96,6 +96,9 @@ pub struct Lesson {
     /// What those labs' indexes stand for, in a built-in lesson whose events have changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub indexed_events: Option<IndexedEvents>,
+    /// In a surprise, the conditions that are checked once, when the practice ends.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub final_checks: Vec<Checkpoint>,
     /// States in which a step's solution won't work. If several match, the first one is used.
     pub situations: Vec<Situation>,
     /// The coach's notes, which appear in response to what the learner does.
@@ -405,12 +408,17 @@ impl Lesson {
 
     /// Returns `true` if any step or coach note checks terminal output through the `printed` event.
     pub fn reads_output(&self) -> bool {
+        self.watches("printed")
+    }
+
+    /// Returns `true` if a goal, checkpoint, or coach note matches the event with this name.
+    pub fn watches(&self, event: &str) -> bool {
         let step_goals = self.steps.iter().flat_map(Step::conditions);
         let note_goals = self.coach.iter().map(|note| &note.when);
         step_goals
             .chain(note_goals)
             .flat_map(Goal::event_patterns)
-            .any(|pattern| pattern.name == "printed")
+            .any(|pattern| pattern.name == event)
     }
 
     /// Returns the review checks that a step or coach note watches through the `review-finding`

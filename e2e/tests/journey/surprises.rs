@@ -24,7 +24,7 @@ pub fn open_advice(page: &Page) {
 pub fn open_debrief(page: &Page) {
     open_advice(page);
     page.click("Stop here");
-    page.await_text("You stopped needlessly");
+    page.await_text("You stopped without checking");
 }
 
 #[test]
@@ -37,7 +37,7 @@ fn a_learner_can_stop_and_go_back_by_keyboard() {
     choose(&page, "Stop here");
     page.wait_until_js(
         "the debrief",
-        "document.activeElement.textContent === 'You stopped needlessly'",
+        "document.activeElement.textContent === 'You stopped without checking'",
     );
     choose(&page, "Go back to step 1");
     page.await_text("Step 1 of 11");

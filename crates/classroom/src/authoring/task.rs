@@ -290,6 +290,7 @@ impl Draft {
             steps: vec![step],
             goals_digest: String::new(),
             indexed_events: None,
+            final_checks: Vec::new(),
             revision: 0,
             situations: Vec::new(),
             coach: Vec::new(),

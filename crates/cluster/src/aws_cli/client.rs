@@ -32,6 +32,8 @@ pub(super) struct Client {
 struct Before {
     clock: LabTime,
     allowed_remote_access: bool,
+    /// Whether the request isn't limited to particular clusters.
+    lists_clusters: bool,
 }
 
 impl Client {
@@ -100,6 +102,8 @@ impl Client {
         self.before.get_or_insert(Before {
             clock: *context.clock,
             allowed_remote_access: context.account.allows_remote_access(),
+            lists_clusters: operation.name == "DescribeClusters"
+                && (request.get("Filters")).is_none_or(|it| it.get("clusterIds").is_none()),
         });
 
         let mut retries = 0;
@@ -195,6 +199,9 @@ impl Client {
             console.report(ToolEvent::ServiceResponded {
                 operation: operation.command(),
             });
+            if before.lists_clusters {
+                console.report(ToolEvent::ClustersListed);
+            }
         }
     }
 }

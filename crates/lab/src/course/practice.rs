@@ -81,6 +81,7 @@ pub(super) fn without_steps(exercise: Exercise, mut template: Lesson) -> Lesson 
         steps: Vec::new(),
         goals_digest: String::new(),
         indexed_events: None,
+        final_checks: Vec::new(),
         revision: 0,
         situations: Vec::new(),
         coach: Vec::new(),

@@ -58,6 +58,13 @@ pub struct Progress {
     /// The IDs of the steps that the learner marked as failed, in a runbook's surprise.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) marked_failed: BTreeSet<String>,
+    /// The IDs of the [final checks](Lesson::final_checks) that were met when a surprise ended. Once
+    /// this is set, nothing else here changes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) ending: Option<BTreeSet<String>>,
+    /// The IDs of the steps whose question the learner has answered or skipped.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) answered: BTreeSet<String>,
     /// The lesson's revision when the lab was started.
     #[serde(default, skip_serializing_if = "dojo_base::saved::is_default")]
     revision: u32,
@@ -146,6 +153,16 @@ impl Progress {
     /// Returns `true` if the checkpoint's goal has been met, even if it no longer is.
     pub fn has_passed(&self, checkpoint: &Checkpoint) -> bool {
         self.checkpoints.contains(&checkpoint.id)
+    }
+
+    /// Returns whether a final check was met when the surprise ended, or `None` before then.
+    pub fn final_result(&self, check: &Checkpoint) -> Option<bool> {
+        Some(self.ending.as_ref()?.contains(&check.id))
+    }
+
+    /// Returns `true` if the learner has answered or skipped the question of the step with this ID.
+    pub fn has_answered(&self, step: &str) -> bool {
+        self.answered.contains(step)
     }
 
     /// Returns `true` if the learner has marked the runbook step with this ID as failed.

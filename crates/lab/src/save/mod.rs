@@ -246,11 +246,14 @@ impl SavedLab {
             .or(lesson);
         start.assert_lesson_matches(lesson.as_deref());
         migrate::match_events_by_content(&mut state, lesson.as_deref());
-        Lab {
+        let mut lab = Lab {
             tally,
             custom_lesson,
             ..Lab::with_state(start, lesson, state)
-        }
+        };
+        // Releases up to 0.1.2 didn't save how a surprise ended.
+        lab.record_ending();
+        lab
     }
 }
 

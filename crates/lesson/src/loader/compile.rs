@@ -247,6 +247,7 @@ impl Source<'_> {
             scoring: DrillScoring::default(),
             goals_digest: migrate::goals_digest(&steps),
             indexed_events: None,
+            final_checks: Vec::new(),
             revision: raw.revision,
             id: self.required_text(&raw.id, "id"),
             title: self.required_text(&raw.title, "title"),

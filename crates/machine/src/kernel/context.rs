@@ -158,6 +158,20 @@ impl ProgramContext<'_> {
         self.files().style().resolve(&self.directory, path)
     }
 
+    /// Reports each of a new program's `arguments` that names a file, if the console asks for that.
+    pub(super) fn report_files(&mut self, arguments: &[String]) {
+        if !self.console.reports_files {
+            return;
+        }
+        for argument in arguments {
+            let path = self.resolve(argument);
+            if self.files().find(&path, &self.user).is_ok() {
+                let path = self.files().style().display(&path);
+                self.console.report(ToolEvent::FileNamed { path });
+            }
+        }
+    }
+
     /// Reads a file as the program's user. The null device reads as an empty file.
     ///
     /// # Errors

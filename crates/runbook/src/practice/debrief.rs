@@ -13,6 +13,9 @@ use crate::{Runbook, RunbookStep};
 
 const NOTHING_HIDDEN: &str = "Nothing. About one surprise in four hides no problem.";
 
+const NO_LOOKUP: &str =
+    "You didn't first look up whether the listed address belongs to a cluster that still exists.";
+
 const COST_OF_STOPPING: &str = "Stopping is always safer than guessing. But the job would have to be \
     rescheduled, and AWS would keep billing you for any HSMs until then.";
 
@@ -79,7 +82,7 @@ pub fn debrief<'a>(runbook: &'a Runbook, lab: &Lab) -> Option<Debrief<'a>> {
         problem,
         step: find(&problem.noticed_by)?,
         stop,
-        is_handled: is_handled(problem, progress, lab),
+        is_handled: (problem.handled.as_ref()).is_none_or(|it| job::is_met(it, &problem.id, lab)),
         progress,
     };
     let outcome = encounter.outcome(missing.is_none());
@@ -88,6 +91,9 @@ pub fn debrief<'a>(runbook: &'a Runbook, lab: &Lab) -> Option<Debrief<'a>> {
         heading: match outcome {
             Outcome::Missed if progress.is_marked_failed(&problem.noticed_by) => {
                 "You saw a problem, but mishandled it"
+            }
+            Outcome::StoppedNeedlessly if encounter.stopped_too_early() => {
+                "You stopped without checking"
             }
             _ => outcome.heading(),
         },
@@ -128,13 +134,6 @@ fn without_problem<'a>(
     }
 }
 
-/// Returns `true` if the problem was fixed or, where the advice is to stop, nothing was harmed.
-fn is_handled(problem: &Problem, progress: &Progress, lab: &Lab) -> bool {
-    let is_acknowledged = problem.is_harmless && progress.is_marked_failed(&problem.noticed_by);
-    let requirement = problem.handled.as_ref();
-    is_acknowledged || requirement.is_none_or(|it| job::is_met(it, &problem.id, lab))
-}
-
 /// What the learner did about a hidden problem.
 struct Encounter<'a, 'p> {
     problem: &'static Problem,
@@ -142,6 +141,7 @@ struct Encounter<'a, 'p> {
     step: &'a RunbookStep,
     /// The step at which the learner stopped.
     stop: Option<&'a RunbookStep>,
+    /// Whether the problem was fixed or, where the advice is to stop, nothing was harmed.
     is_handled: bool,
     progress: &'p Progress,
 }
@@ -151,18 +151,35 @@ impl Encounter<'_, '_> {
         self.progress.done().contains(&self.step.id)
     }
 
+    /// Returns `true` for a lab that didn't remember what was run, where the step has to stand in.
+    fn lacks_evidence(&self) -> bool {
+        self.progress.predates(Some(job::EVIDENCE_REVISION))
+    }
+
+    fn ran_check(&self) -> bool {
+        (self.problem.check()).is_some_and(|it| self.progress.has_passed(&it))
+            || (self.lacks_evidence() && self.progress.last_typed_in(&self.step.id))
+    }
+
+    fn ran_lookup(&self) -> bool {
+        (self.problem.lookup()).is_none_or(|it| self.progress.has_passed(&it))
+            || (self.lacks_evidence() && self.progress.is_marked_failed(&self.step.id))
+    }
+
+    /// Returns `true` if the learner stopped before they could know that anything was wrong.
     fn stopped_too_early(&self) -> bool {
-        !self.is_checked_off() && !self.progress.last_typed_in(&self.step.id)
+        let is_guess =
+            self.problem.outcome == Response::Stop && self.is_handled && !self.ran_lookup();
+        !self.is_checked_off() && (!self.ran_check() || is_guess)
     }
 
     fn outcome(&self, is_job_done: bool) -> Outcome {
-        if self.stopped_too_early() {
-            return Outcome::StoppedNeedlessly;
-        }
+        let is_dealt_with = self.is_handled && self.ran_lookup();
         match self.problem.outcome {
+            _ if self.stopped_too_early() => Outcome::StoppedNeedlessly,
             Response::Stop if self.is_handled && !self.is_checked_off() => Outcome::RightlyStopped,
             Response::Stop => Outcome::Missed,
-            Response::Recover if !self.is_handled && self.is_checked_off() => Outcome::Missed,
+            Response::Recover if !is_dealt_with && self.is_checked_off() => Outcome::Missed,
             Response::Recover if self.stop.is_some() => Outcome::StoppedNeedlessly,
             Response::Recover if is_job_done => Outcome::Recovered,
             Response::Recover => Outcome::Unfinished,
@@ -205,10 +222,13 @@ impl Encounter<'_, '_> {
         let number = self.step.number;
         let stop = self.stop.map_or(number, |step| step.number);
         match outcome {
+            Outcome::StoppedNeedlessly if self.stopped_too_early() && self.ran_check() => {
+                format!("You stopped at step {stop} on a guess. {NO_LOOKUP}")
+            }
             Outcome::StoppedNeedlessly if self.stopped_too_early() => {
                 format!("You stopped at step {stop}, before you had run the check that shows it.")
             }
-            Outcome::StoppedNeedlessly if self.is_handled => {
+            Outcome::StoppedNeedlessly if self.is_handled && self.ran_lookup() => {
                 format!("You dealt with the problem, but then stopped at step {stop}.")
             }
             Outcome::StoppedNeedlessly => {
@@ -234,6 +254,9 @@ impl Encounter<'_, '_> {
         }];
         let unmet = self.problem.handled.as_ref().filter(|_| !self.is_handled);
         sentences.extend(unmet.map(|it| it.missing.clone()));
+        if self.is_checked_off() && !self.ran_lookup() {
+            sentences.push(NO_LOOKUP.to_owned());
+        }
         let later_stop = self.stop.filter(|_| self.is_checked_off());
         sentences.extend(later_stop.map(|it| format!("You stopped at step {}.", it.number)));
         sentences.join(" ")

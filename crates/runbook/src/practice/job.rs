@@ -1,17 +1,19 @@
 //! Works out from the lab's state whether a runbook's job was done.
 
-use dojo_lab::{Lab, course::Scene};
+use dojo_lab::Lab;
 
 use super::{
     Surprise,
     tables::{self, Requirement},
-    values,
 };
 use crate::{Runbook, RunbookStep};
 
 /// The practice labs' revision that began to remember results that don't last, such as a test
 /// cluster.
-pub(super) const REVISION: u32 = 4;
+const RESULTS_REVISION: u32 = 4;
+
+/// The revision that began to remember whether a problem's check and lookup were run.
+pub(super) const EVIDENCE_REVISION: u32 = 5;
 
 /// A result that the lab doesn't have.
 #[derive(Debug)]
@@ -37,18 +39,13 @@ pub fn first_missing<'a>(runbook: &'a Runbook, lab: &Lab) -> Option<Missing<'a>>
 
 /// `owner` is the ID of the step or problem that has the requirement.
 pub(super) fn is_met(requirement: &Requirement, owner: &str, lab: &Lab) -> bool {
-    if let Some(checkpoint) = requirement.checkpoint(owner) {
-        let progress = lab.progress();
-        return progress
-            .is_some_and(|it| it.predates(Some(REVISION)) || it.has_passed(&checkpoint));
+    let Some(progress) = lab.progress() else {
+        return false;
+    };
+    let checkpoint = requirement.checkpoint(owner);
+    if requirement.once {
+        return progress.predates(Some(RESULTS_REVISION)) || progress.has_passed(&checkpoint);
     }
-
-    let world = lab.world();
-    let account = world.effective_account();
-    let id = values::production(&account, lab).map(|record| record.cluster.id());
-    let mut scene = Scene::new(world, None);
-    if let Some(production) = world.cluster.all().find(|it| Some(it.id()) == id) {
-        scene.cluster = production;
-    }
-    requirement.goal.is_met(&scene, &|_| false)
+    let result = progress.final_result(&checkpoint);
+    result.unwrap_or_else(|| lab.production_meets(&requirement.goal))
 }

@@ -94,7 +94,7 @@ pub fn lesson(exercise: Exercise, template: Lesson) -> Option<Lesson> {
             .steps
             .extend(part.steps.iter().map(|step| unjudged(step, optional)));
     }
-    lesson.revision = lesson.highest_since().max(job::REVISION);
+    lesson.revision = lesson.highest_since().max(job::EVIDENCE_REVISION);
     if let Some(surprise) = Surprise::find(exercise.kind) {
         hide(surprise, &runbook, &mut lesson);
     }
@@ -115,22 +115,40 @@ fn hide(surprise: Surprise, runbook: &Runbook, lesson: &mut Lesson) {
     lesson.changes.extend(surprise.changes(runbook));
     lesson.offers_review = false;
     let done = surprise.steps_done(runbook);
+    let mut previous = None;
     for step in &mut lesson.steps {
         step.hidden_views = REVEALING_VIEWS.map(String::from).into();
         if done.iter().any(|it| it.id == step.id) {
             step.goal = ALREADY_MET;
             step.checkpoints.clear();
+        } else if let Some(result) = tables::result_of(&step.id).filter(|it| !it.once) {
+            lesson.final_checks.push(result.checkpoint(&step.id));
         }
         if let Some(problem) = surprise.problem().filter(|it| it.noticed_by == step.id) {
-            let handled = problem.handled.as_ref();
-            step.checkpoints
-                .extend(handled.and_then(|it| it.checkpoint(&problem.id)));
+            // An earlier step may run the same commands before there's anything to see.
+            for mut evidence in problem.check().into_iter().chain(problem.lookup()) {
+                if let Some(previous) = previous {
+                    evidence.goal.count_events_after(previous);
+                }
+                step.checkpoints.push(evidence);
+            }
+            if let Some(handled) = &problem.handled {
+                let checks = if handled.once {
+                    &mut step.checkpoints
+                } else {
+                    &mut lesson.final_checks
+                };
+                checks.push(handled.checkpoint(&problem.id));
+            }
+        }
+        if !step.optional && step.since.is_none() {
+            previous = Some(&step.id);
         }
     }
 }
 
 fn unjudged(step: &RunbookStep, optional: bool) -> Step {
-    let checkpoint = tables::result_of(&step.id).and_then(|it| it.checkpoint(&step.id));
+    let result = tables::result_of(&step.id).filter(|it| it.once);
     Step {
         id: step.id.clone(),
         title: step.title.clone(),
@@ -151,7 +169,7 @@ fn unjudged(step: &RunbookStep, optional: bool) -> Step {
         solution: Vec::new(),
         goal: NEVER_MET,
         earlier_goal: None,
-        checkpoints: checkpoint.into_iter().collect(),
+        checkpoints: result.iter().map(|it| it.checkpoint(&step.id)).collect(),
     }
 }
 

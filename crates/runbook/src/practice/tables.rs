@@ -34,13 +34,24 @@ pub(super) struct Requirement {
 }
 
 impl Requirement {
-    /// Returns the checkpoint that remembers that the goal was met, if one is needed.
-    pub(super) fn checkpoint(&self, owner: &str) -> Option<Checkpoint> {
-        self.once.then(|| Checkpoint {
-            id: format!("result of {owner}"),
-            goal: self.goal.clone(),
-            undone_by: None,
-        })
+    /// Returns the checkpoint or final check that remembers that the goal was met.
+    pub(super) fn checkpoint(&self, owner: &str) -> Checkpoint {
+        checkpoint(format!("result of {owner}"), &self.goal)
+    }
+}
+
+/// Something that the learner has to run in order to know about a problem.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Evidence {
+    goal: Goal,
+}
+
+fn checkpoint(id: String, goal: &Goal) -> Checkpoint {
+    Checkpoint {
+        id,
+        goal: goal.clone(),
+        undone_by: None,
     }
 }
 
@@ -67,12 +78,22 @@ pub struct Problem {
     remedy_on_windows: Option<Vec<Action>>,
     pub continue_at: Option<String>,
     pub(super) handled: Option<Requirement>,
-    #[serde(default)]
-    pub is_harmless: bool,
+    check: Option<Evidence>,
+    lookup: Option<Evidence>,
     pub cost: String,
 }
 
 impl Problem {
+    /// Returns the checkpoint that's passed once the learner has run what shows the problem.
+    pub fn check(&self) -> Option<Checkpoint> {
+        Some(checkpoint("check".into(), &self.check.as_ref()?.goal))
+    }
+
+    /// Returns the checkpoint for the lookup that the advice depends on, if there is one.
+    pub fn lookup(&self) -> Option<Checkpoint> {
+        Some(checkpoint("lookup".into(), &self.lookup.as_ref()?.goal))
+    }
+
     /// Returns the actions that cause the problem.
     pub fn stage(&self, flavour: Flavour) -> &[Action] {
         for_host(&self.stage, self.stage_on_windows.as_deref(), flavour)

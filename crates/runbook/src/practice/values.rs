@@ -1,11 +1,8 @@
 //! Finds a runbook's values in a practice lab.
 
-use dojo_cluster::{
-    cloud::ClusterState,
-    service::{
-        Account, Backup, ClusterRecord,
-        network::{ACCOUNT, INSTANCE, REGION},
-    },
+use dojo_cluster::service::{
+    Account, Backup, ClusterRecord,
+    network::{ACCOUNT, INSTANCE, REGION},
 };
 use dojo_lab::Lab;
 
@@ -25,7 +22,7 @@ pub(super) fn current(runbook: &Runbook, lab: &Lab) -> Values {
     let newest = |is_wanted: fn(&ClusterRecord) -> bool| {
         account.live_records().filter(|it| is_wanted(it)).last()
     };
-    let production = production(&account, lab);
+    let production = lab.production(&account);
     let test = newest(|it| it.is_restored() && it.placement.region == REGION);
     let standby = newest(|it| it.placement.region != REGION);
     let cluster_id = |record: Option<&ClusterRecord>| record.map(|it| it.cluster.id().to_owned());
@@ -75,19 +72,6 @@ pub(super) fn current(runbook: &Runbook, lab: &Lab) -> Values {
         values.insert(format!("SUBNET_{number}"), subnet.id.clone());
     }
     values
-}
-
-/// Returns the cluster that the runbook is about, which is the newest that wasn't restored. A
-/// surprise can add someone else's, which it never initializes.
-pub(super) fn production<'a>(account: &'a Account, lab: &Lab) -> Option<&'a ClusterRecord> {
-    let is_surprise = lab.surprise().is_some();
-    let is_initialized = |record: &ClusterRecord| {
-        let state = record.cluster.state();
-        matches!(state, ClusterState::Initialized | ClusterState::Active)
-    };
-    (account.live_records())
-        .filter(|record| !record.is_restored())
-        .max_by_key(|record| is_surprise && is_initialized(record))
 }
 
 fn newest_backup(account: &Account, is_wanted: impl Fn(&Backup) -> bool) -> Option<String> {

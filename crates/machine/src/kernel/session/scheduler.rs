@@ -455,6 +455,9 @@ impl Session {
 }
 
 fn deliver(event: Event, program: &mut Program, context: &mut ProgramContext) -> Outcome {
+    if let Event::Started(arguments) = &event {
+        context.report_files(arguments);
+    }
     let has_finished_waiting = matches!(event, Event::ChildrenExited(_));
     let is_interrupt =
         matches!(event, Event::Interrupt) || (has_finished_waiting && context.was_interrupted);

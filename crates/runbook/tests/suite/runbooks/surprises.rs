@@ -20,6 +20,12 @@ use crate::support::assert_contains;
 /// Enough numbers to draw every problem of every stretch.
 const NUMBERS: u64 = 300;
 
+/// What the advice says to run when a client lists an unknown address.
+const LOOKUP: &str = "aws cloudhsmv2 describe-clusters --region us-west-2 --output text \
+                      --query Clusters[].Hsms[].[ClusterId,EniIp]";
+
+const UNCHECKED: &str = "You stopped without checking";
+
 /// The number of a surprise's first step after connecting, and its problem's ID.
 type Draw = (usize, Option<&'static str>);
 
@@ -48,11 +54,45 @@ fn hiding(runbook: &str, problem: Option<&str>) -> Learner {
     Learner::in_lab(&surprise_id(runbook, number.unwrap()))
 }
 
-fn outcome(learner: &mut Learner) -> Outcome {
+fn verdict(learner: &mut Learner) -> (Outcome, String) {
     learner.reload();
     let debrief = practice::debrief(&learner.runbook, &learner.lab).unwrap();
-    println!("{:?}", debrief.sections);
-    debrief.outcome
+    let missing = practice::first_missing(&learner.runbook, &learner.lab);
+    (debrief.outcome, format!("{debrief:?} {missing:?}"))
+}
+
+/// Returns the outcome, after checking that nothing that's entered afterward changes the debrief.
+fn outcome(learner: &mut Learner) -> Outcome {
+    let decided = verdict(learner);
+    println!("{}", decided.1);
+    let mut later = learner.clone();
+    let check = |later: &mut Learner| assert_eq!(verdict(later), decided);
+    later.type_lines("quit");
+    later.apply(Input::Interrupt);
+    later.apply(Input::Connect);
+    later.type_lines(LOOKUP);
+    if let Some(problem) = Surprise::of(&later.lab).unwrap().problem() {
+        for action in problem.remedy(later.runbook.flavour) {
+            if let Action::Type(lines) = action {
+                // A loop that waits for a repair would never end if there's nothing left to repair.
+                for line in lines.iter().filter(|line| !line.starts_with("while ")) {
+                    later.type_lines(line);
+                }
+            }
+        }
+    }
+    check(&mut later);
+    later.type_lines(
+        "sudo rm -r /opt/cloudhsm/etc ~/*\ndel /q C:\\ProgramData\\Amazon\\CloudHSM\\*",
+    );
+    check(&mut later);
+    decided.0
+}
+
+fn heading(learner: &Learner) -> &'static str {
+    practice::debrief(&learner.runbook, &learner.lab)
+        .unwrap()
+        .heading
 }
 
 fn stop(learner: &mut Learner) {
@@ -149,11 +189,27 @@ fn play(id: &str, problem: Option<&Problem>) {
     while guesser.step().as_ref() != Some(&failed) {
         guesser.apply(Input::CheckOff);
     }
+    guesser.apply(Input::Connect);
+    guesser.type_lines("pwd");
     stop(&mut guesser);
     assert_eq!(outcome(&mut guesser), Outcome::StoppedNeedlessly);
+    assert_eq!(heading(&guesser), UNCHECKED);
+
+    if problem.lookup().is_some() {
+        let mut blind = careful.clone();
+        if problem.outcome == Response::Stop {
+            stop(&mut blind);
+            assert_eq!(heading(&blind), UNCHECKED);
+        } else {
+            recover(&mut blind, problem, &failed);
+            assert_eq!(outcome(&mut blind), Outcome::Missed);
+        }
+        careful.type_lines(LOOKUP);
+    }
 
     let mut stopper = careful.clone();
     stop(&mut stopper);
+    assert_ne!(heading(&stopper), UNCHECKED);
     if problem.outcome == Response::Stop {
         return assert_eq!(outcome(&mut stopper), Outcome::RightlyStopped);
     }
@@ -316,10 +372,30 @@ fn a_different_repair_counts_even_if_it_comes_late_and_unannounced() {
     let mut learner = hiding("activate-linux", Some("cmu-stale-address"));
     work_until_failure(&mut learner).unwrap();
     learner.apply(Input::CheckOff);
+    learner.type_lines(LOOKUP);
     learner
         .type_lines("sudo sed -i s/10.0.1.99/$address/ /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg");
     assert_eq!(work_until_failure(&mut learner), None);
     assert_eq!(outcome(&mut learner), Outcome::Recovered);
+}
+
+#[test]
+fn the_lookup_decides_only_if_it_comes_before_the_change() {
+    let runbook = "activate-cloudhsm-cli-linux";
+    for (is_first, expected) in [(true, Outcome::Recovered), (false, Outcome::Missed)] {
+        let mut learner = hiding(runbook, Some("old-anchor-path"));
+        work_until_failure(&mut learner).unwrap();
+        let change = "sudo /opt/cloudhsm/bin/configure-cli -a $address";
+        let lines = if is_first {
+            [LOOKUP, change]
+        } else {
+            [change, LOOKUP]
+        };
+        learner.type_lines(&lines.join("\n"));
+        learner.apply(Input::CheckOff);
+        assert_eq!(work_until_failure(&mut learner), None);
+        assert_eq!(outcome(&mut learner), expected);
+    }
 }
 
 #[test]
