@@ -839,3 +839,22 @@ async fn right_answer_shows_the_explanation_before_the_next_step() {
     page.click("Continue").await;
     assert_eq!(focused_id(), "current-step-title");
 }
+
+#[wasm_bindgen_test]
+async fn an_answered_question_stays_answered_after_a_reload() {
+    let page = TestPage::fresh("#/lesson/plan-cluster").await;
+    page.click(CONNECT).await;
+    page.submit("aws sts get-caller-identity").await;
+    page.click("Check answer").await;
+    assert_eq!(page.text(".quiz-feedback"), "Enter a number, in digits.");
+
+    let page = page.reload().await;
+    set_field(&page, ".step-question input[type=number]", "111122223333");
+    wait_for_render().await;
+    page.click("Check answer").await;
+    assert_contains(&page.text(".quiz-feedback"), "Correct");
+
+    let page = page.reload().await;
+    assert!(page.find(".step-question").is_none());
+    assert!(page.find(".current-step").is_some());
+}

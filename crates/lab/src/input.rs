@@ -126,6 +126,9 @@ pub enum Input {
     /// Stores a draft of the text in the terminal's editor, so that it's saved with the lab. The
     /// file being edited doesn't change.
     Draft(String),
+    /// The learner answered or skipped the question of the step with this ID. This input isn't
+    /// recorded for replay.
+    Answered(String),
     /// Replaces the simulated environment, for example after another process changes a state file.
     /// New audit events aren't attributed to the learner, and this input isn't recorded for replay.
     ReplaceWorld(Box<World>),

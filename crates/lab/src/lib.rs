@@ -172,8 +172,8 @@ impl Lab {
     /// Handles one input to a terminal and returns the effects for the front end to carry out. `at`
     /// is the current lab time. If it's earlier than the lab's clock, the clock doesn't change.
     ///
-    /// Opening or closing a terminal, storing a draft, and replacing the world don't advance the
-    /// clock and return no effects.
+    /// Opening or closing a terminal, storing a draft or an answer, and replacing the world don't
+    /// advance the clock and return no effects.
     pub fn apply(&mut self, at: LabTime, terminal: TerminalId, input: Input) -> Vec<Effect> {
         match input {
             Input::OpenTerminal => self.open_terminal(terminal),
@@ -181,6 +181,11 @@ impl Lab {
             Input::Draft(text) => {
                 if let Some(session) = self.state.sessions.get_mut(&terminal) {
                     session.store_draft(text, &mut self.state.world);
+                }
+            }
+            Input::Answered(step) => {
+                if let Some(progress) = &mut self.state.progress {
+                    progress.answered.insert(step);
                 }
             }
             Input::ReplaceWorld(world) => self.state.set_world(*world),

@@ -430,11 +430,12 @@ impl Lab {
             (Input::Redo, _) => undo_or_redo(self.history.next_redo(), RecordedInput::Redo),
             (Input::Reset, _) => RecordedInput::Leave,
             // `open_terminal` and `close_terminal` record their own entries, and only if they
-            // succeed. Drafts and world replacements aren't replayed.
+            // succeed. Drafts, answers, and world replacements aren't replayed.
             (
                 Input::OpenTerminal
                 | Input::CloseTerminal
                 | Input::Draft(_)
+                | Input::Answered(_)
                 | Input::ReplaceWorld(_),
                 _,
             ) => return,

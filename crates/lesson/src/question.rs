@@ -21,7 +21,7 @@ pub struct Question {
 pub enum QuestionKind {
     /// The learner picks one option.
     MultipleChoice(Vec<QuestionOption>),
-    /// The learner enters a value from their terminal's output.
+    /// The learner enters a count, or a value from their terminal's output.
     ShortAnswer {
         /// The correct answers, which can contain placeholders such as `{cluster}`.
         answers: Vec<String>,

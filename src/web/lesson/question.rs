@@ -17,14 +17,14 @@ use crate::web::{
 pub(super) const HEADING_ID: &str = "quiz-heading";
 const SUBMIT_ID: &str = "quiz-submit";
 
-const UNANSWERED: &str = "Answer the question first, or skip it.";
-
 #[derive(PartialEq, Properties)]
 pub(super) struct QuestionFormProps {
     pub question: Question,
     /// Receives the learner's first answer and whether it was right.
     #[prop_or_default]
     pub on_first_try: Callback<(String, bool)>,
+    #[prop_or_default]
+    pub on_right: Callback<()>,
     /// What a right answer shows instead of the question's explanation, if that's only a clue.
     #[prop_or_default]
     pub conclusion: Option<Html>,
@@ -66,7 +66,8 @@ pub(super) fn QuestionForm(props: &QuestionFormProps) -> Html {
         props.on_next.reform(|()| true)
     } else {
         let on_first_try = props.on_first_try.clone();
-        let spoken = feedback.as_ref().map_or(UNANSWERED.to_owned(), |it| {
+        let on_right = props.on_right.clone();
+        let spoken = feedback.as_ref().map_or(ask_again(question), |it| {
             format!("{}. {}", it.verdict(), plain_sentence(&it.explanation))
         });
         let response = response.clone();
@@ -75,6 +76,9 @@ pub(super) fn QuestionForm(props: &QuestionFormProps) -> Html {
                 && !has_tried.replace(true)
             {
                 on_first_try.emit((response.answer.clone(), correct));
+            }
+            if is_right == Some(true) {
+                on_right.emit(());
             }
             browser::announce(&spoken);
             response.set(Response {
@@ -100,7 +104,7 @@ pub(super) fn QuestionForm(props: &QuestionFormProps) -> Html {
             <div {onkeydown}>{ answer_field(question, &response.answer, &on_answer) }</div>
             <div class="quiz-feedback">
                 if response.is_submitted {
-                    { explanation(feedback.as_ref(), props.conclusion.as_ref()) }
+                    { explanation(question, feedback.as_ref(), props.conclusion.as_ref()) }
                 }
             </div>
             <p class="row">
@@ -119,10 +123,15 @@ fn answer_field(question: &Question, answer: &str, on_answer: &Callback<String>)
     let text = inline_html(&question.text);
     let QuestionKind::MultipleChoice(options) = &question.kind else {
         let oninput = on_answer.reform(|event: InputEvent| browser::event_value(&event));
+        let kind = if quiz::asks_for_number(question) {
+            "number"
+        } else {
+            "text"
+        };
         return html! {
             <label class="field">
                 <span class="question-text spoken">{ text }</span>
-                <input type="text" autocomplete="off" spellcheck="false" {oninput} />
+                <input type={kind} autocomplete="off" spellcheck="false" {oninput} />
             </label>
         };
     };
@@ -139,9 +148,20 @@ fn answer_field(question: &Question, answer: &str, on_answer: &Callback<String>)
     html! { <fieldset><legend class="question-text spoken">{ text }</legend>{ for options }</fieldset> }
 }
 
-fn explanation(feedback: Option<&Feedback>, conclusion: Option<&Html>) -> Html {
+fn ask_again(question: &Question) -> String {
+    match question.kind {
+        QuestionKind::MultipleChoice(_) => "Choose an answer first, or skip the question.".into(),
+        QuestionKind::ShortAnswer { .. } => format!("Enter {}.", quiz::expected_form(question)),
+    }
+}
+
+fn explanation(
+    question: &Question,
+    feedback: Option<&Feedback>,
+    conclusion: Option<&Html>,
+) -> Html {
     let Some(feedback) = feedback else {
-        return html! { <p class="help">{ UNANSWERED }</p> };
+        return html! { <p class="help">{ ask_again(question) }</p> };
     };
     let tone = if feedback.correct {
         Tone::Success

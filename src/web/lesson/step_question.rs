@@ -1,5 +1,6 @@
-//! Asks about a step's output before the lesson explains it. The answer isn't recorded.
+//! Asks about a step's output before the lesson explains it. The answer isn't graded.
 
+use dojo_lab::Input;
 use dojo_view::quiz;
 use yew::prelude::*;
 
@@ -26,7 +27,22 @@ pub(crate) fn ask_before(handle: &LabHandle, rest: Html) -> Html {
     };
     let conclusion = explanation(handle, step).unwrap_or_default();
     let has_output = handle.terminal().screen.prompt().is_some();
-    html! { <StepQuestion key={&*step.id} {question} {conclusion} {has_output} {rest} /> }
+    let is_answered = lab.progress().is_some_and(|it| it.has_answered(&step.id));
+    let on_answered = {
+        let (handle, id) = (handle.clone(), step.id.clone());
+        Callback::from(move |()| handle.input(Input::Answered(id.clone())))
+    };
+    html! {
+        <StepQuestion
+            key={&*step.id}
+            {question}
+            {conclusion}
+            {has_output}
+            {is_answered}
+            {on_answered}
+            {rest}
+        />
+    }
 }
 
 #[derive(PartialEq, Properties)]
@@ -35,6 +51,8 @@ struct StepQuestionProps {
     conclusion: Html,
     /// A step can be completed before its command has finished printing.
     has_output: bool,
+    is_answered: bool,
+    on_answered: Callback<()>,
     rest: Html,
 }
 
@@ -42,7 +60,8 @@ struct StepQuestionProps {
 fn StepQuestion(props: &StepQuestionProps) -> Html {
     // The answer is in the step's output, so it mustn't follow later changes to the lab.
     let question = use_memo((), |()| props.question.clone());
-    let is_open = use_state_eq(|| true);
+    // A right answer stays in view until the learner continues.
+    let is_open = use_state_eq(|| !props.is_answered);
     use_effect_with(*is_open && props.has_output, |&shows_output| {
         if shows_output {
             after_render(terminal::show_latest_output);
@@ -56,7 +75,9 @@ fn StepQuestion(props: &StepQuestionProps) -> Html {
     if !*is_open {
         return props.rest.clone();
     }
+    let on_answered = props.on_answered.clone();
     let close = Callback::from(move |has_read_explanation| {
+        on_answered.emit(());
         is_open.set(false);
         if has_read_explanation {
             reveal_current_step();
@@ -75,6 +96,7 @@ fn StepQuestion(props: &StepQuestionProps) -> Html {
             <QuestionForm
                 question={(*question).clone()}
                 conclusion={props.conclusion.clone()}
+                on_right={props.on_answered.clone()}
                 on_next={close.clone()}
                 skip_label="Skip the question"
                 on_skip={close.reform(|()| false)}

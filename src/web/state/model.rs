@@ -317,6 +317,11 @@ impl Model {
                 self.with_terminal(id, |terminal| terminal.abandon_line(echo));
                 self.input(micros, id, Input::Interrupt);
             }
+            Action::Input(input @ Input::Answered(_)) => {
+                let now = self.lab.world().clock;
+                self.lab_mut().apply(now, id, input);
+                self.change_count += 1;
+            }
             Action::Input(input) => self.input(micros, id, input),
             Action::Wake => self.wake(micros),
             Action::JobsFailed => {

@@ -151,6 +151,7 @@ fn answers_are_checked_against_the_learners_lab() {
         (" \"hsm  10.0.2.9\", ", Some(true)),
         ("HSM 10.0.2.99", Some(false)),
         ("HSM {address}", Some(false)),
+        ("10.0.2.9", None),
         (" ", None),
     ] {
         assert_eq!(is_correct(short, answer), expected, "{answer}");

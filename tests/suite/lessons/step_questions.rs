@@ -1,13 +1,19 @@
 //! Tests the questions that come between a step and its explanation.
 
 use dojo_classroom::authoring;
-use dojo_lab::{FIRST_TERMINAL, course};
-use dojo_lesson::{Inline, QuestionKind};
+use dojo_lab::{FIRST_TERMINAL, Input, course};
+use dojo_lesson::{Inline, Question, QuestionKind, plain_sentence};
 use dojo_machine::Flavour;
 use dojo_view::quiz;
 
 use super::course::guided_lessons;
-use crate::support::{Terminal, assert_contains, assert_not_contains, effort, learner::Learner};
+use crate::support::{
+    Terminal, assert_contains, assert_not_contains, effort, learner::Learner, lessons,
+};
+
+fn verdict(question: &Question, answer: &str) -> Option<bool> {
+    quiz::check(question, answer).map(|feedback| feedback.correct)
+}
 
 #[test]
 fn answers_are_in_the_output_but_not_in_the_guidance() {
@@ -43,7 +49,7 @@ fn answers_are_in_the_output_but_not_in_the_guidance() {
                 };
                 let answer = &answers[0];
                 assert!(quiz::check(&question, answer).unwrap().correct);
-                assert!(!quiz::check(&question, "admin").unwrap().correct);
+                assert_ne!(verdict(&question, "admin"), Some(true));
                 // This output went to a file or to the second terminal.
                 match step.id.as_str() {
                     "record" => terminal.play(&["cat hsms.txt"]),
@@ -90,7 +96,7 @@ fn a_build_question_has_an_answer_that_its_step_does_not_give_away() {
                     terminal.play(&[command]);
                 }
             }
-            assert!(!quiz::check(&question, "maybe").unwrap().correct);
+            assert_ne!(verdict(&question, "maybe"), Some(true));
             let is_count = answer.parse::<u16>().is_ok();
             if !is_count && !DECISIONS.contains(&answer) {
                 assert_contains(&terminal.screen, answer);
@@ -101,31 +107,124 @@ fn a_build_question_has_an_answer_that_its_step_does_not_give_away() {
 }
 
 #[test]
-fn an_answer_can_be_worded_naturally_but_cannot_hedge() {
-    for (id, step, right, wrong) in [
-        ("verify-identity", "compare", "9 lines", "9 or 10"),
-        ("review-cluster", "admins", "2 admins", "2 or 3"),
-        ("review-cluster", "admins", "two admins", "2 or three"),
-        ("who-may-use-a-key", "log-in", "1 of the 4", "4 of 1"),
+fn an_answer_is_wrong_only_if_it_is_another_value_of_the_right_form() {
+    // Each row has the right answers, the wrong ones, and those that are asked for again.
+    for (id, step, [right, wrong, unclear]) in [
         (
-            "who-may-use-a-key",
+            "first-key",
             "log-in",
-            "just one, the public key",
-            "1 to 2",
+            ["0|00| 0. ", "3", "None of them|none of the three|0 or 1|"],
         ),
-        ("who-may-use-a-key", "share", "1 (sign)", "not one"),
+        (
+            "key-on-one-hsm",
+            "again",
+            ["3", "2", "at least 3 HSMs|three|-3"],
+        ),
         (
             "second-admin-and-hsm",
             "both-hsms",
-            r#""cluster-coverage": "full","#,
-            "not full",
+            [
+                r#"FULL|"cluster-coverage": "full","#,
+                "inconsistent",
+                "not full|it is full",
+            ],
+        ),
+        (
+            "get-a-certificate",
+            "test",
+            ["default", "legacy", "default provider|the default provider"],
+        ),
+        (
+            "get-a-certificate",
+            "check",
+            [
+                "CN = Example Corp CA",
+                "Other CA",
+                "Example Corp|the Example Corp CA",
+            ],
+        ),
+        (
+            "hsm-failure",
+            "compare",
+            [
+                "10.0.2.157",
+                "10.0.2.15|10.0.21.57",
+                "hsm-4xk7rf4tl5e|the second|10.0.2.157:2223",
+            ],
+        ),
+        (
+            "lockout",
+            "",
+            [
+                "loginfailurecnt",
+                "MofnPubKey",
+                "Login Failure Cnt|the LoginFailureCnt column",
+            ],
         ),
     ] {
         let lesson = course::built_in(id).unwrap();
-        let question = lesson.step(step).unwrap().question.as_ref().unwrap();
-        assert!(quiz::check(question, right).unwrap().correct, "{right}");
-        assert!(!quiz::check(question, wrong).unwrap().correct, "{wrong}");
+        let question = match lesson.step(step) {
+            Some(step) => step.question.as_ref().unwrap(),
+            None => &lesson.questions[0],
+        };
+        for (answers, expected) in [(right, Some(true)), (wrong, Some(false)), (unclear, None)] {
+            for answer in answers.split('|') {
+                assert_eq!(verdict(question, answer), expected, "{id}: {answer}");
+            }
+        }
     }
+}
+
+#[test]
+fn a_count_gets_a_number_field_and_a_prediction_gets_choices_or_a_number() {
+    for entry in lessons::all() {
+        let lesson = course::built_in(entry.id).unwrap();
+        let own = lesson.steps.iter().filter_map(|it| it.question.as_ref());
+        for question in own.chain(&lesson.questions) {
+            let text = plain_sentence(&question.text).to_lowercase();
+            let is_text = matches!(question.kind, QuestionKind::ShortAnswer { .. })
+                && !quiz::asks_for_number(question);
+            let is_open = ["how many", "predict", "fewest"]
+                .iter()
+                .any(|it| text.contains(it));
+            assert!(!(is_text && is_open), "{}: {text}", entry.id);
+        }
+    }
+}
+
+#[test]
+fn an_answered_question_is_saved_and_asked_again_if_its_step_is_undone() {
+    let mut terminal = Terminal::before("plan-cluster", "role");
+    terminal.play_solution("role");
+    let has_answered = |it: &Terminal| it.lab.progress().unwrap().has_answered("role");
+    assert!(!has_answered(&terminal));
+    terminal.apply(Input::Answered("role".into()));
+    let mut reloaded = terminal.clone();
+    reloaded.save_and_reload();
+    assert!(has_answered(&reloaded));
+    terminal.apply(Input::Undo);
+    assert!(!has_answered(&terminal));
+}
+
+#[test]
+fn a_steps_choices_have_exactly_one_answer() {
+    let load = |answers: &str| {
+        let step = format!(
+            "\n[[steps]]\nquestion = {{ text = 'Who?', answers = [{answers}], \
+             choices = ['Ana', 'Ben'], explanation = 'Look.' }}"
+        );
+        authoring::load(
+            "lesson.toml",
+            &authoring::TEMPLATE.replacen("\n[[steps]]", &step, 1),
+        )
+    };
+    for answers in ["'Cy'", "'Ana', 'Ben'"] {
+        assert_contains(&load(answers).unwrap_err().message, "exactly one option");
+    }
+    let custom = load("'Ben'").unwrap().custom_lesson;
+    let question = custom.lesson().steps[0].question.as_ref().unwrap();
+    let verdicts = ["1", "2", "Ben"].map(|answer| verdict(question, answer));
+    assert_eq!(verdicts, [Some(false), Some(true), None]);
 }
 
 #[test]

@@ -90,7 +90,7 @@ impl Interaction {
         }
     }
 
-    /// Returns `None` if `answer` is blank or isn't one of the options.
+    /// Returns `None` if `answer` isn't in the form that the question asks for.
     pub(super) fn answer(lesson_id: &str, question: &Question, answer: &str) -> Option<Self> {
         let answer = answer.trim();
         let response = match &question.kind {

@@ -49,16 +49,7 @@ impl Quiz {
         };
 
         let mut lines = vec![format!("Question {} of {}", index + 1, questions.len())];
-        lines.extend(prose::wrap(&prose::plain(&question.text), "", width));
-        if let QuestionKind::MultipleChoice(options) = &question.kind {
-            for (number, option) in (1..).zip(options) {
-                lines.extend(prose::wrap(
-                    &prose::plain(&option.text),
-                    &format!("{number}. "),
-                    width,
-                ));
-            }
-        }
+        lines.extend(question_lines(question, width));
         lines.push(how_to_answer(question));
         lines
     }
@@ -92,11 +83,20 @@ impl Quiz {
 }
 
 fn how_to_answer(question: &Question) -> String {
-    let value = match &question.kind {
-        QuestionKind::MultipleChoice(options) => format!("a number from 1 to {}", options.len()),
-        QuestionKind::ShortAnswer { .. } => "your answer".to_owned(),
-    };
-    format!("Run :answer followed by {value}, or :quiz to skip it.")
+    let form = quiz::expected_form(question);
+    format!("Run :answer followed by {form}, or :quiz to skip it.")
+}
+
+/// Formats a question and any options.
+pub(super) fn question_lines(question: &Question, width: usize) -> Vec<String> {
+    let mut lines = prose::wrap(&prose::plain(&question.text), "", width);
+    if let QuestionKind::MultipleChoice(options) = &question.kind {
+        for (number, option) in (1..).zip(options) {
+            let text = prose::plain(&option.text);
+            lines.extend(prose::wrap(&text, &format!("{number}. "), width));
+        }
+    }
+    lines
 }
 
 pub(super) fn feedback_lines(feedback: &Feedback, width: usize) -> Vec<String> {

@@ -3,10 +3,8 @@
 use dojo_lesson::Question;
 use dojo_view::quiz;
 
-use super::quiz::feedback_lines;
+use super::quiz::{feedback_lines, question_lines};
 use crate::terminal::prose;
-
-const HOW_TO_ANSWER: &str = "Run :answer followed by your answer, or :skip to move on.";
 
 /// A question that the learner hasn't answered or skipped yet.
 #[derive(Debug)]
@@ -19,21 +17,29 @@ pub(super) struct StepQuestion {
 
 impl StepQuestion {
     pub(super) fn lines(&self, width: usize) -> Vec<String> {
-        let mut lines = prose::wrap(&prose::plain(&self.question.text), "", width);
-        lines.push(HOW_TO_ANSWER.to_owned());
-        lines
+        [
+            question_lines(&self.question, width),
+            self.how_to_answer(width),
+        ]
+        .concat()
+    }
+
+    fn how_to_answer(&self, width: usize) -> Vec<String> {
+        let form = quiz::expected_form(&self.question);
+        let text = format!("Run :answer followed by {form}, or :skip to move on.");
+        prose::wrap(&text, "", width)
     }
 
     /// Returns whether `answer` is correct, and the response to print.
     pub(super) fn check(&self, answer: &str, width: usize) -> (bool, Vec<String>) {
         let Some(feedback) = quiz::check(&self.question, answer) else {
-            return (false, self.lines(width));
+            return (false, self.how_to_answer(width));
         };
         let mut lines = feedback_lines(&feedback, width);
         if feedback.correct {
             lines.extend_from_slice(&self.explanation);
         } else {
-            lines.push(HOW_TO_ANSWER.to_owned());
+            lines.extend(self.how_to_answer(width));
         }
         (feedback.correct, lines)
     }

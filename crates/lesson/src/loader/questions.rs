@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, ops::RangeInclusive};
 use serde::Deserialize;
 
 use super::{raw::Spanned, source::Source};
-use crate::{Question, QuestionKind, QuestionOption};
+use crate::{Question, QuestionKind, QuestionOption, plain_sentence};
 
 const OPTION_COUNT: RangeInclusive<usize> = 2..=6;
 
@@ -31,7 +31,7 @@ pub(super) struct RawQuestion {
     pub source: Option<String>,
 }
 
-/// A short-answer question about a step's output. It's ungraded, and the learner can skip it.
+/// A question about a step's output. It's ungraded, and the learner can skip it.
 #[derive(Deserialize)]
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -40,6 +40,9 @@ pub(super) struct RawStepQuestion {
     text: Spanned<String>,
     /// The correct answers. They can contain placeholders.
     answers: Spanned<Vec<Spanned<String>>>,
+    /// Two to six choices to offer instead of a text field. Exactly one must be in `answers`.
+    #[serde(default)]
+    choices: Vec<Spanned<String>>,
     /// Where to find the answer, without giving it away. Shown after every try.
     explanation: Spanned<String>,
 }
@@ -74,16 +77,34 @@ impl Source<'_> {
             let message = "steps.question.answers: the list must contain at least one answer";
             self.error(raw.answers.span(), message);
         }
-        Question {
-            id: step_id.to_owned(),
-            text: self.paragraph(&raw.text, "steps.question.text"),
-            kind: QuestionKind::ShortAnswer {
+        let explanation = self.paragraph(&raw.explanation, "steps.question.explanation");
+        let kind = if raw.choices.is_empty() {
+            QuestionKind::ShortAnswer {
                 answers: answers
                     .iter()
                     .map(|answer| self.required_text(answer, "steps.question.answers"))
                     .collect(),
-                explanation: self.paragraph(&raw.explanation, "steps.question.explanation"),
-            },
+                explanation,
+            }
+        } else {
+            let option = |choice: &Spanned<String>| QuestionOption {
+                text: self.paragraph(choice, "steps.question.choices"),
+                correct: answers.iter().any(|it| it.get_ref() == choice.get_ref()),
+                explanation: explanation.clone(),
+            };
+            let options: Vec<_> = raw.choices.iter().map(option).collect();
+            for problem in option_problems(&options, "be in `answers`") {
+                self.error(
+                    raw.answers.span(),
+                    &format!("steps.question.choices: {problem}"),
+                );
+            }
+            QuestionKind::MultipleChoice(options)
+        };
+        Question {
+            id: step_id.to_owned(),
+            text: self.paragraph(&raw.text, "steps.question.text"),
+            kind,
         }
     }
 
@@ -110,30 +131,32 @@ impl Source<'_> {
     }
 
     fn options(&self, raw: &RawQuestion) -> Vec<QuestionOption> {
-        let report =
-            |problem: &str| self.error(raw.id.span(), &format!("questions.options: {problem}"));
-        if !OPTION_COUNT.contains(&raw.options.len()) {
-            let (min, max) = OPTION_COUNT.into_inner();
-            report(&format!("a question must have {min} to {max} options"));
+        let option = |option: &RawOption| QuestionOption {
+            text: self.paragraph(&option.text, "questions.options.text"),
+            correct: option.correct,
+            explanation: self.paragraph(&option.explanation, "questions.options.explanation"),
+        };
+        let options: Vec<_> = raw.options.iter().map(option).collect();
+        for problem in option_problems(&options, "have `correct = true`") {
+            self.error(raw.id.span(), &format!("questions.options: {problem}"));
         }
-        if raw.options.iter().filter(|option| option.correct).count() != 1 {
-            report("exactly one option must have `correct = true`");
-        }
-        let labels: BTreeSet<_> = raw
-            .options
-            .iter()
-            .map(|option| option.text.get_ref().trim())
-            .collect();
-        if labels.len() < raw.options.len() {
-            report("two options have the same text");
-        }
-        raw.options
-            .iter()
-            .map(|option| QuestionOption {
-                text: self.paragraph(&option.text, "questions.options.text"),
-                correct: option.correct,
-                explanation: self.paragraph(&option.explanation, "questions.options.explanation"),
-            })
-            .collect()
+        options
     }
+}
+
+/// `be_correct` completes "exactly one option must".
+fn option_problems(options: &[QuestionOption], be_correct: &str) -> Vec<String> {
+    let mut problems = Vec::new();
+    if !OPTION_COUNT.contains(&options.len()) {
+        let (min, max) = OPTION_COUNT.into_inner();
+        problems.push(format!("a question must have {min} to {max} options"));
+    }
+    if options.iter().filter(|option| option.correct).count() != 1 {
+        problems.push(format!("exactly one option must {be_correct}"));
+    }
+    let labels: BTreeSet<_> = options.iter().map(|it| plain_sentence(&it.text)).collect();
+    if labels.len() < options.len() {
+        problems.push("two options have the same text".to_owned());
+    }
+    problems
 }

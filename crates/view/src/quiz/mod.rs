@@ -1,11 +1,15 @@
 //! Prepares a lesson's questions for one learner, and checks their answers.
 
+mod short_answer;
+
 use dojo_lab::{
     FIRST_TERMINAL, Lab,
     course::{Scene, expand_placeholders, expand_sentence},
 };
 use dojo_lesson::{Inline, Question, QuestionKind, QuestionOption, Step};
 use sha2::{Digest, Sha256};
+
+use self::short_answer::Form;
 
 /// The heading for a lesson's questions.
 pub const HEADING: &str = "Check your understanding";
@@ -91,77 +95,44 @@ fn shuffle(options: &mut [QuestionOption], seed: &str) {
     }
 }
 
-/// Checks an answer to a prepared question, ignoring case and surrounding quotation marks. A short
-/// answer can also have a reason after yes or no, words around a count, or a field's name before
-/// its value.
-/// For multiple choice, `answer` is the option's number, starting at 1.
+/// Checks an answer to a prepared question. For multiple choice, `answer` is the option's number,
+/// starting at 1.
 ///
-/// Returns `None` if the answer is blank or isn't one of the options.
+/// Returns `None` if the answer isn't in the [form](expected_form) that the question asks for. Such
+/// an answer might be right, so it has to be asked for again.
 pub fn check(question: &Question, answer: &str) -> Option<Feedback> {
-    let answer = normalize(answer);
     match &question.kind {
         QuestionKind::MultipleChoice(options) => {
-            let option = options.get(answer.parse::<usize>().ok()?.checked_sub(1)?)?;
+            let number: usize = answer.trim().trim_end_matches('.').parse().ok()?;
+            let option = options.get(number.checked_sub(1)?)?;
             Some(Feedback {
                 correct: option.correct,
                 explanation: option.explanation.clone(),
             })
         }
-        QuestionKind::ShortAnswer { .. } if answer.is_empty() => None,
         QuestionKind::ShortAnswer {
             answers,
             explanation,
         } => Some(Feedback {
-            correct: readings(&answer)
-                .any(|reading| answers.iter().any(|correct| normalize(correct) == reading)),
+            correct: short_answer::judge(answers, answer)?,
             explanation: explanation.clone(),
         }),
     }
 }
 
-/// Iterates over the ways to read a normalized answer, such as `no` for `no, it expired`.
-fn readings(answer: &str) -> impl Iterator<Item = String> {
-    let before_reason = answer
-        .split_once(", ")
-        .filter(|(verdict, _)| ["yes", "no"].contains(verdict))
-        .map(|(verdict, _)| verdict);
-    let after_name = answer.split_once(": ").map(|(_, value)| value);
-    [Some(answer), before_reason, after_name]
-        .into_iter()
-        .flatten()
-        .map(normalize)
-        .chain(count(answer).map(|count| count.to_string()))
+/// Describes what to enter, such as `a number`.
+pub fn expected_form(question: &Question) -> String {
+    match &question.kind {
+        QuestionKind::MultipleChoice(options) => format!("a number from 1 to {}", options.len()),
+        QuestionKind::ShortAnswer { answers, .. } => {
+            let form = answers.first().map_or(Form::Text, |it| Form::of(it));
+            form.description().to_owned()
+        }
+    }
 }
 
-/// Reads the count in an answer such as `just one admin` or `1 of the 3`. Returns `None` if the
-/// answer hedges, as in `2 or 3`.
-fn count(answer: &str) -> Option<usize> {
-    const NUMBERS: [&str; 10] = [
-        "zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine",
-    ];
-    let number =
-        |word: &str| (word.parse().ok()).or_else(|| NUMBERS.iter().position(|it| *it == word));
-    let words: Vec<_> = answer
-        .split([' ', ',', '(', ')'])
-        .filter(|word| !["", "just", "only", "the"].contains(word))
-        .collect();
-    let (count, rest) = match words.as_slice() {
-        [count, "of", total, rest @ ..] if number(total).is_some() => (count, rest),
-        [count, rest @ ..] => (count, rest),
-        [] => return None,
-    };
-    let is_plain = |word: &&str| {
-        word.chars().all(char::is_alphabetic) && *word != "or" && number(word).is_none()
-    };
-    number(count).filter(|_| rest.iter().all(is_plain))
-}
-
-/// Removes the punctuation and spacing that come with a value copied from JSON or a table.
-fn normalize(answer: &str) -> String {
-    let value = answer
-        .trim()
-        .trim_end_matches([',', '.'])
-        .trim_matches(['"', '\'', '`']);
-    let words: Vec<_> = value.split_whitespace().collect();
-    words.join(" ").to_lowercase()
+/// Returns `true` if the question gets a number field.
+pub fn asks_for_number(question: &Question) -> bool {
+    matches!(&question.kind, QuestionKind::ShortAnswer { answers, .. }
+        if answers.iter().all(|it| Form::of(it) == Form::Number))
 }
