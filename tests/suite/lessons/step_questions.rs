@@ -132,16 +132,16 @@ fn an_answer_is_wrong_only_if_it_is_another_value_of_the_right_form() {
         (
             "get-a-certificate",
             "test",
-            ["default", "legacy", "default provider|the default provider"],
+            [
+                "default",
+                "legacy",
+                "default provider|the default provider|the built-in one",
+            ],
         ),
         (
-            "get-a-certificate",
-            "check",
-            [
-                "CN = Example Corp CA",
-                "Other CA",
-                "Example Corp|the Example Corp CA",
-            ],
+            "create-and-initialize",
+            "sign",
+            ["O = Marvell", "Amazon", "Marvell Inc|the maker"],
         ),
         (
             "hsm-failure",

@@ -6,6 +6,8 @@ use dojo_view::quiz::{self, Feedback};
 
 use crate::terminal::prose;
 
+pub(super) const NOT_COUNTED: &str = "That isn't in the expected form, so it wasn't counted.";
+
 /// Tracks which question the learner is answering.
 #[derive(Debug, Default)]
 pub(super) struct Quiz {
@@ -61,7 +63,7 @@ impl Quiz {
             return vec!["There's no question to answer. Run :quiz to get one.".to_owned()];
         };
         let Some(feedback) = quiz::check(question, answer) else {
-            return vec![how_to_answer(question)];
+            return vec![NOT_COUNTED.to_owned(), how_to_answer(question)];
         };
         let mut lines = feedback_lines(&feedback, width);
         if feedback.correct {
@@ -105,5 +107,5 @@ pub(super) fn feedback_lines(feedback: &Feedback, width: usize) -> Vec<String> {
         feedback.verdict(),
         prose::plain(&feedback.explanation)
     );
-    prose::wrap(&text, "", width)
+    prose::wrap(text.trim_end(), "", width)
 }

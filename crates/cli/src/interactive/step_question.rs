@@ -3,7 +3,7 @@
 use dojo_lesson::Question;
 use dojo_view::quiz;
 
-use super::quiz::{feedback_lines, question_lines};
+use super::quiz::{NOT_COUNTED, feedback_lines, question_lines};
 use crate::terminal::prose;
 
 /// A question that the learner hasn't answered or skipped yet.
@@ -32,9 +32,16 @@ impl StepQuestion {
 
     /// Returns whether `answer` is correct, and the response to print.
     pub(super) fn check(&self, answer: &str, width: usize) -> (bool, Vec<String>) {
-        let Some(feedback) = quiz::check(&self.question, answer) else {
-            return (false, self.how_to_answer(width));
+        let Some(mut feedback) = quiz::check(&self.question, answer) else {
+            return (
+                false,
+                [vec![NOT_COUNTED.to_owned()], self.how_to_answer(width)].concat(),
+            );
         };
+        // The question's own explanation is only a clue, which the step's replaces.
+        if feedback.correct && !self.explanation.is_empty() {
+            feedback.explanation.clear();
+        }
         let mut lines = feedback_lines(&feedback, width);
         if feedback.correct {
             lines.extend_from_slice(&self.explanation);
