@@ -14,8 +14,8 @@ use web_sys::HtmlElement;
 
 use crate::support::{
     CMU, Override, TestPage, all_records, assert_contains, choose_files, download, download_result,
-    fail_writes_if, fill_field, local_storage, run_js, wait_for_lab, wait_for_text, wait_until,
-    write_from_other_tab,
+    fail_writes_if, fill_field, keydown_event, local_storage, run_js, wait_for_lab, wait_for_text,
+    wait_until, write_from_other_tab,
 };
 
 const CONNECT: &str = "Connect to the client instance";
@@ -64,6 +64,7 @@ async fn course_results_fill_one_table_and_gradebook() {
     let total = Course::find("operate-with-cmu").unwrap().lessons().len();
     for text in [
         "Unaided (unverified)",
+        "Score: pending, with 1 lesson to verify or override",
         &format!("<img src=x>0 of {total}"),
         &format!("AnnSaved by another version1 of {total}"),
     ] {
@@ -120,6 +121,49 @@ async fn an_assigned_exam_decides_the_score_and_its_color() {
     wait_for_text(&page, "100%Assigned exam missing (overridden)").await;
     assert!(is_green(&page));
 
+    clear_results(&page).await;
+    page.close().await;
+}
+
+#[wasm_bindgen_test]
+async fn a_learner_with_no_result_can_be_excused_from_an_assigned_exam() {
+    const EXCUSED: &str = "100%Assigned exam missing (overridden)";
+    let course = Course::find("operate-with-cmu").unwrap();
+    let file = |date| CourseResult::new("Flo", date, course).to_json().unwrap();
+    let mut page = TestPage::fresh("#/instructors/results").await;
+    page.provide_certificates(certificates()).await;
+    choose_files(&page, &[("a.json", &file("2026-12-26T10:00:00.000Z"))]);
+    wait_for_text(&page, "Score: 0%").await;
+    page.click_element(EXAM).await;
+    assert_eq!(page.text(&format!("{CELL} a")), "Excuse");
+
+    page.click_element(&format!("{CELL} a")).await;
+    wait_for_text(&page, "All learners").await;
+    fill_field(&page, "Points", "100").await;
+    fill_field(&page, "Reason", "Out sick").await;
+    let enter = keydown_event("Enter", |_| ());
+    page.get(".override-form input")
+        .dispatch_event(&enter)
+        .unwrap();
+    wait_for_text(&page, "You changed the grade to 100 of 100").await;
+    page.click("All learners").await;
+    wait_for_text(&page, EXCUSED).await;
+    assert!(
+        !format!("{:?}", all_records())
+            .to_lowercase()
+            .contains("flo")
+    );
+
+    clear_results(&page).await;
+    choose_files(&page, &[("b.json", &file("2026-12-27T10:00:00.000Z"))]);
+    wait_for_text(&page, EXCUSED).await;
+    assert_contains(&download(&page, "Export gradebook").await, "Out sick");
+
+    page.click_element(&format!("{CELL} a")).await;
+    wait_for_text(&page, "Remove override").await;
+    page.click("Remove override").await;
+    page.click("All learners").await;
+    wait_for_text(&page, "Score: 0%").await;
     clear_results(&page).await;
     page.close().await;
 }

@@ -1,5 +1,7 @@
 //! Stores an instructor's grade overrides, so that they apply again when the results are reopened.
 
+use std::collections::BTreeMap;
+
 use dojo_base::{bytes::to_hex, saved};
 use dojo_classroom::results::{GradeOverride, ResultFile, StoredOverride};
 use sha2::{Digest, Sha256};
@@ -24,5 +26,31 @@ pub(crate) fn save_grade_override(result: &ResultFile, grade: Option<&GradeOverr
     match grade {
         Some(grade) => fallback_store::replace(&key(result), &StoredOverride::new(grade, result)),
         None => fallback_store::remove(&key(result)),
+    }
+}
+
+fn lesson_key(id: &str) -> String {
+    format!("{OVERRIDE_PREFIX}lesson.{id}")
+}
+
+/// Reads every score that the instructor gave for a whole lesson, by its override's ID.
+pub(crate) fn lesson_overrides() -> BTreeMap<String, GradeOverride> {
+    let prefix = lesson_key("");
+    let read = |key: &String| {
+        Some((
+            key.strip_prefix(&prefix)?.to_owned(),
+            fallback_store::read(key)?,
+        ))
+    };
+    fallback_store::keys(&prefix)
+        .iter()
+        .filter_map(read)
+        .collect()
+}
+
+pub(crate) fn save_lesson_override(id: &str, grade: Option<&GradeOverride>) {
+    match grade {
+        Some(grade) => fallback_store::replace(&lesson_key(id), grade),
+        None => fallback_store::remove(&lesson_key(id)),
     }
 }

@@ -64,7 +64,9 @@ pub(crate) use exam_session::ExamSession;
 pub(crate) use export::{EXPORT_WARNING, with_attempts};
 pub use export::{export_everything, lab_file};
 pub(crate) use fallback_store::{in_memory, write_text};
-pub(crate) use grade_overrides::{grade_override, save_grade_override};
+pub(crate) use grade_overrides::{
+    grade_override, lesson_overrides, save_grade_override, save_lesson_override,
+};
 pub use import::{Contents, import, read_file};
 pub(crate) use keys::OVERRIDE_PREFIX;
 pub(crate) use keys::{LEARNER_KEY, PLATFORM_PREFIX, lab_key, screens_key};

@@ -106,7 +106,11 @@ fn a_list_can_add_lessons_but_not_remove_them() {
         ),
     ] {
         let row = row(&[tree]);
-        assert_eq!((row.total(), row.percent()), (total, 100 / total), "{case}");
+        assert_eq!(
+            (row.total(), row.percent()),
+            (total, Some(100 / total)),
+            "{case}"
+        );
     }
     assert_eq!(row(&[old, new]).total(), all, "an old file and a new one");
 }

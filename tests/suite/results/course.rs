@@ -62,7 +62,10 @@ fn answers(correct: &[bool]) -> BTreeMap<String, bool> {
         .collect()
 }
 
-fn course_file(name: &str, results: impl IntoIterator<Item = ResultFile>) -> CourseResult {
+pub(super) fn course_file(
+    name: &str,
+    results: impl IntoIterator<Item = ResultFile>,
+) -> CourseResult {
     let mut file = CourseResult::new(name, DATE, Course::find("operate-with-cmu").unwrap());
     for result in results {
         file.add_result(result);
@@ -187,7 +190,7 @@ fn five_learners_get_one_table_and_gradebook() {
             "\nAnn,Operate with CMU,{score},2,{total},1,2,Unaided,100,Completed,100,Not started,,"
         ),
         format!("\nBob,Operate with CMU,0,1,{total},0,2,Completed,0,Not started,,"),
-        format!("\n'{FORMULA},Operate with CMU,0,0,{total},0,0,Unaided (unverified),,"),
+        format!("\n'{FORMULA},Operate with CMU,,0,{total},0,0,Unaided (unverified),,"),
     ] {
         assert!(gradebook.contains(&row), "{row} isn't in {gradebook}");
     }
@@ -323,7 +326,10 @@ fn a_whole_course_fits_with_room_for_many_more_attempts() {
     let row = &report(&open(&[text])).rows[0];
     assert_eq!(
         (row.completed(), row.percent()),
-        (lessons.len(), 100 * lessons.len() / course.lessons().len())
+        (
+            lessons.len(),
+            Some(100 * lessons.len() / course.lessons().len())
+        )
     );
 }
 

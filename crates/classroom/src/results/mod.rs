@@ -30,8 +30,8 @@ pub use checksum::with_checksum;
 pub use claim::{Claim, ClaimIds, Mistake};
 pub use class::{CheckedResult, ClassReport, CommonMistake, LearnerRow};
 pub use course::{
-    CourseReport, CourseResult, CourseRow, LessonGrade, LessonVersion, MissedQuestion, ScoreSource,
-    Submissions, course_gradebook_csv,
+    CourseReport, CourseResult, CourseRow, LessonGrade, LessonOverride, LessonVersion,
+    MissedQuestion, ScoreSource, Submissions, course_gradebook_csv,
 };
 pub use file::{AttemptEntry, DatedAttempt, ExamEnd, NAME_MAX, ParsedResult, ResultFile, VERSION};
 pub use grade::{Grade, GradeOutcome, grades};

@@ -9,11 +9,16 @@ pub(super) fn lines(report: &CourseReport) -> Vec<String> {
     let width = lengths.max().unwrap_or_default();
     for row in &report.rows {
         lines.push(format!(
-            "  {}: {} of {} lessons completed, {}% ({})",
+            "  {}: {} of {} lessons completed, {}{} ({})",
             row.name,
             row.completed(),
             row.total(),
-            row.percent(),
+            if row.percent().is_some() {
+                ""
+            } else {
+                "score "
+            },
+            row.score_label(),
             row.files.join(", ")
         ));
         for kind in row.warnings() {

@@ -106,6 +106,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
             return Ok(EXIT_FAILED);
         }
         print_file_problems(&submissions);
+        print_pending_scores(&courses);
         results::course_gradebook_csv(&courses)
     } else {
         // A course result holds many results, but one version saved them all.
@@ -179,6 +180,20 @@ fn print_file_problems(submissions: &Submissions) {
         .chain(submissions.skipped(&ClassReport::new(reports)));
     for message in messages {
         screen::print_notice(&escape(&message));
+    }
+}
+
+/// Explains each empty course percentage, on standard error.
+fn print_pending_scores(courses: &[CourseReport]) {
+    for report in courses {
+        for row in report.rows.iter().filter(|row| row.percent().is_none()) {
+            screen::print_notice(&escape(&format!(
+                "{}'s score in {} is {}.",
+                row.name,
+                report.course.title,
+                row.score_label()
+            )));
+        }
     }
 }
 

@@ -8,7 +8,7 @@ use dojo_classroom::results::{
 };
 use yew::prelude::*;
 
-use super::{assigned_exams, details_hash, files::Class};
+use super::{assigned_exams, details_hash, files::Class, lesson_score};
 use crate::web::{
     browser,
     elements::{group, primary_button, text_element, text_node},
@@ -21,7 +21,8 @@ const VISIBLE_QUESTIONS: usize = 5;
 const LEGEND: &str = "Each lesson shows the learner's best achievement. The score comes from the \
     exam that you assigned. If you didn't choose one, it comes from the learner's first exam, or \
     else their best practice result. Watched lessons don't count as completed. Unverified \
-    progress has no recording to confirm it and earns no points. A lesson marked \
+    progress has no recording to confirm it. A learner's score is pending until all of their work \
+    is verified or overridden. A lesson marked \
     \"Added later\" wasn't in the learner's version of the course, so it doesn't affect their score.";
 
 pub(super) fn reports(class: &Rc<Class>) -> Html {
@@ -78,7 +79,7 @@ fn row(class: &Class, learner: &CourseRow) -> Html {
             </th>
             <td>
                 <div>{ format!("{} of {}", learner.completed(), learner.total()) }</div>
-                <div class="muted">{ format!("Score: {}%", learner.percent()) }</div>
+                <div class="muted">{ format!("Score: {}", learner.score_label()) }</div>
             </td>
             { for cells }
         </tr>
@@ -114,6 +115,7 @@ fn cell(class: &Class, lesson: &LessonGrade) -> Html {
     };
     let warnings = lesson.own_warnings();
     children.extend(warnings.filter(|kind| !is_labeled(*kind)).map(warning));
+    children.extend(lesson_score::form_link(lesson));
     let has_full_score = lesson.percent == Some(100);
     group(
         "td",

@@ -83,9 +83,9 @@ pub(crate) fn LearnerDetails(props: &LearnerDetailsProps) -> Html {
                 { for warnings.iter().map(|warning| text_element("p", "muted", &warning.message)) }
             }
             <OverrideForm
-                {index}
                 total={props.class.total_points(index)}
                 current={props.grade.grade_override.clone()}
+                on_change={move |grade| files::set_override(index, grade)}
             />
             if checked.verdict.is_invalid() {
                 <p>

@@ -184,6 +184,28 @@ pub(crate) fn set_override(index: usize, grade: Option<GradeOverride>) {
     });
 }
 
+/// Sets or removes the instructor's own score for one learner's lesson.
+pub(super) fn set_lesson_override(id: &str, grade: Option<GradeOverride>) {
+    let class = STORE.with_borrow(|store| Rc::clone(&store.class));
+    let mut files = class.files.clone();
+    if !class.is_sample {
+        storage::save_lesson_override(id, grade.as_ref());
+    }
+    match grade {
+        Some(grade) => files.lesson_overrides.insert(id.to_owned(), grade),
+        None => files.lesson_overrides.remove(id),
+    };
+    update(|store| {
+        store.class = Rc::new(Class::new(files, class.errors.clone(), class.is_sample));
+    });
+}
+
+/// Applies the saved choices that don't belong to any one result.
+fn load_course_choices(files: &mut Submissions) {
+    assigned_exams::load(files);
+    files.lesson_overrides = storage::lesson_overrides();
+}
+
 /// Records whether the instructor assigned `version` as an exam, and grades the class again.
 pub(super) fn set_assigned_exam(version: LessonVersion, is_assigned: bool) {
     let class = STORE.with_borrow(|store| Rc::clone(&store.class));
@@ -206,7 +228,7 @@ fn reload_overrides(event: &Event) {
             for checked in &mut files.results {
                 checked.grade_override = storage::grade_override(&checked.result);
             }
-            assigned_exams::load(&mut files);
+            load_course_choices(&mut files);
             store.class = Rc::new(Class::new(files, store.class.errors.clone(), false));
         });
     }
@@ -300,7 +322,7 @@ fn finish_batch(outcomes: Vec<Result<Submissions, String>>, is_sample: bool) {
         }
         files.remove_repeats();
         if !is_sample {
-            assigned_exams::load(&mut files);
+            load_course_choices(&mut files);
         }
         store.class = Rc::new(Class::new(files, errors, is_sample));
     });

@@ -5,6 +5,7 @@ mod assigned_exams;
 mod course;
 mod details;
 mod files;
+mod lesson_score;
 mod override_form;
 mod summary;
 mod table;
@@ -209,6 +210,10 @@ fn Exercises(ExercisesProps { class, query }: &ExercisesProps) -> Html {
             }
         }
     });
+
+    if let Some(form) = lesson_score::selected(class, query) {
+        return form;
+    }
 
     let exercises = &class.exercises;
     let Some(exercise) = exercises

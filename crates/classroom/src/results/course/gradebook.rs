@@ -83,14 +83,12 @@ pub fn course_gradebook_csv(reports: &[CourseReport]) -> String {
     let mut rows = Vec::new();
     for report in reports {
         for row in &report.rows {
-            let mut cells = vec![row.name.clone(), report.course.title.to_owned()];
-            let totals = [
-                row.percent(),
-                row.completed(),
-                row.total(),
-                row.correct,
-                row.answered,
+            let mut cells = vec![
+                row.name.clone(),
+                report.course.title.to_owned(),
+                spreadsheet::number(row.percent()),
             ];
+            let totals = [row.completed(), row.total(), row.correct, row.answered];
             cells.extend(totals.map(|total| total.to_string()));
             cells.extend(before_summary.iter().map(|column| column.cell(report, row)));
             cells.extend([warnings(report, row), row.files.join(" | ")]);

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use dojo_lab::course::Achievement;
 
-use super::{LessonVersion, ScoreSource, exam_rules::ExamRules};
+use super::{LessonOverride, LessonVersion, ScoreSource, exam_rules::ExamRules};
 use crate::results::{
     AttemptEntry, CheckedResult, Grade, GradeOutcome, GradeOverride, WarningKind,
 };
@@ -34,6 +34,8 @@ pub struct LessonGrade {
     pub version: Option<LessonVersion>,
     /// The instructor's own grade, if it decides the points.
     pub grade_override: Option<GradeOverride>,
+    /// The instructor's score for the whole lesson. It takes priority over any result.
+    pub lesson_override: LessonOverride,
     /// Whether the lesson counts toward the course percentage. It doesn't if it was added after the
     /// learner's release, unless they submitted work for it or it has an assigned exam.
     pub is_counted: bool,
@@ -46,6 +48,7 @@ impl LessonGrade {
         grades: &[&Grade],
         reported: Option<Achievement>,
         is_covered: bool,
+        lesson_override: LessonOverride,
     ) -> Self {
         let exams = grades.iter().filter_map(|grade| {
             let exam = rules.eligible_exam(&results[grade.index].result)?;
@@ -71,13 +74,18 @@ impl LessonGrade {
             .max();
         let source = rules.source(first_exam.is_some(), deciding.is_some());
         let is_missing = source == Some(ScoreSource::MissingExam);
-        let grade_override = deciding.and_then(|grade| grade.grade_override.clone());
+        let own_grade = lesson_override.grade.as_ref();
+        let grade_override = own_grade
+            .or_else(|| deciding?.grade_override.as_ref())
+            .cloned();
         let mut lesson = Self {
             achievement,
             unverified: None,
             result: deciding.map(|grade| grade.index),
             outcome: deciding.map(|grade| grade.outcome),
-            percent: if is_missing && grade_override.is_none() {
+            percent: if let Some(grade) = own_grade {
+                percent_of(grade.points, LessonOverride::TOTAL)
+            } else if is_missing && grade_override.is_none() {
                 Some(0)
             } else {
                 deciding.and_then(|grade| percent(results, grade))
@@ -89,7 +97,8 @@ impl LessonGrade {
                 .filter(|_| !is_missing)
                 .and_then(|grade| rules.version_of(&results[grade.index].result)),
             grade_override,
-            is_counted: is_covered || source.is_some(),
+            is_counted: is_covered || source.is_some() || own_grade.is_some(),
+            lesson_override,
         };
         if reported > achievement && !lesson.is_disputed() {
             lesson.unverified = reported;
@@ -101,6 +110,21 @@ impl LessonGrade {
     /// count.
     pub fn is_completed(&self) -> bool {
         self.achievement >= Some(Achievement::Completed)
+    }
+
+    /// Returns `true` if the score depends on work that couldn't be verified, and the instructor
+    /// hasn't overridden it.
+    pub fn is_pending(&self) -> bool {
+        match self.percent {
+            None => self.result.is_some() || self.unverified.is_some(),
+            // The recordings show only part of a lesson that the learner reports finishing.
+            Some(..100) => {
+                self.source == Some(ScoreSource::Practice)
+                    && self.grade_override.is_none()
+                    && self.unverified >= Some(Achievement::Completed)
+            }
+            Some(_) => false,
+        }
     }
 
     /// Iterates over the warnings that [`CourseRow::warnings`](super::CourseRow::warnings) doesn't
@@ -147,9 +171,15 @@ impl LessonGrade {
     /// Describes where the points come from, as in `Guided practice`, `Assigned exam missing`, or
     /// `Unaided exam (overridden)`.
     pub fn source_label(&self) -> Option<String> {
-        let mut label = match self.source? {
-            ScoreSource::MissingExam => "Assigned exam missing".to_owned(),
-            _ => self.version?.attempt_label(self.is_exam),
+        let mut label = match self.source {
+            None => {
+                return self
+                    .grade_override
+                    .as_ref()
+                    .map(|_| "Overridden".to_owned());
+            }
+            Some(ScoreSource::MissingExam) => "Assigned exam missing".to_owned(),
+            Some(_) => self.version?.attempt_label(self.is_exam),
         };
         if self.grade_override.is_some() {
             label += " (overridden)";

@@ -5,8 +5,9 @@ use std::{cmp::Reverse, collections::BTreeMap};
 use dojo_lab::course::{COURSES, Course, CourseLesson};
 
 use super::{
-    LessonGrade, LessonVersion, Submissions,
+    LessonGrade, LessonOverride, LessonVersion, Submissions,
     exam_rules::ExamRules,
+    lesson_override::LearnerIds,
     submissions::{CourseFile, Source, lab_keys},
 };
 use crate::results::{CheckedResult, Grade, WarningKind};
@@ -71,15 +72,22 @@ impl CourseRow {
             .count()
     }
 
-    /// Returns the average of the counted lessons' percentages, rounded down. An ungraded lesson is
-    /// 0.
-    pub fn percent(&self) -> usize {
-        let sum: usize = self
-            .lessons
-            .iter()
-            .filter_map(|lesson| lesson.percent)
-            .sum();
-        sum / self.total().max(1)
+    /// Returns the average of the counted lessons' percentages, rounded down, or `None` while any
+    /// lesson [is pending](LessonGrade::is_pending). A lesson that wasn't started is 0.
+    pub fn percent(&self) -> Option<usize> {
+        let lessons = || self.lessons.iter();
+        let sum: usize = lessons().filter_map(|lesson| lesson.percent).sum();
+        (!lessons().any(LessonGrade::is_pending)).then(|| sum / self.total().max(1))
+    }
+
+    /// Describes the percentage, or says why there isn't one.
+    pub fn score_label(&self) -> String {
+        if let Some(percent) = self.percent() {
+            return format!("{percent}%");
+        }
+        let pending = self.lessons.iter().filter(|lesson| lesson.is_pending());
+        let lessons = dojo_base::text::pluralize(pending.count(), "lesson");
+        format!("pending, with {lessons} to verify or override")
     }
 
     /// Iterates over the warnings that are about the learner's files instead of one lesson.
@@ -147,18 +155,26 @@ impl CourseReport {
         let mut questions = Questions::new();
         for namesakes in group_by_learner(work_by_file(course, submissions), results).values() {
             for work in namesakes {
+                let name = work.sources[0].learner;
+                let has_namesake = namesakes.len() > 1;
+                let labs = work
+                    .results
+                    .iter()
+                    .flat_map(|(index, _)| lab_keys(&results[*index]));
+                let ids = LearnerIds::new(name, &labs.collect(), has_namesake);
                 let mut row = CourseRow {
-                    name: work.sources[0].learner.to_owned(),
-                    has_namesake: namesakes.len() > 1,
+                    name: name.to_owned(),
+                    has_namesake,
                     files: work
                         .sources
                         .iter()
                         .map(|source| source.file.to_owned())
                         .collect(),
-                    lessons: (0..lessons.len())
-                        .map(|lesson| {
+                    lessons: (course.lessons().into_iter().enumerate())
+                        .map(|(lesson, versions)| {
+                            let own = ids.find(versions, &submissions.lesson_overrides);
                             let is_covered = work.covers(lesson, &class_files);
-                            work.grade(lesson, is_covered, &rules[lesson], results, grades)
+                            work.grade(lesson, is_covered, &rules[lesson], results, grades, own)
                         })
                         .collect(),
                     answered: 0,
@@ -200,6 +216,7 @@ impl<'a> Work<'a> {
         rules: &ExamRules,
         results: &[CheckedResult],
         grades: &BTreeMap<usize, &Grade>,
+        lesson_override: LessonOverride,
     ) -> LessonGrade {
         let grades: Vec<_> = self
             .results
@@ -211,7 +228,14 @@ impl<'a> Work<'a> {
             .course_files
             .iter()
             .filter_map(|file| file.progress[lesson].achievement);
-        LessonGrade::new(rules, results, &grades, reported.max(), is_covered)
+        LessonGrade::new(
+            rules,
+            results,
+            &grades,
+            reported.max(),
+            is_covered,
+            lesson_override,
+        )
     }
 
     /// Counts each question once. It's missed if the first answer in any version was wrong.

@@ -14,7 +14,8 @@ use dojo_lesson::Lesson;
 
 use super::{CourseResult, LessonVersion};
 use crate::results::{
-    CheckedResult, ClassReport, ParsedResult, ResultFile, check, exam_warnings::graded_exam,
+    CheckedResult, ClassReport, GradeOverride, ParsedResult, ResultFile, check,
+    exam_warnings::graded_exam,
 };
 
 /// The contents of any number of files, after verification.
@@ -22,6 +23,8 @@ use crate::results::{
 pub struct Submissions {
     /// Every result, including those that are embedded in course results.
     pub results: Vec<CheckedResult>,
+    /// The instructor's own scores, by [`LessonOverride::id`](super::LessonOverride::id).
+    pub lesson_overrides: BTreeMap<String, GradeOverride>,
     pub(super) courses: Vec<CourseFile>,
     assigned_exams: BTreeSet<&'static str>,
 }
@@ -186,10 +189,11 @@ impl Submissions {
         })
     }
 
-    /// Adds the files and the assigned exams in `other`.
+    /// Adds the files, assigned exams, and overrides in `other`.
     pub fn append(&mut self, other: Self) {
         self.results.extend(other.results);
         self.courses.extend(other.courses);
+        self.lesson_overrides.extend(other.lesson_overrides);
         self.assigned_exams.extend(other.assigned_exams);
     }
 
