@@ -32,4 +32,4 @@ pub use lesson_file::{
 pub use lesson_tests::{LessonTests, RunJob, TestFailure};
 pub(crate) use safeguards::side_effects;
 pub use suggest::{new_passwords, suggest_criteria, ungraded_changes};
-pub use task::{Draft, HIDEABLE};
+pub use task::{Additions, Draft, HIDEABLE};

@@ -12,6 +12,54 @@ use super::{
     originals, safeguards,
 };
 
+/// A safeguard that can be captured, as its condition IDs without and with exceptions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct SafeguardKind(&'static str, &'static str);
+
+impl SafeguardKind {
+    const NEW_USERS: Self = Self("no-new-users", "no-other-new-users");
+    const PASSWORDS: Self = Self("no-password-changes", "no-other-password-changes");
+    const DELETIONS: Self = Self("nothing-deleted", "nothing-else-deleted");
+    const SHARES: Self = Self("no-new-shares", "no-other-new-shares");
+    const KEY_CHANGES: Self = Self("no-key-changes", "no-other-key-changes");
+    const LOCKOUTS: Self = Self("no-lockouts", "no-other-lockouts");
+    const HSMS: Self = Self("hsms-kept", "other-hsms-kept");
+
+    pub(super) fn of(criterion: &TaskCriterion) -> Option<Self> {
+        [
+            Self::NEW_USERS,
+            Self::PASSWORDS,
+            Self::DELETIONS,
+            Self::SHARES,
+            Self::KEY_CHANGES,
+            Self::LOCKOUTS,
+            Self::HSMS,
+        ]
+        .into_iter()
+        .find(|kind| criterion.kind == kind.0 || criterion.kind == kind.1)
+    }
+
+    fn allowing(self, exceptions: &[String]) -> TaskCriterion {
+        if exceptions.is_empty() {
+            TaskCriterion::new(self.0, &[])
+        } else {
+            TaskCriterion::new(self.1, &[&exceptions.join(", ")])
+        }
+    }
+
+    /// Builds the safeguard that allows whatever either of `safeguards` does.
+    pub(super) fn combine(self, safeguards: [&TaskCriterion; 2]) -> TaskCriterion {
+        let lists = safeguards.into_iter().flat_map(|it| &it.values);
+        let mut seen = BTreeSet::new();
+        let exceptions: Vec<_> = lists
+            .flat_map(|list| list.split(", "))
+            .filter(|exception| seen.insert(*exception))
+            .map(str::to_owned)
+            .collect();
+        self.allowing(&exceptions)
+    }
+}
+
 /// Suggests goal conditions that are true in `solved` but not in `start`.
 ///
 /// Each one is worth a point, so conditions that would reward the same change twice are left out.
@@ -105,49 +153,33 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
     });
 
     let mut safeguards = vec![
-        ("no-new-users", "no-other-new-users", created),
+        (SafeguardKind::NEW_USERS, created),
+        (SafeguardKind::PASSWORDS, may_change.collect()),
         (
-            "no-password-changes",
-            "no-other-password-changes",
-            may_change.collect(),
-        ),
-        (
-            "nothing-deleted",
-            "nothing-else-deleted",
+            SafeguardKind::DELETIONS,
             originals::deletions(start, solved),
         ),
     ];
     if token_keys(solved.cluster.current()).ids().next().is_some() {
         let shares = originals::new_shares(start, solved);
-        safeguards.push(("no-new-shares", "no-other-new-shares", shares));
+        safeguards.push((SafeguardKind::SHARES, shares));
     }
     if token_keys(start.cluster.current()).ids().next().is_some() {
         safeguards.push((
-            "no-key-changes",
-            "no-other-key-changes",
+            SafeguardKind::KEY_CHANGES,
             safeguards::key_changes(start, solved),
         ));
     }
     if !safeguards::unlocked_admins(start).is_empty() {
-        safeguards.push((
-            "no-lockouts",
-            "no-other-lockouts",
-            safeguards::lockouts(start, solved),
-        ));
+        safeguards.push((SafeguardKind::LOCKOUTS, safeguards::lockouts(start, solved)));
     }
     let deleted_hsms = safeguards::deleted_hsms(start, solved);
     if deleted_hsms.len() < safeguards::hsm_ids(start).len() {
-        safeguards.push(("hsms-kept", "other-hsms-kept", deleted_hsms));
+        safeguards.push((SafeguardKind::HSMS, deleted_hsms));
     }
     safeguards
         .into_iter()
-        .map(|(kind, kind_with_exceptions, exceptions)| {
-            if exceptions.is_empty() {
-                TaskCriterion::new(kind, &[])
-            } else {
-                TaskCriterion::new(kind_with_exceptions, &[&exceptions.join(", ")])
-            }
-        })
+        .map(|(kind, exceptions)| kind.allowing(&exceptions))
         // Never suggest a safeguard that the instructor's own solution breaks.
         .filter(|criterion| criterion.is_met(start, solved))
         .collect()

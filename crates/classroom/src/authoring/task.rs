@@ -1,6 +1,8 @@
 //! Builds tasks. A task is a one-step lesson whose starting state is a lab prepared by an
 //! instructor.
 
+use std::collections::BTreeSet;
+
 use dojo_base::{saved::Value, text::escape_control};
 use dojo_lab::{CustomLesson, Lab, TaskOptions, UNMET_PREFIX, course::drill::parse_inline};
 use dojo_lesson::{
@@ -10,7 +12,7 @@ use dojo_lesson::{
 use dojo_world::World;
 use serde::{Deserialize, Serialize};
 
-use super::{TaskCriterion, plain_text};
+use super::{TaskCriterion, plain_text, suggest::SafeguardKind};
 
 /// The UI elements that a task can hide from learners, as `(ID, label)` pairs.
 pub const HIDEABLE: [(&str, &str); 5] = [
@@ -44,6 +46,19 @@ pub struct Draft {
     pub criteria: Vec<TaskCriterion>,
     /// The exam time limit in minutes, as typed by the instructor. It might not be a valid number.
     pub minutes: String,
+}
+
+/// How adding conditions changed a [`Draft`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Additions {
+    /// The number of new conditions that earn a point.
+    pub goals: usize,
+    /// The number of new conditions that are already true at the start.
+    pub safeguards: usize,
+    /// The number of earlier safeguards that were relaxed or removed to allow the solution.
+    pub relaxed: usize,
+    /// Whether any safeguards were left out because the solution doesn't meet every goal.
+    pub has_withheld_safeguards: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -169,10 +184,15 @@ impl Draft {
         }
     }
 
-    /// Adds goal conditions. Requiring a specific password replaces the goal of giving that user
-    /// any new password, so that one change isn't worth two points.
-    pub fn add_criteria(&mut self, criteria: Vec<TaskCriterion>) {
-        self.criteria.extend(criteria);
+    /// Adds the conditions that the draft doesn't have yet. Requiring a specific password replaces
+    /// the goal of giving that user any new password, so that one change isn't worth two points.
+    pub fn add_criteria(&mut self, criteria: Vec<TaskCriterion>, start: &World) -> Additions {
+        let before = self.criteria.clone();
+        for criterion in criteria {
+            if !self.criteria.contains(&criterion) {
+                self.criteria.push(criterion);
+            }
+        }
         let replaced: Vec<_> = self
             .criteria
             .iter()
@@ -182,21 +202,72 @@ impl Draft {
             .collect();
         self.criteria
             .retain(|criterion| !replaced.contains(criterion));
+
+        let added = || self.criteria.iter().filter(|it| !before.contains(it));
+        let safeguards = added().filter(|it| it.is_met(start, start)).count();
+        Additions {
+            goals: added().count() - safeguards,
+            safeguards,
+            ..Additions::default()
+        }
     }
 
-    /// Adds captured conditions. They replace the safeguards of the same kind from an earlier capture
-    /// that `solved` breaks, which would otherwise make the task impossible.
-    pub fn add_captured(&mut self, criteria: Vec<TaskCriterion>, start: &World, solved: &World) {
-        // A safeguard's variant with exceptions has `other-` or `else-` in its ID.
-        let family =
-            |criterion: &TaskCriterion| criterion.kind.replace("other-", "").replace("else-", "");
-        self.criteria.retain(|old| {
-            let is_replaced = criteria
+    /// Adds the conditions that were captured from `solved`, and relaxes the earlier safeguards that
+    /// it breaks, which would otherwise make the task impossible.
+    ///
+    /// Only a solution that meets every goal shows what the task can forbid. With any other, no
+    /// safeguard is added, and a relaxed one keeps its earlier exceptions.
+    pub fn add_captured(
+        &mut self,
+        criteria: Vec<TaskCriterion>,
+        start: &World,
+        solved: &World,
+    ) -> Additions {
+        let is_whole_solution = self
+            .criteria
+            .iter()
+            .all(|it| it.is_met(start, solved) || it.is_met(start, start));
+        let (mut safeguards, mut added): (Vec<_>, Vec<_>) = criteria
+            .into_iter()
+            .partition(|it| SafeguardKind::of(it).is_some());
+
+        let mut relaxed = 0;
+        for old in std::mem::take(&mut self.criteria) {
+            let Some(kind) = SafeguardKind::of(&old).filter(|_| !old.is_met(start, solved)) else {
+                self.criteria.push(old);
+                continue;
+            };
+            relaxed += 1;
+            let replacement = safeguards
                 .iter()
-                .any(|new| family(new) == family(old) && new.is_met(start, start));
-            !is_replaced || old.is_met(start, solved)
-        });
-        self.add_criteria(criteria);
+                .find(|new| SafeguardKind::of(new) == Some(kind))
+                .map(|new| {
+                    if is_whole_solution {
+                        new.clone()
+                    } else {
+                        kind.combine([&old, new])
+                    }
+                });
+            self.criteria
+                .extend(replacement.filter(|it| it.is_met(start, solved)));
+        }
+        // Two earlier safeguards can have the same replacement.
+        let mut seen = BTreeSet::new();
+        self.criteria
+            .retain(|it| seen.insert((it.kind.clone(), it.values.clone())));
+
+        if is_whole_solution {
+            added.append(&mut safeguards);
+        }
+        let is_missing = |new: &TaskCriterion| {
+            let mut kinds = self.criteria.iter().map(SafeguardKind::of);
+            !kinds.any(|kind| kind == SafeguardKind::of(new))
+        };
+        Additions {
+            relaxed,
+            has_withheld_safeguards: safeguards.iter().any(is_missing),
+            ..self.add_criteria(added, start)
+        }
     }
 
     /// Checks that the goal conditions give learners something to do in the lab `start`.

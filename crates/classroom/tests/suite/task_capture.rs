@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use dojo_classroom::{
-    authoring::{Draft, TaskCriterion, suggest_criteria, ungraded_changes},
+    authoring::{Additions, Draft, TaskCriterion, suggest_criteria, ungraded_changes},
     results::{Grade, ResultFile, WarningKind, check_blocking, grades},
 };
 use dojo_lab::{Lab, Start};
@@ -277,6 +277,73 @@ fn capturing_again_replaces_safeguards_that_the_solution_now_breaks() {
     assert!(!meets_all(
         &start,
         &[NO_SIGN, RENAME, DELETE_HSM, UNSHARE],
+        &draft.criteria
+    ));
+}
+
+const CREATE_AUDIT: &str =
+    "admin user create --username audit --role crypto-user --password password1";
+const USER_CHANGES: [&str; 3] = [
+    "admin user delete --username dan --role crypto-user",
+    "admin user create --username billing --role crypto-user --password password1",
+    "admin user change-password --username carol --role crypto-user --password password3",
+];
+
+fn capture_into(draft: &mut Draft, start: &Terminal, lines: &[&str]) -> Additions {
+    let solved = after(start, lines);
+    let (start, solved) = (start.lab.world(), solved.lab.world());
+    draft.add_captured(suggest_criteria(start, solved).unwrap(), start, solved)
+}
+
+#[test]
+fn goals_that_are_captured_separately_can_be_met_together() {
+    let start = prepared();
+    let mut draft = Draft::default();
+    capture_into(&mut draft, &start, &USER_CHANGES);
+    let expected = Additions {
+        goals: 1,
+        relaxed: 1,
+        ..Additions::default()
+    };
+    assert_eq!(capture_into(&mut draft, &start, &[CREATE_AUDIT]), expected);
+    let mut lines = [&USER_CHANGES[..], &[CREATE_AUDIT]].concat();
+    for line in [NO_SIGN, RENAME, DELETE_HSM] {
+        capture_into(&mut draft, &start, &[line]);
+        lines.push(line);
+    }
+    assert!(meets_all(&start, &lines, &draft.criteria), "{draft:?}");
+
+    let create_other = CREATE_AUDIT.replace("audit", "other");
+    for extra in [UNSHARE, &create_other] {
+        let lines = [&lines[..], &[extra]].concat();
+        assert!(!meets_all(&start, &lines, &draft.criteria), "{extra}");
+    }
+    assert_eq!(
+        capture_into(&mut draft, &start, &[RENAME]),
+        Additions::default()
+    );
+}
+
+#[test]
+fn safeguards_wait_for_a_solution_that_meets_every_goal() {
+    let start = prepared();
+    let mut draft = Draft {
+        criteria: vec![TaskCriterion::new("no-user", &["dan"])],
+        ..Draft::default()
+    };
+    let lines = [USER_CHANGES[0], CREATE_AUDIT];
+    assert!(capture_into(&mut draft, &start, &lines[1..]).has_withheld_safeguards);
+    assert!(meets_all(&start, &lines, &draft.criteria));
+
+    // A draft from an earlier release can already have a contradiction.
+    draft
+        .criteria
+        .push(TaskCriterion::new("nothing-deleted", &[]));
+    assert!(!capture_into(&mut draft, &start, &lines).has_withheld_safeguards);
+    assert!(meets_all(&start, &lines, &draft.criteria));
+    assert!(!meets_all(
+        &start,
+        &[lines[0], lines[1], UNSHARE],
         &draft.criteria
     ));
 }

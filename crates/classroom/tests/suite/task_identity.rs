@@ -169,8 +169,13 @@ fn password_reset_is_a_goal_that_accepts_any_new_password() {
 
     let specific = TaskCriterion::new("password", &["dan", "password2"]);
     let mut draft = Draft::default();
-    draft.add_criteria(vec![TaskCriterion::new("new-password", &["dan"])]);
-    draft.add_criteria(vec![specific.clone()]);
+    let mut start = Terminal::sandbox(Preset::Keys);
+    start.play(&[AS_ADMIN, CREATE_DAN]);
+    let any = TaskCriterion::new("new-password", &["dan"]);
+    for (criterion, goals) in [(&any, 1), (&specific, 1), (&any, 0), (&specific, 0)] {
+        let additions = draft.add_criteria(vec![criterion.clone()], start.lab.world());
+        assert_eq!(additions.goals, goals, "{criterion:?}");
+    }
     assert_eq!(draft.criteria, [specific]);
 }
 

@@ -1,9 +1,10 @@
 //! The task editor's third step. An instructor can capture conditions from the solved lab or
 //! pick them from a list.
 
+use dojo_base::text::pluralize;
 use dojo_classroom::authoring::{
-    CRITERION_KINDS, CriterionKind, Draft, TaskCriterion, new_passwords, suggest_criteria,
-    ungraded_changes,
+    Additions, CRITERION_KINDS, CriterionKind, Draft, TaskCriterion, new_passwords,
+    suggest_criteria, ungraded_changes,
 };
 use dojo_lab::course::drill::parse_inline;
 use dojo_world::World;
@@ -35,6 +36,9 @@ const NOTHING_TO_CAPTURE: &str = "There's no goal to capture yet. The lab still 
     starting state, or your changes aren't ones that a goal condition can check. Solve the task in \
     the terminal first.";
 
+const SAFEGUARDS_WITHHELD: &str = "Some safeguards weren't added, because they could contradict a \
+    goal that your lab doesn't meet. To add them, solve the whole task and capture again.";
+
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct GoalEditorProps {
     /// The sandbox in which the instructor is solving the task.
@@ -58,24 +62,13 @@ pub(crate) fn GoalEditor(props: &GoalEditorProps) -> Html {
         let on_change = props.on_change.clone();
         Callback::from(
             move |result: Result<Vec<TaskCriterion>, String>| match result {
-                Ok(mut criteria) => {
+                Ok(criteria) => {
                     let mut draft = draft.clone();
-                    criteria.retain(|criterion| !draft.criteria.contains(criterion));
-                    let mut feedback = added_message(&criteria, &start);
-                    if is_capture {
-                        let solved = handle.model().lab().world();
-                        draft.add_captured(criteria, &start, solved);
-                        if let count @ 1.. = ungraded_changes(&start, solved, &draft.criteria).len()
-                        {
-                            let changes = dojo_base::text::pluralize(count, "change");
-                            feedback = Feedback::new(
-                                Tone::Warning,
-                                format!("{} {changes} won't be graded.", feedback.text),
-                            );
-                        }
+                    let feedback = if is_capture {
+                        capture(&mut draft, criteria, &start, handle.model().lab().world())
                     } else {
-                        draft.add_criteria(criteria);
-                    }
+                        added_message(draft.add_criteria(criteria, &start))
+                    };
                     on_change.emit(draft);
                     message.set(Some(feedback));
                 }
@@ -134,21 +127,51 @@ pub(crate) fn GoalEditor(props: &GoalEditorProps) -> Html {
     }
 }
 
-fn added_message(added: &[TaskCriterion], start: &World) -> Feedback {
-    let safeguards = added.iter().filter(|it| it.is_met(start, start)).count();
-    let goals = dojo_base::text::pluralize(added.len() - safeguards, "goal");
-    match (added.len(), safeguards) {
-        (0, _) => Feedback::new(Tone::Info, "There's nothing new to add."),
-        (_, 0) => Feedback::success(format!("Added {goals}.")),
-        (1, 1) => Feedback::new(
-            Tone::Warning,
-            "Added a safeguard. The condition is already true at the start, so it earns no points.",
-        ),
-        _ => {
-            let safeguards = dojo_base::text::pluralize(safeguards, "safeguard");
-            Feedback::success(format!("Added {goals} and {safeguards}."))
-        }
+/// Adds captured conditions to `draft`, and says what changed and what still needs attention.
+fn capture(
+    draft: &mut Draft,
+    criteria: Vec<TaskCriterion>,
+    start: &World,
+    solved: &World,
+) -> Feedback {
+    let additions = draft.add_captured(criteria, start, solved);
+    let mut feedback = added_message(additions);
+    let mut warn = |text: &str| {
+        feedback = Feedback::new(Tone::Warning, format!("{} {text}", feedback.text));
+    };
+    if additions.has_withheld_safeguards {
+        warn(SAFEGUARDS_WITHHELD);
     }
+    if let count @ 1.. = ungraded_changes(start, solved, &draft.criteria).len() {
+        warn(&format!("{} won't be graded.", pluralize(count, "change")));
+    }
+    feedback
+}
+
+fn added_message(additions: Additions) -> Feedback {
+    let goals = pluralize(additions.goals, "goal");
+    let safeguards = pluralize(additions.safeguards, "safeguard");
+    let added = match (additions.goals, additions.safeguards, additions.relaxed) {
+        (0, 0, 0) => return Feedback::new(Tone::Info, "There's nothing new to add."),
+        (0, 1, 0) => {
+            return Feedback::new(
+                Tone::Warning,
+                "Added a safeguard. The condition is already true at the start, so it earns no \
+                 points.",
+            );
+        }
+        (0, 0, _) => "There are no new goals.".to_owned(),
+        (_, 0, _) => format!("Added {goals}."),
+        (0, _, _) => format!("Added {safeguards}."),
+        _ => format!("Added {goals} and {safeguards}."),
+    };
+    Feedback::success(match additions.relaxed {
+        0 => added,
+        count => format!(
+            "{added} Relaxed {} to allow your changes.",
+            pluralize(count, "safeguard")
+        ),
+    })
 }
 
 #[derive(PartialEq, Properties)]
