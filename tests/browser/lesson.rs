@@ -181,6 +181,7 @@ async fn damage_stays_in_view_until_the_learner_goes_back() {
     page.click("Go back to before this").await;
     assert!(!page.text(".current-step").contains("No one can manage"));
     assert!(!page.text(".hsm-card").contains("locked out"));
+    assert!(!page.notes().contains("locked out"), "{}", page.notes());
 }
 
 #[wasm_bindgen_test]

@@ -157,6 +157,9 @@ impl Model {
             } else {
                 (Input::Redo, self.lab.next_redo_snapshot())
             };
+            // The previous step's coach notes describe a state that's about to be replaced.
+            self.notes
+                .remove(|kind| matches!(kind, NoteKind::Coach { .. }));
             let current = self.screens();
             for terminal in &mut self.terminals {
                 terminal.clear_wait();
