@@ -169,3 +169,10 @@ async fn lessons_have_no_faults_tab() {
     assert!(page.button("Faults").is_none());
     assert!(page.find("#panel-faults").is_none());
 }
+
+#[wasm_bindgen_test]
+async fn an_aws_account_points_to_the_command_that_adds_an_hsm() {
+    let page = open_faults_tab("active-cluster").await;
+    assert!(page.button("Add an HSM from a backup").is_none());
+    assert_contains(&page.text("#add-hsm"), "aws cloudhsmv2 create-hsm");
+}

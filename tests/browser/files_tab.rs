@@ -203,8 +203,12 @@ async fn upload_accepts_text_and_rejects_large_or_binary_files() {
 
     upload(&page, "notes.txt", b"practice\n").await;
     wait_until("the file", || page.button("notes.txt").is_some()).await;
+    assert_eq!(messages(), "Uploaded notes.txt.");
     page.submit("cat notes.txt").await;
     assert_contains(&page.output(), "practice");
+
+    upload(&page, "notes.txt", b"newer\n").await;
+    wait_until("the replacement", || messages().contains("replacing")).await;
 }
 
 #[wasm_bindgen_test]

@@ -60,6 +60,11 @@ impl World {
         self.change_hsm_in(self.cluster.current_index(), address, change)
     }
 
+    /// Returns `true` if the learner has to add HSMs with the AWS CLI, so [`Self::add_hsm`] fails.
+    pub fn adds_hsms_with_aws_cli(&self) -> bool {
+        self.account().is_some_and(|account| account.has_role)
+    }
+
     /// Like [`Self::add_hsm_to`], for the current cluster.
     pub fn add_hsm(&mut self) -> Result<String, Unchanged> {
         self.add_hsm_to(self.cluster.current_index())
@@ -197,7 +202,7 @@ impl World {
     /// Fails if the cluster is full or not yet active, or if the learner is expected to add HSMs
     /// with the AWS CLI.
     pub fn add_hsm_to(&mut self, index: ClusterIndex) -> Result<String, Unchanged> {
-        if self.account().is_some_and(|account| account.has_role) {
+        if self.adds_hsms_with_aws_cli() {
             return Err(Unchanged::impossible(
                 "in this AWS account, you add HSMs with 'aws cloudhsmv2 create-hsm'",
             ));

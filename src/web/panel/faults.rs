@@ -13,12 +13,13 @@ use yew::prelude::*;
 use crate::web::{
     browser,
     effects::then_focus,
-    elements::{group, literal, select, text_element},
+    elements::{group, literal, marked_up, select, text_element},
     state::LabHandle,
     ui::{Button, Card, Variant},
 };
 
-/// The ID of the button that adds an HSM. It's always rendered, so it's a safe focus target.
+/// The ID of the button or advice for adding an HSM. One is always rendered, so it's a safe focus
+/// target.
 const ADD_HSM_ID: &str = "add-hsm";
 
 /// The maximum number of users in the "Logged in elsewhere" list.
@@ -41,12 +42,19 @@ pub(super) fn render(handle: &LabHandle) -> Vec<Html> {
     let hsms: Html = nodes.iter().map(|node| hsm_section(handle, node)).collect();
 
     let onclick = handle.on_click_input(Input::AddHsm);
-    let add_button =
-        html! { <Button id={ADD_HSM_ID} label="Add an HSM from a backup" {onclick} /> };
+    let add_hsm = html! {
+        if handle.model().lab().world().adds_hsms_with_aws_cli() {
+            <p id={ADD_HSM_ID} class="help" tabindex="-1">
+                { marked_up("To add an HSM, run `aws cloudhsmv2 create-hsm`.") }
+            </p>
+        } else {
+            <Button id={ADD_HSM_ID} label="Add an HSM from a backup" {onclick} />
+        }
+    };
     vec![
         text_element("p", "muted", INTRO),
         group("div", "fault-cards", vec![hsms]),
-        add_button,
+        add_hsm,
     ]
 }
 

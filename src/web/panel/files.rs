@@ -19,7 +19,7 @@ use crate::web::{
         Action, LabHandle,
         panel::{PanelChange, PanelTab},
     },
-    ui::{DropZone, EmptyState, Icon, Segmented},
+    ui::{DropZone, EmptyState, Feedback, Icon, Segmented},
 };
 
 const EDIT_BUTTON_ID: &str = "file-edit";
@@ -237,15 +237,35 @@ fn upload(handle: LabHandle, machine: MachineId, file: &gloo::file::File) {
     browser::read_text(file, move |text| match text {
         // A NUL or a replacement character indicates a binary file.
         Some(text) if !text.contains(['\0', char::REPLACEMENT_CHARACTER]) => {
-            handle.input(Input::PutFile {
-                machine,
-                path,
-                text: Some(text),
-            });
+            save_upload(&handle, machine, &path, &text);
         }
         _ => {
             let message = format!("Couldn't upload {path}. You can only upload text files.");
             show_error(&handle, message);
         }
     });
+}
+
+fn save_upload(handle: &LabHandle, machine: MachineId, name: &str, text: &str) {
+    let read = || {
+        let Machine { files, home, .. } = handle.model().lab().world().machine(machine);
+        let path = files.style().resolve(home, name);
+        files.read(&path, "root").ok().map(<[u8]>::to_vec)
+    };
+    let is_replacement = read().is_some();
+    handle.input(Input::PutFile {
+        machine,
+        path: name.to_owned(),
+        text: Some(text.to_owned()),
+    });
+    let feedback = if read().as_deref() != Some(text.as_bytes()) {
+        Feedback::error(format!("Couldn't upload {name}."))
+    } else if is_replacement {
+        Feedback::success(format!(
+            "Uploaded {name}, replacing the file with that name."
+        ))
+    } else {
+        Feedback::success(format!("Uploaded {name}."))
+    };
+    handle.dispatch(Action::Panel(PanelChange::Status(feedback)));
 }

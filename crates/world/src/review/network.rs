@@ -149,13 +149,16 @@ pub(super) fn two_zones(account: &Account, cluster: &Cluster) -> Finding {
             .fix(format!("Replace the HSM at `{}`.", node.eni_ip));
     }
 
-    let title = match nodes.len() {
-        0 => "The cluster has no HSMs",
-        1 => "The cluster has only one HSM",
-        _ => "All of the HSMs are in one Availability Zone",
+    let (title, risk) = match nodes.len() {
+        0 => (
+            "The cluster has no HSMs",
+            "Your applications can't use their keys until you add an HSM.",
+        ),
+        1 => ("The cluster has only one HSM", RISK),
+        _ => ("All of the HSMs are in one Availability Zone", RISK),
     };
     let mut finding = Finding::must_fix(title)
-        .risk(RISK)
+        .risk(risk)
         .fix("Run HSMs in at least two Availability Zones. A new HSM counts once it's `ACTIVE`.");
     finding.command = create_hsm_command(account, record);
     finding

@@ -444,6 +444,19 @@ fn unreachable_hsm_does_not_count_as_a_second_zone() {
 }
 
 #[test]
+fn cluster_without_hsms_is_not_warned_about_a_zone() {
+    let mut world = Terminal::sandbox(Preset::ActiveCluster).lab.world().clone();
+    for (address, names_zone) in [("10.0.1.10", true), ("10.0.2.10", false)] {
+        world
+            .change_hsm(address, dojo_world::NodeChange::Remove)
+            .unwrap();
+        let finding = review_check(ReviewCheck::TwoZones, &world);
+        assert_eq!(finding.status, ReviewStatus::MustFix);
+        assert_eq!(finding.risk.contains("that Availability Zone"), names_zone);
+    }
+}
+
+#[test]
 fn key_availability_check_must_be_on() {
     let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
     let configure = "/opt/cloudhsm/bin/configure-cli";
