@@ -215,6 +215,20 @@ async fn running_exam_is_shown_on_other_pages_and_warns_when_time_is_low() {
 }
 
 #[wasm_bindgen_test]
+async fn exam_that_timed_out_while_the_app_was_closed_is_shown_until_its_result_is_opened() {
+    let session = r#"{"format":1,"value":{"began":1000,"is_over":false}}"#;
+    let page = TestPage::with_record("#/", EXAM_SESSION, session).await;
+    assert_contains(&page.text(".exam-bar"), "Your exam has ended.");
+    page.click_element(".exam-bar a").await;
+    wait_until("the result page", || {
+        browser::hash().starts_with("#/result/")
+    })
+    .await;
+    page.close().await;
+    assert!(TestPage::open("#/").await.find(".exam-bar").is_none());
+}
+
+#[wasm_bindgen_test]
 async fn learners_name_is_remembered() {
     let page = TestPage::fresh(LESSON).await;
     page.submit("pwd").await;

@@ -1,6 +1,9 @@
 //! What the coach says about damage in a guided lesson.
 
-use dojo_lab::{Lab, course::drill::parse_inline};
+use dojo_lab::{
+    Lab,
+    course::{Achievement, drill::parse_inline},
+};
 use dojo_lesson::{DamageKind, Inline, ReviewCheck, ReviewStatus};
 use dojo_world::{damage::Damage, review::Review};
 
@@ -66,14 +69,34 @@ impl DamageReport {
     }
 }
 
-/// Names what a finished attempt earned, as in `Completed` or `Completed with damage`.
+/// What a finished attempt earned. Results are ordered by achievement, and then by damage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Earned {
+    /// How much help the learner had.
+    pub achievement: Achievement,
+    /// Whether the learner finished without leaving damage that the coach pointed out.
+    pub is_clean: bool,
+}
+
+impl Earned {
+    /// Returns what the current attempt earned, or `None` until the lesson is complete.
+    pub fn of(lab: &Lab) -> Option<Self> {
+        Some(Self {
+            achievement: lab.achievement()?,
+            is_clean: lab.announced_damage().is_empty(),
+        })
+    }
+
+    /// Returns the words that learners see, as in `Completed` or `Completed with damage`.
+    pub fn label(self) -> String {
+        let suffix = if self.is_clean { "" } else { " with damage" };
+        format!("{}{suffix}", self.achievement.label())
+    }
+}
+
+/// Names what the current attempt earned, or returns `None` until the lesson is complete.
 pub fn result_label(lab: &Lab) -> Option<String> {
-    let label = lab.achievement()?.label();
-    Some(if lab.announced_damage().is_empty() {
-        label.to_owned()
-    } else {
-        format!("{label} with damage")
-    })
+    Earned::of(lab).map(Earned::label)
 }
 
 /// Sums up `review` for a lesson's ending, in full sentences. It says when the cluster falls short

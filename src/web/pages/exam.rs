@@ -3,7 +3,6 @@
 
 use std::rc::Rc;
 
-use dojo_lab::course::StepState;
 use dojo_lesson::Lesson;
 use gloo::timers::callback::Interval;
 use yew::prelude::*;
@@ -195,23 +194,14 @@ struct CountdownProps {
     on_end: Callback<()>,
 }
 
-/// Returns a sentence that counts the required steps that the learner hasn't finished, if any.
-fn unfinished_steps() -> Option<String> {
-    let handle = storage::current_lab()?;
-    let lab = handle.model().lab();
-    let lesson = lab.lesson()?;
-    // A drill or task ends with a step that's graded at submission. Counting that step would tell
-    // the learner whether their answer is right.
-    let count = lab
-        .steps()
-        .iter()
-        .filter(|(step, _)| !step.optional && !lesson.ends_on_confirmation(step))
-        .filter(|(_, state)| *state != StepState::Done)
-        .count();
-    (count > 0).then(|| {
-        let steps = dojo_base::text::pluralize(count, "unfinished step");
-        format!("{steps} will count as incomplete. ")
-    })
+fn submit_consequence(seconds_left: u64) -> String {
+    let time = dojo_view::format_minutes(seconds_left as usize * 1000);
+    let mut sentences = vec![format!("You still have {time}.")];
+    if let Some(handle) = storage::current_lab() {
+        sentences.extend(dojo_view::submission_notes(handle.model().lab()));
+    }
+    sentences.push("After you submit, you can't change your work.".to_owned());
+    sentences.join(" ")
 }
 
 /// The bar with the remaining time and the Submit button.
@@ -238,11 +228,7 @@ fn Countdown(props: &CountdownProps) -> Html {
 
     let is_stale = storage::is_stale();
     let warning = low_time_warning(address, *seconds_left);
-    let consequence = format!(
-        "You still have {}. {}After you submit, you can't change your work.",
-        dojo_view::format_minutes(*seconds_left as usize * 1000),
-        unfinished_steps().unwrap_or_default()
-    );
+    let consequence = submit_consequence(*seconds_left);
     html! {
         <section
             class={classes!("exam-bar", warning.as_ref().map(|_| "time-low"))}

@@ -1,4 +1,4 @@
-//! The reminder that appears on every other page while an exam is in progress.
+//! The reminder that appears on every other page until the learner has seen an exam end.
 
 use gloo::timers::callback::Interval;
 use yew::prelude::*;
@@ -7,15 +7,19 @@ use super::exam::{TICK_MILLIS, low_time_warning};
 use crate::web::{
     addresses::{LabAddress, Route},
     elements::link_button,
-    storage::ExamSession,
+    storage::{self, ExamSession},
     ui::{Badge, Icon, Tone, Variant},
 };
 
-/// Renders a bar for each exam that's in progress, other than the one that `route` shows.
+/// Renders a bar for each exam that's in progress or timed out unseen, other than the one that `route` shows.
 pub(crate) fn exam_banners(route: &Route) -> Html {
-    ExamSession::in_progress()
+    ExamSession::not_ended()
         .into_iter()
         .filter(|exam| *route != Route::Lab(*exam))
+        // A task that was removed has no exam to return to.
+        .filter(|exam| {
+            !matches!(exam, LabAddress::Custom { .. }) || storage::custom_lesson(*exam).is_some()
+        })
         .map(|exam| html! { <ExamBanner key={exam.name()} {exam} /> })
         .collect()
 }
@@ -41,10 +45,15 @@ fn ExamBanner(&ExamBannerProps { exam }: &ExamBannerProps) -> Html {
     } else {
         (low_time_warning(exam, *seconds_left), "Return to the exam")
     };
+    let state = if is_over {
+        "Exam ended"
+    } else {
+        "Exam in progress"
+    };
     html! {
         <section
             class={classes!("exam-bar", "no-print", message.as_ref().map(|_| "time-low"))}
-            aria-label={format!("Exam in progress: {}", exam.title())}
+            aria-label={format!("{state}: {}", exam.title())}
         >
             if !is_over {
                 <Badge label="Exam in progress" tone={Tone::Info} icon={Icon::Clock} />

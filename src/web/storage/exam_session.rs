@@ -78,13 +78,21 @@ impl ExamSession {
 
     /// Returns the addresses of all exams that have started and still have time left.
     pub(crate) fn in_progress() -> Vec<LabAddress> {
+        let mut exams = Self::not_ended();
+        exams.retain(|exam| Self::seconds_left(*exam).is_some_and(|seconds| seconds > 0));
+        exams
+    }
+
+    /// Like [`Self::in_progress`], but includes the exams whose time ran out while the learner was
+    /// elsewhere.
+    pub(crate) fn not_ended() -> Vec<LabAddress> {
         fallback_store::keys(EXAM_PREFIX)
             .iter()
             .filter_map(|key| {
                 let (_, id) = key.strip_prefix(EXAM_PREFIX)?.split_once('.')?;
                 Some(LabAddress::lesson(id)?.with_exam(minutes_in_key(key)))
             })
-            .filter(|exam| Self::seconds_left(*exam).is_some_and(|seconds| seconds > 0))
+            .filter(|exam| Self::of(*exam).is_some_and(|session| !session.is_over))
             .collect()
     }
 
