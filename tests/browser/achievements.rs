@@ -273,3 +273,76 @@ async fn an_unaided_exam_counts_once_it_is_submitted() {
         "activate-linux-unaided"
     );
 }
+
+#[wasm_bindgen_test]
+async fn damage_is_shown_everywhere_until_a_clean_attempt() {
+    const DAMAGED: &str = "Completed with damage";
+    let page = TestPage::fresh(GUIDED).await;
+    page.click(CONNECT).await;
+    page.submit_all(&ACTIVATE[..6]).await;
+    page.submit_all(&["createUser CO deputy password1", "y", "logoutHSM"])
+        .await;
+    page.submit_all(&["loginHSM CO deputy wrong-one"; 6]).await;
+    page.submit("quit").await;
+    page.click("Skip the questions").await;
+    assert_eq!(page.text(".earned .badge"), DAMAGED);
+    let page = go(page, COURSE).await;
+    assert_eq!(page.text(".lesson-list .badge"), DAMAGED);
+    assert_contains(
+        &read_record(storage::PROGRESS_KEY).unwrap(),
+        r#""format":2"#,
+    );
+
+    // Downloading a result credits its attempts again.
+    let page = go(page, SUMMARY).await;
+    download_course(&page).await;
+    let page = page.reload().await;
+    let revisit = page.text("[aria-label='What to revisit']");
+    assert_contains(&revisit, DAMAGED);
+    assert_contains(&revisit, "Do it without damage");
+
+    let page = go(page, GUIDED).await;
+    page.click("Start over").await;
+    activate(&page).await;
+    let page = go(page, COURSE).await;
+    assert_eq!(page.text(".lesson-list .badge"), "Completed");
+    assert_contains(
+        &read_record(storage::PROGRESS_KEY).unwrap(),
+        r#""format":1"#,
+    );
+}
+
+#[wasm_bindgen_test]
+async fn saved_damage_opens_and_is_imported() {
+    let (_, rest) = include_str!("../samples/saved.txt")
+        .split_once("name progress-with-damage\nprogress ")
+        .unwrap();
+    let record = rest.lines().next().unwrap();
+    let page = TestPage::with_record(COURSE, storage::PROGRESS_KEY, record).await;
+    assert_eq!(page.text(".lesson-list .badge"), "Completed with damage");
+    let export = storage::export_everything(Vec::new());
+    page.close().await;
+
+    for (best, has_damage) in [("watched", true), ("completed", false)] {
+        let existing = format!(
+            r#"{{"format":1,"lessons":{{"activate-linux":{{"complete":true,"done":[],"best":"{best}"}}}}}}"#
+        );
+        let page = TestPage::with_record(COURSE, storage::PROGRESS_KEY, &existing).await;
+        page.close().await;
+        storage::import(&storage::read_file(&export).unwrap()).unwrap();
+        let merged = storage::read_progress().0.lesson("activate-linux");
+        assert_eq!(merged.best, Some(Achievement::Completed));
+        assert_eq!(merged.has_damage, has_damage, "{best}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn a_learner_who_finished_nothing_can_download_a_course_result() {
+    let page = TestPage::fresh(GUIDED).await;
+    page.click(CONNECT).await;
+    let page = go(page, COURSE).await;
+    page.click_element(&format!("a[href='{SUMMARY}']")).await;
+    wait_for_text(&page, "You completed 0 of").await;
+    let file = download_course(&page).await;
+    assert_eq!(file["results"][0]["exercise"], "activate-linux");
+}

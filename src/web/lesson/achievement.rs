@@ -4,6 +4,7 @@ use dojo_lab::{
     Lab,
     course::{Achievement, Exercise},
 };
+use dojo_view::Earned;
 use yew::prelude::*;
 
 use crate::web::{
@@ -20,13 +21,17 @@ pub(crate) fn achievement_badge(achievement: Achievement) -> Html {
     html! { <Badge label={achievement.label()} {tone} {icon} /> }
 }
 
+pub(crate) fn earned_badge(earned: Earned) -> Html {
+    if earned.is_clean {
+        achievement_badge(earned.achievement)
+    } else {
+        html! { <Badge label={earned.label()} tone={Tone::Warning} /> }
+    }
+}
+
 /// Renders what a finished attempt earned and why, with its `score` on the questions.
 pub(super) fn earned(lab: &Lab, score: Option<Html>) -> Option<Html> {
-    let badge = if lab.announced_damage().is_empty() {
-        achievement_badge(lab.achievement()?)
-    } else {
-        html! { <Badge label={dojo_view::result_label(lab)?} tone={Tone::Warning} /> }
-    };
+    let badge = earned_badge(Earned::of(lab)?);
     Some(html! {
         <p class="earned">
             { badge }{ " " }{ score }{ " " }{ dojo_view::achievement_reason(lab) }

@@ -32,7 +32,7 @@ mod terms;
 mod undo_controls;
 mod why;
 
-pub(super) use achievement::achievement_badge;
+pub(super) use achievement::{achievement_badge, earned_badge};
 pub(crate) use announcer::step_status;
 pub(super) use code_block::{CopyableCode, code_block, code_with_action};
 pub(crate) use current_step::step_banner;

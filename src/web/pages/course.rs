@@ -12,7 +12,7 @@ use super::{
 use crate::web::{
     addresses::{self, lesson_hash},
     elements::{back_link, page},
-    lesson::{achievement_badge, system_picker},
+    lesson::{earned_badge, system_picker},
     storage::{self, SavedProgress},
     ui::{Badge, Button, Card, Icon, ProgressBar, Tone, Variant},
 };
@@ -65,9 +65,7 @@ pub(crate) fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
                 if course.has_runbook() {
                     <Button label="Get the runbook" href={addresses::runbook_hash(course.id)} />
                 }
-                if has_results {
-                    <Button label="Course summary" href={addresses::course_summary_hash(course)} />
-                }
+                <Button label="Course summary" href={addresses::course_summary_hash(course)} />
                 { course_progress(course, &progress) }
             </div>
             <Card class="flush">
@@ -121,9 +119,8 @@ fn lesson_item(
 ) -> Html {
     let entry = version(lesson, system);
     let current = lesson.versions().find(|version| Some(*version) == next);
-    let achievement = learning::achievement(lesson, progress);
-    let (state, status) = if let Some(achievement) = achievement {
-        ("done", achievement_badge(achievement))
+    let (state, status) = if let Some(earned) = learning::earned(lesson, progress) {
+        ("done", earned_badge(earned))
     } else if let Some(version) = current {
         let label = match progress.lesson(version.id).done.len().min(version.steps) {
             0 => "Up next".to_owned(),

@@ -5,6 +5,7 @@ use std::iter;
 use dojo_lab::course::{Achievement, Course, CourseLesson, Entry};
 use dojo_reference::guides::HelpTopic;
 use dojo_runbook::Runbook;
+use dojo_view::Earned;
 use yew::prelude::*;
 
 use super::{
@@ -17,7 +18,7 @@ use crate::web::{
     addresses::{self, lesson_hash},
     browser,
     elements::{back_link, link, list, page, safe_text},
-    lesson::achievement_badge,
+    lesson::earned_badge,
     storage::{self, SavedProgress},
     ui::{Badge, Card, PrintedField},
 };
@@ -25,7 +26,7 @@ use crate::web::{
 /// The learner's results in one lesson.
 struct Standing {
     entry: &'static Entry,
-    achievement: Option<Achievement>,
+    earned: Option<Earned>,
     /// A version of the lesson in which they missed questions, and how many.
     missed: Option<(&'static Entry, usize)>,
 }
@@ -37,23 +38,26 @@ impl Standing {
             let count = answers.values().filter(|correct| !**correct).count();
             (count > 0).then_some((version, count))
         });
-        let achievement = learning::achievement(lesson, progress);
+        let earned = learning::earned(lesson, progress);
         let preferred = learning::version(lesson, learning::preferred_system(progress));
         let earned_in = iter::once(preferred)
             .chain(lesson.versions())
-            .find(|version| learning::version_achievement(version, progress) == achievement);
+            .find(|version| learning::version_earned(version, progress) == earned);
         Self {
             entry: earned_in.unwrap_or(preferred),
-            achievement,
+            earned,
             missed,
         }
     }
 
     /// Returns a link for each thing that's left to do.
     fn next_steps(&self) -> Vec<Html> {
-        let practice = match self.achievement {
+        let practice = match self.earned.map(|earned| earned.achievement) {
             None => Some((self.entry, "Open the lesson")),
             Some(Achievement::Watched) => Some((self.entry, "Do it without \"Show me\"")),
+            Some(_) if self.earned.is_some_and(|earned| !earned.is_clean) => {
+                Some((self.entry, "Do it without damage"))
+            }
             Some(Achievement::Completed) => self.entry.unaided.map(|it| (it, "Try it unaided")),
             Some(Achievement::Unaided) => None,
         };
@@ -76,8 +80,8 @@ impl Standing {
                     <span class="print-only">{ dojo_base::text::pluralize(count, "missed question") }</span>
                 }
                 <span class="row no-print">{ for links }</span>
-                if let Some(achievement) = self.achievement {
-                    { achievement_badge(achievement) }
+                if let Some(earned) = self.earned {
+                    { earned_badge(earned) }
                 } else {
                     <Badge label="Not finished" />
                 }
@@ -100,12 +104,15 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
     let mut remaining = Vec::new();
     for standing in &standings {
         let next_steps = standing.next_steps();
-        if standing.achievement == Some(Achievement::Unaided) {
+        if standing
+            .earned
+            .is_some_and(|it| it.achievement == Achievement::Unaided)
+        {
             unaided.push(standing.item(Vec::new()));
         } else if next_steps.is_empty() {
             completed.push(standing.item(Vec::new()));
         }
-        if standing.achievement.is_none() {
+        if standing.earned.is_none() {
             remaining.push(standing.item(next_steps));
         } else if !next_steps.is_empty() {
             to_revisit.push(standing.item(next_steps));
@@ -154,7 +161,7 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
 }
 
 fn takeaways(standings: &[Standing]) -> Vec<Html> {
-    let finished = standings.iter().filter(|it| it.achievement.is_some());
+    let finished = standings.iter().filter(|it| it.earned.is_some());
     finished
         .map(|it| html! { <Takeaways key={it.entry.id} entry={it.entry} /> })
         .collect()

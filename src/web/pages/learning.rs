@@ -2,6 +2,7 @@
 
 use dojo_lab::course::{self, Achievement, Course, CourseLesson, Entry, drill};
 use dojo_machine::Flavour;
+use dojo_view::Earned;
 
 use crate::web::storage::SavedProgress;
 
@@ -12,34 +13,32 @@ pub(super) fn is_in_progress(lesson: &Entry, progress: &SavedProgress) -> bool {
 }
 
 /// Returns the learner's best result in any version of `lesson`.
-pub(super) fn achievement(lesson: CourseLesson, progress: &SavedProgress) -> Option<Achievement> {
+pub(super) fn earned(lesson: CourseLesson, progress: &SavedProgress) -> Option<Earned> {
     lesson
         .versions()
-        .filter_map(|version| version_achievement(version, progress))
+        .filter_map(|version| version_earned(version, progress))
         .max()
 }
 
 /// Returns the learner's best result on one operating system, guided or unaided.
-pub(crate) fn version_achievement(
-    lesson: &'static Entry,
-    progress: &SavedProgress,
-) -> Option<Achievement> {
+pub(crate) fn version_earned(lesson: &'static Entry, progress: &SavedProgress) -> Option<Earned> {
     lesson
         .with_unaided()
-        .filter_map(|version| progress.lesson(version.id).achievement())
+        .filter_map(|version| progress.lesson(version.id).earned())
         .max()
 }
 
 /// Returns `true` if the learner has reached the end of `lesson`, even by watching.
 pub(crate) fn is_finished(lesson: CourseLesson, progress: &SavedProgress) -> bool {
-    achievement(lesson, progress).is_some()
+    earned(lesson, progress).is_some()
 }
 
 /// Counts the course's completed lessons, which don't include the ones that were only watched.
 pub(crate) fn completed_count(course: &Course, progress: &SavedProgress) -> usize {
     let lessons = course.lessons().into_iter();
     lessons
-        .filter(|lesson| achievement(*lesson, progress) >= Some(Achievement::Completed))
+        .filter_map(|lesson| earned(lesson, progress))
+        .filter(|earned| earned.achievement >= Achievement::Completed)
         .count()
 }
 

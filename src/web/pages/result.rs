@@ -7,6 +7,7 @@ use dojo_classroom::results::{
     VERIFICATION_DISCLAIMER,
 };
 use dojo_lesson::Lesson;
+use dojo_view::Earned;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::{
@@ -20,7 +21,7 @@ use crate::web::{
         button, group, link_button, page, primary_button, safe_text, status, text_element,
         text_field,
     },
-    lesson::achievement_badge,
+    lesson::earned_badge,
     storage::{self, ExamSession},
     teaching::BrowserRunner,
     ui::{Callout, Card, EmptyState, Feedback, Icon, Tone, Variant},
@@ -57,6 +58,26 @@ pub(crate) fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
         .fold(page, |page, address| redirect_during_exam(address, page))
 }
 
+/// Returns `true` if the result can name damage without giving away a drill's answer.
+fn names_damage(lesson: &Lesson) -> bool {
+    lesson.unaided || storage::read_progress().0.lesson(&lesson.id).has_damage
+}
+
+/// Returns the best verified achievement, with any damage that the course page shows for it.
+fn best_earned(result: &ResultFile) -> Option<Earned> {
+    let achievement = result.best_achievement()?;
+    let (progress, _) = storage::read_progress();
+    let others = results::other_versions(&result.exercise).into_iter();
+    let saved = (others.map(|version| version.id))
+        .chain([result.exercise.as_str()])
+        .filter_map(|id| progress.lesson(id).earned())
+        .filter(|earned| earned.achievement == achievement);
+    saved.max().or(Some(Earned {
+        achievement,
+        is_clean: true,
+    }))
+}
+
 /// Verifies the result as the instructor will, which grades a ticket's requirements and finds the
 /// best achievement. Returns `None` until that's done, or if it would add nothing.
 #[hook]
@@ -68,7 +89,7 @@ fn use_checked(lesson: Rc<Lesson>, attempts: Vec<AttemptEntry>) -> Option<Rc<Che
         let has_others = results::other_versions(&lesson.id)
             .iter()
             .any(|version| !load_attempts(version.id).0.is_empty());
-        if lesson.unaided || attempts.len() > 1 || has_others {
+        if names_damage(&lesson) || attempts.len() > 1 || has_others {
             spawn_local(async move {
                 let parsed = ParsedResult {
                     result: standalone_result(&lesson, ""),
@@ -130,7 +151,7 @@ fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
     }
     let is_unconfirmed =
         lesson.unaided && !is_exam && !graded.claim.complete && graded.claim.points() == total;
-    let best = verified.and_then(|verified| verified.result.best_achievement());
+    let best = verified.and_then(|verified| best_earned(&verified.result));
     let header = html! {
         <header class="page-header">
             <p class="eyebrow">{ eyebrow }</p>
@@ -138,7 +159,7 @@ fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
             <p class="verdict">{ verdict_badge(graded) }</p>
             <p class="muted" aria-live="polite">{ summary }</p>
             if let Some(best) = best {
-                <p>{ "Your best in this lesson: " }{ achievement_badge(best) }</p>
+                <p>{ "Your best in this lesson: " }{ earned_badge(best) }</p>
             }
             if is_unconfirmed {
                 <Callout tone={Tone::Info}><p>{ NOT_CONFIRMED }</p></Callout>
@@ -159,7 +180,8 @@ fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
         );
         children.push(html! { <Callout tone={Tone::Warning}><p>{ warning }</p></Callout> });
     }
-    if let Some(damaged) = verified.filter(|it| lesson.unaided && !it.side_effects.is_empty()) {
+    if let Some(damaged) = verified.filter(|it| !it.side_effects.is_empty() && names_damage(lesson))
+    {
         let damage = safe_text(&damaged.side_effects.join(" "));
         children.push(html! { <Callout tone={Tone::Warning}><p>{ damage }</p></Callout> });
     }

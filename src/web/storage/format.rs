@@ -4,7 +4,7 @@
 use dojo_base::{saved, saved::Value};
 
 /// The current format version for browser storage records. Terminal output that spans several
-/// records uses `PIECES_FORMAT` instead.
+/// records uses `PIECES_FORMAT` instead, and progress with damage uses `DAMAGE_FORMAT`.
 pub(crate) const FORMAT: u32 = 1;
 
 /// Checks a record's `format` field. Call this before reading any other field, because a newer

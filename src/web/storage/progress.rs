@@ -12,6 +12,7 @@ use dojo_lab::{
     Lab,
     course::{Achievement, Counter},
 };
+use dojo_view::Earned;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -20,6 +21,9 @@ use super::{
     keys::PROGRESS_KEY,
     recovery::set_aside_unreadable,
 };
+
+/// The format of a record in which a lesson has damage, which earlier releases would drop.
+const DAMAGE_FORMAT: u32 = 2;
 
 /// The learner's progress in every lesson and drill, keyed by ID.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,6 +50,9 @@ pub struct LessonRecord {
     /// The best result of any attempt. Older saves lack it, so use `achievement`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub best: Option<Achievement>,
+    /// Whether every attempt that earned `best` left damage.
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    pub has_damage: bool,
     /// Whether the first try was right the last time that each question was answered, by its ID.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub answers: BTreeMap<String, bool>,
@@ -56,6 +63,23 @@ impl LessonRecord {
     pub(crate) fn achievement(&self) -> Option<Achievement> {
         self.complete
             .then(|| self.best.unwrap_or(Achievement::Completed))
+    }
+
+    /// Like [`Self::achievement`], along with whether the learner left damage.
+    pub(crate) fn earned(&self) -> Option<Earned> {
+        Some(Earned {
+            achievement: self.achievement()?,
+            is_clean: !self.has_damage,
+        })
+    }
+
+    /// Records `earned`, unless the record has a better result.
+    fn credit(&mut self, earned: Option<Earned>) {
+        if let Some(best) = self.earned().max(earned) {
+            self.complete = true;
+            self.best = Some(best.achievement);
+            self.has_damage = !best.is_clean;
+        }
     }
 }
 
@@ -127,8 +151,7 @@ impl SavedProgress {
         let before = record.clone();
         record.done.extend(progress.done().iter().cloned());
         if lab.is_complete() {
-            record.best = record.achievement().max(lab.achievement());
-            record.complete = true;
+            record.credit(Earned::of(lab));
             // This runs on every save, even after the lesson is complete. Assign a new sequence
             // number only if the summary changed, so that an old attempt doesn't become the newest.
             let saved_number = before.result.as_ref().map_or(0, |attempt| attempt.number);
@@ -169,7 +192,7 @@ impl SavedProgress {
         for (id, other_record) in other.lessons {
             let record = self.lessons.entry(id).or_default();
             if record.best.is_some() || other_record.best.is_some() {
-                record.best = record.achievement().max(other_record.achievement());
+                record.credit(other_record.earned());
             }
             for (question, correct) in other_record.answers {
                 record.answers.entry(question).or_insert(correct);
@@ -244,8 +267,10 @@ pub(crate) fn save_achievement(lesson: &str, achievement: Achievement) {
         let record = book.lessons.entry(lesson.to_owned()).or_default();
         let is_better = Some(achievement) > record.achievement();
         if is_better {
-            record.best = Some(achievement);
-            record.complete = true;
+            record.credit(Some(Earned {
+                achievement,
+                is_clean: true,
+            }));
         }
         is_better
     });
@@ -281,8 +306,9 @@ pub(super) fn add_progress(
 }
 
 fn serialize(book: SavedProgress) -> String {
+    let has_damage = book.lessons.values().any(|record| record.has_damage);
     saved::write(&SavedProgress {
-        format: FORMAT,
+        format: if has_damage { DAMAGE_FORMAT } else { FORMAT },
         ..book
     })
 }
@@ -303,6 +329,6 @@ fn write_progress(
 /// Parses a progress record. On failure, returns an error message for the learner.
 pub(crate) fn parse_progress(text: &str) -> Result<SavedProgress, String> {
     let tree = saved::parse(text).map_err(corrupted_message)?;
-    check_format(&tree, FORMAT)?;
+    check_format(&tree, DAMAGE_FORMAT)?;
     saved::from_value(&tree).map_err(corrupted_message)
 }
