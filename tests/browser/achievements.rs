@@ -282,7 +282,7 @@ async fn damage_is_shown_everywhere_until_a_clean_attempt() {
     page.submit_all(&ACTIVATE[..6]).await;
     page.submit_all(&["createUser CO deputy password1", "y", "logoutHSM"])
         .await;
-    page.submit_all(&["loginHSM CO deputy wrong-one"; 6]).await;
+    page.submit_all(&["loginHSM CO admin wrong-one"; 6]).await;
     page.submit("quit").await;
     page.click("Skip the questions").await;
     assert_eq!(page.text(".earned .badge"), DAMAGED);
@@ -300,6 +300,12 @@ async fn damage_is_shown_everywhere_until_a_clean_attempt() {
     let revisit = page.text("[aria-label='What to revisit']");
     assert_contains(&revisit, DAMAGED);
     assert_contains(&revisit, "Do it without damage");
+
+    let mut page = go(page, "#/result/activate-linux").await;
+    page.provide_certificates(crate::teaching::certificates())
+        .await;
+    wait_for_text(&page, "Damage: ").await;
+    assert_contains(&page.text(".page-header"), DAMAGED);
 
     let page = go(page, GUIDED).await;
     page.click("Start over").await;
@@ -325,7 +331,8 @@ async fn saved_damage_opens_and_is_imported() {
 
     for (best, has_damage) in [("watched", true), ("completed", false)] {
         let existing = format!(
-            r#"{{"format":1,"lessons":{{"activate-linux":{{"complete":true,"done":[],"best":"{best}"}}}}}}"#
+            r#"{{"format":1,"lessons":{{
+                "activate-linux":{{"complete":true,"done":[],"best":"{best}"}}}}}}"#
         );
         let page = TestPage::with_record(COURSE, storage::PROGRESS_KEY, &existing).await;
         page.close().await;

@@ -11,7 +11,8 @@ use crate::web::{
     ui::{Badge, Icon, Tone, Variant},
 };
 
-/// Renders a bar for each exam that's in progress or timed out unseen, other than the one that `route` shows.
+/// Renders a bar for each exam that's in progress or timed out unseen, other than the one that
+/// `route` shows.
 pub(crate) fn exam_banners(route: &Route) -> Html {
     ExamSession::not_ended()
         .into_iter()

@@ -50,7 +50,7 @@ fn an_aws_operation_is_mentioned_until_it_finishes() {
     terminal.play(&[
         "sleep 900",
         "ID=$(aws cloudhsmv2 describe-backups --query 'Backups[0].BackupId' --output text)",
-        "aws cloudhsmv2 copy-backup-to-region --backup-id $ID --destination-region us-east-1 > copy",
+        "aws cloudhsmv2 copy-backup-to-region --backup-id $ID --destination-region us-east-1 > out",
     ]);
     assert_contains(&notes(&terminal), "A backup is still being");
     terminal.play(&["sleep 900"]);

@@ -212,8 +212,8 @@ impl Draft {
         }
     }
 
-    /// Adds the conditions that were captured from `solved`, and relaxes the earlier safeguards that
-    /// it breaks, which would otherwise make the task impossible.
+    /// Adds the conditions that were captured from `solved`, and relaxes the earlier safeguards
+    /// that it breaks, which would otherwise make the task impossible.
     ///
     /// Only a solution that meets every goal shows what the task can forbid. With any other, no
     /// safeguard is added, and a relaxed one keeps its earlier exceptions.

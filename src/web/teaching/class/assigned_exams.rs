@@ -13,8 +13,8 @@ use crate::web::{
 };
 
 const HELP: &str = "Select the exercises that you assigned as exams. A learner who didn't submit \
-    a selected version gets 0% for that lesson unless you excuse them. Your browser remembers these \
-    choices, so review them when you grade a new class.";
+    a selected version gets 0% for that lesson unless you excuse them. Your browser remembers \
+    these choices, so review them when you grade a new class.";
 
 const FORMAT: u32 = 1;
 
