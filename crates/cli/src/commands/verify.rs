@@ -105,8 +105,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
             );
             return Ok(EXIT_FAILED);
         }
-        print_file_problems(&submissions);
-        print_pending_scores(&courses);
+        print_gradebook_problems(&submissions, &courses);
         results::course_gradebook_csv(&courses)
     } else {
         // A course result holds many results, but one version saved them all.
@@ -166,8 +165,9 @@ fn check_exams(
     true
 }
 
-/// Names the files that are duplicates or weren't verified, on standard error.
-fn print_file_problems(submissions: &Submissions) {
+/// Names the files that are duplicates or weren't verified, and explains each empty course
+/// percentage, on standard error.
+fn print_gradebook_problems(submissions: &Submissions, courses: &[CourseReport]) {
     let reports = &submissions.results;
     let unverified = reports.iter().filter(|report| !report.is_verified());
     let messages = unverified
@@ -181,10 +181,6 @@ fn print_file_problems(submissions: &Submissions) {
     for message in messages {
         screen::print_notice(&escape(&message));
     }
-}
-
-/// Explains each empty course percentage, on standard error.
-fn print_pending_scores(courses: &[CourseReport]) {
     for report in courses {
         for row in report.rows.iter().filter(|row| row.percent().is_none()) {
             screen::print_notice(&escape(&format!(
