@@ -8,11 +8,11 @@ use std::{
 pub use dojo_test_support::root;
 
 /// Reads a text file. A relative `path` is resolved against the repository root.
-pub fn read(path: impl AsRef<Path>) -> String {
+pub(super) fn read(path: impl AsRef<Path>) -> String {
     fs::read_to_string(root().join(path)).unwrap()
 }
 
-pub fn files_under(directory: &Path) -> Vec<PathBuf> {
+pub(super) fn files_under(directory: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
     for entry in fs::read_dir(directory).unwrap() {
         let path = entry.unwrap().path();
@@ -25,13 +25,13 @@ pub fn files_under(directory: &Path) -> Vec<PathBuf> {
     files
 }
 
-pub fn has_extension(path: &Path, extension: &str) -> bool {
+pub(super) fn has_extension(path: &Path, extension: &str) -> bool {
     path.extension().is_some_and(|actual| actual == extension)
 }
 
 /// Returns the sorted, absolute paths of the workspace's Rust files, including tests and
 /// benchmarks.
-pub fn rust_files() -> Vec<PathBuf> {
+pub(super) fn rust_files() -> Vec<PathBuf> {
     let mut files = vec![root().join("build.rs")];
     for directory in ["src", "crates", "tests", "e2e", "xtask"] {
         files.extend(files_under(&root().join(directory)));
@@ -42,7 +42,7 @@ pub fn rust_files() -> Vec<PathBuf> {
 }
 
 /// Panics if there are any `problems`. The message lists them all so they can be fixed in one pass.
-pub fn assert_no_problems(problems: &[String]) {
+pub(super) fn assert_no_problems(problems: &[String]) {
     assert!(
         problems.is_empty(),
         "{} problems:\n{}",

@@ -16,7 +16,7 @@ use crate::{
 pub struct Failure {
     /// The error ID to report in events, such as `no-daemon`.
     pub reason: Reason,
-    pub clue: Option<Clue>,
+    pub clue: Option<Box<Clue>>,
     output: Output,
     notice: Option<Notice>,
 }

@@ -347,7 +347,10 @@ impl Kmu {
             }
             Err(replay::Stop::Ended(failure)) => {
                 failure.print(context.wording, context.console);
-                let clues = [failure.clue, context.network.injected_fault()];
+                let clues = [
+                    failure.clue.map(|clue| *clue),
+                    context.network.injected_fault(),
+                ];
                 let event = ToolEvent::failed(PROGRAM, &request.command, failure.reason);
                 context
                     .console

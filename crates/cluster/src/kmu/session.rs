@@ -60,7 +60,12 @@ impl Kmu {
         });
         let nodes = result.map_err(|mut failure| {
             let cluster = context.network.cluster();
-            failure.clue = Some(login_clue(user_type, request.text("-s"), password, cluster));
+            failure.clue = Some(Box::new(login_clue(
+                user_type,
+                request.text("-s"),
+                password,
+                cluster,
+            )));
             failure
         })?;
         Ok(wording::session_success(context.wording, FUNCTION, &nodes))

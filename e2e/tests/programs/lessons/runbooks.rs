@@ -80,7 +80,7 @@ fn reconnect(
     native: &Rc<NativeEnv>,
 ) {
     reader.terminals = Bash::start(native);
-    let markdown = unmarked_markdown(&runbook, &reader.values);
+    let markdown = unmarked_markdown(runbook, &reader.values);
     let (_, section) = markdown.split_once("## Resume in a new shell").unwrap();
     reader.type_lines(section.split("\n```\n").nth(1).unwrap());
     for earlier in runbook.steps_to_repeat(step) {

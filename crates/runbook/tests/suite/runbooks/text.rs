@@ -330,7 +330,7 @@ fn values_stay_text() {
 #[test]
 fn a_changed_runbook_gets_a_new_version() {
     let line = |runbook: &Runbook| {
-        let digest = Sha256::digest(unmarked_markdown(&runbook, &Values::new()));
+        let digest = Sha256::digest(unmarked_markdown(runbook, &Values::new()));
         format!(
             "{} {} {}\n",
             runbook.id,
