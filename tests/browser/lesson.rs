@@ -321,6 +321,39 @@ async fn show_me_answers_pending_prompt_first() {
 }
 
 #[wasm_bindgen_test]
+async fn a_long_sleep_is_skipped_by_the_button_or_by_show_me() {
+    // At this speed, each sleep would still outlast `wait_until`.
+    let address = "#/lesson/pause-cluster";
+    let page = TestPage::with_record(address, "hsm-dojo.1.settings", "waiting=short").await;
+    page.click(CONNECT).await;
+    page.set_input("sleep 3000");
+    page.press_key("Enter");
+    wait_until("the offer", || page.button("Skip the wait").is_some()).await;
+    page.click("Show me").await;
+    assert_contains(&page.notes(), "will start when the sleep command ends");
+    page.click("Skip the wait").await;
+
+    let is_idle = || page.is_ready() && page.find(".demo-status").is_none();
+    wait_until("the first demonstration", is_idle).await;
+    assert!(page.button("Skip the wait").is_none());
+    page.click("Skip the question").await;
+    page.click("Show me").await;
+    wait_until("the second demonstration", is_idle).await;
+
+    // With a change in progress, "Show me" starts by waiting for it.
+    page.submit(
+        "aws cloudhsmv2 delete-hsm --eni-ip 10.0.3.46 --cluster-id \
+         $(aws cloudhsmv2 describe-clusters --output text --query 'Clusters[0].ClusterId')",
+    )
+    .await;
+    page.click("Show me").await;
+    wait_until("the end of its sleep", || {
+        page.output().contains("$ sleep 330") && page.is_ready()
+    })
+    .await;
+}
+
+#[wasm_bindgen_test]
 async fn show_me_leaves_unknown_password_to_learner() {
     let page = open_without_delays("#/lesson/activate-linux").await;
     page.click(CONNECT).await;

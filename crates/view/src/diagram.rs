@@ -14,7 +14,7 @@ use dojo_cluster::{
         network::{Network, Placement, VPC, VPC_CIDR},
     },
 };
-use dojo_lab::Lab;
+use dojo_lab::{Lab, TerminalId};
 use dojo_machine::MachineId;
 use dojo_world::{World, account::is_signed, keys};
 
@@ -25,6 +25,8 @@ use super::{commands::tool_name, hsm_card::HsmCard};
 const DETAILED_HSMS_MAX: usize = 3;
 
 const MICROS_PER_MINUTE: u64 = 60_000_000;
+
+const LONG_SLEEP_MICROS: u64 = 10_000_000;
 
 /// Everything that the cluster diagram shows.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -165,13 +167,25 @@ pub(super) fn link_to(cluster: &Cluster, card: &ClusterCard) -> Link {
 /// time when it will finish.
 pub fn pending_change(world: &World) -> Option<(String, LabTime)> {
     let pending = world.account()?.next_change()?;
-    let remaining_micros = pending.due.micros().saturating_sub(world.clock.micros());
+    Some(describe_wait(&pending.description, pending.due, world))
+}
+
+/// Like [`pending_change`], for a `sleep` in `terminal` that's long enough to be worth skipping.
+pub fn long_sleep(lab: &Lab, terminal: TerminalId) -> Option<(String, LabTime)> {
+    let world = lab.world();
+    let session = lab.session(terminal).filter(|it| it.program() == "sleep")?;
+    let due = session.wake_time(world)?;
+    (due >= world.clock.plus_micros(LONG_SLEEP_MICROS))
+        .then(|| describe_wait("The sleep command ends", due, world))
+}
+
+fn describe_wait(what: &str, due: LabTime, world: &World) -> (String, LabTime) {
+    let remaining_micros = due.micros().saturating_sub(world.clock.micros());
     let minutes = remaining_micros.div_ceil(MICROS_PER_MINUTE).max(1);
-    let description = format!(
-        "{} in about {minutes} min (simulated time).",
-        pending.description
-    );
-    Some((description, pending.due))
+    (
+        format!("{what} in about {minutes} min (simulated time)."),
+        due,
+    )
 }
 
 fn machine_card(lab: &Lab, machine: MachineId) -> MachineCard {

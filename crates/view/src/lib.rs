@@ -44,7 +44,9 @@ pub use briefing::{current_tool_version, lesson_credentials};
 pub use code_block::{break_long_commands, input_lines, is_long_line};
 pub use commands::{CommandRow, commands, installed_tools, reference_tools, tool_name};
 pub use damage::{DamageReport, Earned, damage_report, result_label, review_conclusion};
-pub use diagram::{ClusterCard, Diagram, Link, MachineCard, Zone, diagram, pending_change};
+pub use diagram::{
+    ClusterCard, Diagram, Link, MachineCard, Zone, diagram, long_sleep, pending_change,
+};
 pub use exam::submission_notes;
 pub use format::{format_duration, format_minutes, format_stopwatch};
 pub use glossary::{GLOSSARY, Term, mark_terms};

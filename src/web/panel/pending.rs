@@ -1,5 +1,4 @@
-//! Shows the AWS operation that's in progress, such as an HSM being created, and lets the learner
-//! skip the wait.
+//! Shows the AWS operation or long `sleep` that's in progress, and lets the learner skip the wait.
 
 use dojo_base::clock::LabTime;
 use dojo_lab::Input;
@@ -19,50 +18,56 @@ const MIN_WAIT_MILLIS: u64 = 3_000;
 /// Renders the bar for the pending change. The bar also runs the timer that completes the change,
 /// so it must be rendered no matter which tab is selected.
 pub(crate) fn pending_change(handle: &LabHandle) -> Html {
-    let world = handle.model().lab().world();
-    let pending = dojo_view::pending_change(world);
-    let due = pending.as_ref().map(|(_, due)| *due);
-    let wait_millis = due.map(|due| {
-        let simulated_micros = due.micros().saturating_sub(world.clock.micros());
+    let lab = handle.model().lab();
+    let real_millis = |(_, due): &(String, LabTime)| {
+        let simulated_micros = due.micros().saturating_sub(lab.world().clock.micros());
         simulated_micros / delay_speedup(handle) / 1_000
-    });
+    };
+    let change = dojo_view::pending_change(lab.world());
+    let timer = change
+        .as_ref()
+        .map(|change| (change.1, real_millis(change)));
+    // Skipping only the shorter of two waits would leave the learner waiting.
+    let pending = dojo_view::long_sleep(lab, handle.terminal().id)
+        .filter(|sleep| real_millis(sleep) >= MIN_WAIT_MILLIS)
+        .into_iter()
+        .chain(change)
+        .max_by_key(|(_, due)| *due);
     let handle = handle.clone();
-    let finish_wait = Callback::from(move |()| {
-        if let Some(due) = due {
-            handle.input(Input::WaitUntil(due));
-        }
-    });
-    html! { <PendingChange {pending} {wait_millis} {finish_wait} /> }
+    let wait_until = Callback::from(move |due| handle.input(Input::WaitUntil(due)));
+    html! { <PendingChange {pending} {timer} {wait_until} /> }
 }
 
 #[derive(PartialEq, Properties)]
 struct PendingChangeProps {
-    /// The change's description and finish time, or `None` if nothing is pending.
+    /// The wait's description and finish time, or `None` if nothing is pending.
     pending: Option<(String, LabTime)>,
-    /// Wall-clock time until the change completes.
-    wait_millis: Option<u64>,
-    /// Skips the wait by advancing the lab's clock until the change completes.
-    finish_wait: Callback<()>,
+    /// When the AWS operation completes, in simulated time and in wall-clock milliseconds from now.
+    timer: Option<(LabTime, u64)>,
+    /// Advances the lab's clock.
+    wait_until: Callback<LabTime>,
 }
 
 #[function_component]
 fn PendingChange(props: &PendingChangeProps) -> Html {
-    let on_timeout = props.finish_wait.clone();
-    use_effect_with(
-        (props.wait_millis, props.pending.clone()),
-        move |(wait_millis, _)| {
-            let timer = wait_millis.map(|millis| {
-                let delay = u32::try_from(millis.max(MIN_WAIT_MILLIS)).unwrap_or(u32::MAX);
-                Timeout::new(delay, move || on_timeout.emit(()))
-            });
-            move || drop(timer)
-        },
-    );
+    let on_timeout = props.wait_until.clone();
+    use_effect_with((props.timer, props.pending.clone()), move |(timer, _)| {
+        let timer = timer.map(|(due, millis)| {
+            let delay = u32::try_from(millis.max(MIN_WAIT_MILLIS)).unwrap_or(u32::MAX);
+            Timeout::new(delay, move || on_timeout.emit(due))
+        });
+        move || drop(timer)
+    });
 
     let is_pending = props.pending.is_some();
     let message = props.pending.as_ref().map_or("", |(message, _)| message);
+    let due = props
+        .pending
+        .as_ref()
+        .map(|(_, due)| *due)
+        .unwrap_or_default();
     let onclick = then_focus(
-        props.finish_wait.reform(|_| ()),
+        props.wait_until.reform(move |_| due),
         ["skip-wait", "pane-cluster"],
     );
     html! {

@@ -13,6 +13,9 @@ const ENTER_PASSWORD: &str =
 const STEP_NOT_COMPLETED: &str = "\"Show me\" couldn't complete this step. Check the terminal \
     output, then try again, get a hint, or undo your last few commands.";
 
+const WAITING_FOR_SLEEP: &str = "\"Show me\" will start when the sleep command ends. To end it \
+    now, choose \"Skip the wait.\"";
+
 impl Model {
     pub(super) fn start_demonstration(&mut self, id: TerminalId) {
         let Some(step) = self.current_step() else {
@@ -27,6 +30,9 @@ impl Model {
         }
         self.demonstration = Some(demonstration);
         self.notes.add(NoteKind::Demonstrating(title));
+        if dojo_view::long_sleep(&self.lab, id).is_some() {
+            self.notes.notify(WAITING_FOR_SLEEP);
+        }
         self.reveal_requests += 1;
     }
 
@@ -84,7 +90,8 @@ impl Model {
         self.apply_and_remember(micros, id, input);
     }
 
-    /// Picks the demonstration's next line once its terminal is prompting for input.
+    /// Picks the demonstration's next line once its terminal is prompting for input. If the last
+    /// line is in a long `sleep`, the clock jumps to its end.
     pub(super) fn continue_demonstration(&mut self) {
         let Some(current) = &mut self.demonstration else {
             return;
@@ -95,7 +102,16 @@ impl Model {
         let Some(terminal) = self.terminals.iter().find(|terminal| terminal.id == id) else {
             return self.end_demonstration(self.active_terminal);
         };
-        if current.line.is_some() || terminal.screen.prompt().is_none() {
+        if current.line.is_some() {
+            return;
+        }
+        if terminal.screen.prompt().is_none() {
+            // A `sleep` from before the first line is the learner's, and could be any length.
+            if current.number > 0
+                && let Some((_, due)) = dojo_view::long_sleep(&self.lab, id)
+            {
+                self.apply(self.last_input_micros, id, Input::WaitUntil(due));
+            }
             return;
         }
 
