@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use dojo_cluster::{
-    cloud::{Cluster, group_by_handle},
+    cloud::{Cluster, ClusterState, group_by_handle},
     hsm::Key,
 };
 use dojo_lesson::ReviewStatus;
@@ -78,6 +78,12 @@ fn differing(cluster: &Cluster) -> Vec<&str> {
 }
 
 pub(super) fn availability(world: &World, cluster: &Cluster) -> Finding {
+    if matches!(
+        cluster.state(),
+        ClusterState::DeleteInProgress | ClusterState::Deleted
+    ) {
+        return Finding::not_applicable("The cluster was deleted");
+    }
     let settings: Vec<_> = Component::SDK_5
         .iter()
         .filter_map(|&component| {

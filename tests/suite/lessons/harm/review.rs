@@ -171,10 +171,6 @@ fn no_new_must_fix_ends_in_an_unqualified_pass() {
             let Some(harm) = harm_for(check) else {
                 continue;
             };
-            // The client's setting puts no key at risk once the cluster is gone.
-            if check == ReviewCheck::KeyAvailability && id.starts_with("tear-down") {
-                continue;
-            }
             for (terminal, subject) in attempts(&id, &harm, &points) {
                 // A harm to one user is new even if the check already fails for another.
                 let is_new =
