@@ -267,6 +267,11 @@ impl Console {
         &self.events
     }
 
+    /// Like [`Self::events`], but lets the caller amend them.
+    pub fn events_mut(&mut self) -> &mut [ToolEvent] {
+        &mut self.events
+    }
+
     /// Removes and returns the events reported so far.
     pub fn take_events(&mut self) -> Vec<ToolEvent> {
         std::mem::take(&mut self.events)

@@ -253,11 +253,14 @@ pub enum HsmChange {
 /// Identifies the key involved in an event. For a new key pair, this is the private key. For a wrap
 /// operation, it's the key being wrapped rather than the wrapping key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
 pub struct EventKey {
     /// The key's `label` attribute. Lessons identify keys by label.
     pub label: String,
     /// The key class: `secret`, `public`, or `private`.
     pub class: &'static str,
+    /// The key check value, such as `0x41e3eb`, which tells apart keys with the same label.
+    pub check_value: String,
 }
 
 /// The tool and user that made an [`HsmChange`], and the HSM that was changed.

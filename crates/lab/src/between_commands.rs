@@ -14,6 +14,7 @@ impl Lab {
             if console.record().is_some() {
                 self.wait_for_aws();
             }
+            self.unlabel_look_alikes(console);
             self.between_commands(id, console);
             self.state.world.real_time = self.real_time;
             if let Some(session) = self.state.sessions.get_mut(&id) {

@@ -330,6 +330,7 @@ impl Lab {
         }
 
         self.run_remaining_commands(id, console);
+        self.unlabel_look_alikes(console);
         self.record = console.replace_record(None);
         self.state.world.certificates = None;
         self.state.world.real_time = None;

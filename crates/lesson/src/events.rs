@@ -60,7 +60,7 @@ pub(crate) const ORIGIN_FIELDS: &[&str] = &["program", "by", "address", "alone",
 
 pub(crate) const ANY_ACTION: &str = "performed the required action";
 
-const KEY_FIELDS: &[&str] = &["label", "class"];
+const KEY_FIELDS: &[&str] = &["label", "class", "check-value"];
 
 pub(crate) const AUDIT_FIELDS: &[&str] = &["response", "address", "user", "type"];
 

@@ -352,6 +352,30 @@ pub enum Fact {
     LocalFile(String),
     /// The lab's Region has a number of backups of clusters other than the original one.
     TestBackups(Count),
+    /// The subject of a certificate or CSR has a particular common name.
+    CommonName {
+        /// The PEM file's name in the learner's home directory.
+        file: String,
+        /// The expected name, which isn't case-sensitive.
+        name: String,
+    },
+    /// A certificate or CSR has a DNS subject alternative name that covers a host.
+    AltName {
+        /// The PEM file's name in the learner's home directory.
+        file: String,
+        /// The host name, which a wildcard can cover.
+        name: String,
+    },
+    /// A certificate names a particular CA as its issuer. The signature isn't verified.
+    IssuedBy {
+        /// The PEM file's name in the learner's home directory.
+        file: String,
+        /// The name of the PEM file in that directory that has the CA's certificate.
+        ca: String,
+    },
+    /// A file in the learner's home directory has the private key of a trust anchor that's
+    /// registered for mutual TLS. Holds the file's name.
+    MtlsRootKey(String),
 }
 
 /// The HSMs on which a fact must be true. Lesson files set this with the `on` field.
@@ -631,6 +655,27 @@ pub static FACTS: &[FactKind] = &[
             name: fields.text("name")?,
             fingerprint: fields.fingerprint("is")?,
         })
+    }),
+    kind("common-name", &["file", "is"], |fields| {
+        Ok(Fact::CommonName {
+            file: fields.text("file")?,
+            name: fields.text("is")?,
+        })
+    }),
+    kind("alt-name", &["file", "is"], |fields| {
+        Ok(Fact::AltName {
+            file: fields.text("file")?,
+            name: fields.text("is")?,
+        })
+    }),
+    kind("issued-by", &["file", "ca"], |fields| {
+        Ok(Fact::IssuedBy {
+            file: fields.text("file")?,
+            ca: fields.text("ca")?,
+        })
+    }),
+    kind("mtls-root-key", &["file"], |fields| {
+        Ok(Fact::MtlsRootKey(fields.text("file")?))
     }),
     kind("copied", &["path", "in"], |fields| {
         Ok(Fact::Copied {

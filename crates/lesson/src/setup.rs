@@ -94,6 +94,8 @@ pub enum Milestone {
     TestBackup,
     /// The lab's Region has several backups of clusters other than the original one.
     SeveralTestBackups,
+    /// Another Region has a backup of a cluster other than the original one.
+    TestBackupCopied,
     /// The home directory on the local computer has `customerCA.key` and `customerCA.crt`.
     CaCopyInPlace,
     /// The local computer has an encrypted copy of each key in the cluster's CA chain.
@@ -197,6 +199,7 @@ impl Milestone {
                 "Your local computer doesn't have both `customerCA.key` and `customerCA.crt`."
             }
             Self::TestBackup => "Your AWS account doesn't have a backup of a test cluster.",
+            Self::TestBackupCopied => "No other Region has a backup of a test cluster.",
             Self::SeveralTestBackups => {
                 "Your AWS account has at most one backup of a test cluster."
             }

@@ -6,7 +6,9 @@
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use super::der::{BIT_STRING, Element, INTEGER, OCTET_STRING, SEQUENCE, elements, sequence};
+use super::der::{
+    BIT_STRING, Element, INTEGER, OCTET_STRING, SEQUENCE, elements, sequence, signed_sequences,
+};
 use crate::bytes::to_hex;
 
 /// The tag of the `publicKey` field in a SEC 1 private key.
@@ -56,12 +58,7 @@ impl Fingerprint {
     }
 
     fn of_signed_key(der: &[u8], position: usize) -> Option<Self> {
-        let (_, body) = *sequence(der).first()?;
-        let (_, key) = elements(body)
-            .into_iter()
-            .filter(|(tag, _)| *tag == SEQUENCE)
-            .nth(position)?;
-        Self::of_key_bits(elements(key))
+        Self::of_key_bits(elements(signed_sequences(der).get(position)?))
     }
 
     /// Returns the digest in lowercase hex.

@@ -2,6 +2,7 @@
 
 pub(crate) mod damage;
 mod drill_goals;
+mod look_alikes;
 mod running_lines;
 pub(crate) mod task_goals;
 mod ticket_goals;

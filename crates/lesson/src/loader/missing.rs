@@ -225,6 +225,16 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         Fact::PublicKeyOf { label, file } => {
             format!("`{file}` doesn't contain the public key for `{label}`.")
         }
+        Fact::CommonName { file, name } => {
+            format!("`{file}` doesn't have the common name `{name}`.")
+        }
+        Fact::AltName { file, name } => {
+            format!("`{file}` doesn't have a subject alternative name for `{name}`.")
+        }
+        Fact::IssuedBy { file, ca } => format!("`{file}` wasn't issued by the CA in `{ca}`."),
+        Fact::MtlsRootKey(file) => {
+            format!("`{file}` isn't the private key of a registered mutual TLS trust anchor.")
+        }
         Fact::Aws(fact) => aws_fact_is_false(fact),
         Fact::FaultPlanned { .. }
         | Fact::KeyUnchanged { .. }

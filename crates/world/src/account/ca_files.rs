@@ -25,6 +25,27 @@ pub fn has_certificate(file: &[u8], fingerprint: &str) -> bool {
         .any(|der| Fingerprint::of(der).as_str() == fingerprint)
 }
 
+/// Returns the contents of a PEM file's first block, which are empty if it has none.
+pub fn first_pem_block(file: &[u8]) -> Vec<u8> {
+    pem::parse(file).map_or_else(|_| Vec::new(), pem::Pem::into_contents)
+}
+
+/// Returns `true` if the file `name` in `machine`'s home directory might have the private key of
+/// one of `cluster`'s trust anchors for mutual TLS.
+pub fn is_mtls_root_key(machine: &Machine, cluster: &Cluster, name: &str) -> bool {
+    let path = machine.home.join(name);
+    let stored = machine.files.private_keys();
+    (cluster.nodes().iter())
+        .flat_map(|node| &node.hsm().mutual_tls().anchors)
+        .flat_map(|anchor| certificates(anchor.pem.as_bytes()))
+        .filter_map(|der| Fingerprint::of_certified_key(&der))
+        .any(|root| {
+            stored
+                .iter()
+                .any(|key| key.path == path && key.might_be(&root))
+        })
+}
+
 /// Returns the keys of the CAs that the learner initialized `cluster` with, if any.
 fn ca_keys(cluster: &Cluster) -> Vec<Fingerprint> {
     certificates(cluster.custom_trust_anchor().unwrap_or_default().as_bytes())

@@ -75,6 +75,9 @@ pub fn has_reached(world: &World, cluster: &Cluster, milestone: Milestone) -> bo
         Milestone::CaCopied => is_ca_copied(world, cluster),
         Milestone::TestBackup => world.test_backups().next().is_some(),
         Milestone::SeveralTestBackups => world.test_backups().count() > 1,
+        Milestone::TestBackupCopied => world
+            .test_backups_anywhere()
+            .any(|backup| backup.region != REGION),
         Milestone::CaCertificateCopied => match cluster.custom_trust_anchor() {
             Some(_) => is_certificate_copied(world, cluster),
             None => world.laptop.files.has_text(".crt", "CERTIFICATE"),

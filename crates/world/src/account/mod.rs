@@ -23,7 +23,7 @@ pub(crate) use self::facts::{certifies_hsm_key, is_customer_ca};
 pub use self::staging::create_key_store;
 pub(crate) use self::staging::{complete_first_stage, create_kms_key};
 pub use self::{
-    ca_files::{has_certificate, has_private_key},
+    ca_files::{first_pem_block, has_certificate, has_private_key, is_mtls_root_key},
     facts::{has_local_file, has_reached, is_set},
     kept_files::{save_identity_certificates, save_offline_ca},
     placeholders::{placeholder_value, placeholder_value_of},
@@ -132,14 +132,18 @@ impl World {
     /// Iterates over the undeleted backups in the lab's Region that aren't the original cluster's,
     /// newest first.
     pub fn test_backups(&self) -> impl Iterator<Item = &Backup> {
+        self.test_backups_anywhere()
+            .filter(|backup| backup.region == REGION)
+    }
+
+    fn test_backups_anywhere(&self) -> impl Iterator<Item = &Backup> {
         let mut records = self
             .account()
             .into_iter()
             .flat_map(|account| &account.clusters);
         let original = records.find(|record| !record.is_restored());
         self.backups().rev().filter(move |backup| {
-            backup.region == REGION
-                && backup.deletion_time.is_none()
+            backup.deletion_time.is_none()
                 && original.is_some_and(|record| record.cluster.id() != backup.cluster_id())
         })
     }

@@ -9,7 +9,7 @@ mod event;
 
 use std::rc::Rc;
 
-use dojo_base::{bytes::to_hex, program::InputKind};
+use dojo_base::{bytes::to_hex, crypto::der, program::InputKind};
 use dojo_cluster::{
     cloud::Cluster,
     hsm::{Hsm, Service, User, UserType},
@@ -162,6 +162,10 @@ impl dojo_lesson::FactSource for Scene<'_> {
             Fact::Certificate { name, fingerprint } => world
                 .home_file(name)
                 .is_some_and(|file| account::has_certificate(file, fingerprint)),
+            Fact::CommonName { file, name } => der::has_common_name(&self.der_of(file), name),
+            Fact::AltName { file, name } => der::has_alt_name(&self.der_of(file), name),
+            Fact::IssuedBy { file, ca } => der::is_issued_by(&self.der_of(file), &self.der_of(ca)),
+            Fact::MtlsRootKey(file) => account::is_mtls_root_key(&world.instance, cluster, file),
             Fact::Region(region) => world
                 .effective_account()
                 .record_of(cluster)
@@ -333,6 +337,11 @@ impl Scene<'_> {
             .position(|(server, _)| *server == address)
             .or_else(|| configured.iter().position(|host| *host == address))
             .or_else(|| nodes.iter().position(|node| node.eni_ip == address))
+    }
+
+    /// Decodes the PEM file `name` in the home directory. The result is empty if that fails.
+    fn der_of(&self, name: &str) -> Vec<u8> {
+        account::first_pem_block(self.world.home_file(name).unwrap_or_default())
     }
 
     fn check_session(&self, predicate: impl FnOnce(&Session) -> bool) -> bool {
