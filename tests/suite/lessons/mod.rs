@@ -28,6 +28,7 @@ mod hosts;
 mod library;
 mod loader_errors;
 mod lockout;
+mod look_alikes;
 mod milestones;
 mod pasting;
 mod playing;

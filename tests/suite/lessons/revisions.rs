@@ -118,3 +118,21 @@ fn a_guided_step_keeps_its_earlier_goal_for_an_earlier_attempt() {
         assert_eq!(learner.lab.is_complete(), revision.is_none());
     }
 }
+
+#[test]
+fn an_earlier_attempt_needs_the_right_name_but_no_alternative_name() {
+    let steps = course::built_in("get-a-certificate").unwrap().steps;
+    for (revision, (from, to), passes) in [
+        (None, (" -copy_extensions copy", ""), true),
+        (None, ("www.example.com", "wrong.example.org"), false),
+        (Some(1), (" -copy_extensions copy", ""), false),
+    ] {
+        let mut learner = ticket("get-a-certificate", revision);
+        let on_instance = steps.iter().take_while(|step| step.id != "leave");
+        for line in on_instance.flat_map(|step| &step.solution) {
+            learner.play(&[&line.replace(from, to)]);
+        }
+        learner.send(Input::Check);
+        assert_eq!(learner.lab.is_complete(), passes, "{revision:?} {from}");
+    }
+}
