@@ -3,10 +3,10 @@
 use dojo_classroom::authoring::TestFailure;
 use dojo_lab::{
     FIRST_TERMINAL,
-    course::{Entry, StepState},
+    course::{Counter, Entry, StepState},
 };
 use dojo_lesson::{
-    Lesson,
+    Lesson, Step,
     loader::{LoadedLesson, StepTests},
 };
 
@@ -69,9 +69,72 @@ pub(super) fn is_dead_end(terminal: &Terminal) -> bool {
         .is_some_and(|situation| situation.recovery.is_empty())
 }
 
-/// **Show me** doesn't repair the learner's damage, which can keep a lesson from completing.
-pub(super) fn is_damaged(terminal: &Terminal) -> bool {
-    !terminal.lab.damage().is_empty()
+/// Dead ends that **Show me** can run into partway through a step, as `(lesson, situation)`.
+const LATE_DEAD_ENDS: &[(&str, &str)] = &[];
+
+/// Runs **Show me**, and counts how often there was a reason that it couldn't complete a step.
+#[derive(Default)]
+pub(super) struct Demonstrations {
+    completed: usize,
+    excused: usize,
+    failures: Failures,
+}
+
+impl Demonstrations {
+    /// Demonstrates `step`, and returns `true` if that completes it. `context` is what was typed
+    /// before, for the failure report.
+    pub(super) fn run(&mut self, terminal: &mut Terminal, step: &Step, context: &[String]) -> bool {
+        if is_dead_end(terminal) {
+            self.excused += 1;
+            return false;
+        }
+        let earlier_damage = terminal.lab.damage();
+        terminal.follow_guide(step);
+        if is_completed(terminal, &step.id) {
+            self.completed += 1;
+            return true;
+        }
+
+        let lab = &terminal.lab;
+        let lesson = lab.lesson().unwrap();
+        // **Show me** doesn't repair the learner's damage, but it must not add any.
+        let is_held_back = lab.is_held_back()
+            && lab.damage().iter().all(|damage| {
+                !lab.is_blocked_by(damage) || earlier_damage.iter().any(|it| it.is_same_as(damage))
+            });
+        let situation = current_situation(terminal).unwrap_or_default();
+        let is_expected =
+            is_dead_end(terminal) && LATE_DEAD_ENDS.contains(&(&lesson.id, &situation));
+        // During cluster setup, a random line can become the CA key's passphrase. **Show me** can't
+        // know that passphrase, so it stops and lets the learner type it.
+        let needs_passphrase =
+            lesson.client == "none" && lab.tally().get(Counter::CustomPassphrases) > 0;
+        if is_held_back || is_expected || needs_passphrase {
+            self.excused += 1;
+        } else {
+            let message = format!(
+                "the guide didn't complete {} after {context:?}\n  situation: {situation:?}\n  \
+                 damage before: {earlier_damage:?}\n  unmet: {:?}",
+                step.id,
+                lab.unmet_conditions(FIRST_TERMINAL, true)
+            );
+            self.failures.add(terminal, &message);
+        }
+        false
+    }
+
+    /// Asserts that nothing failed, and that most demonstrations needed no excuse.
+    pub(super) fn assert_succeeded(&self) {
+        self.failures.assert_none();
+        let Self {
+            completed, excused, ..
+        } = *self;
+        println!("{completed} completed, {excused} excused");
+        assert!(
+            completed >= excused,
+            "{completed} completed, but {excused} excused"
+        );
+    }
 }
 
 /// Collects failures across lessons so that an author sees all of them in one run.

@@ -4,16 +4,13 @@
 use std::collections::BTreeSet;
 
 use dojo_base::{console::PromptKind, saved};
-use dojo_lab::course::Counter;
 use dojo_lesson::{Goal, loader::LoadedLesson};
 use proptest::{
     strategy::{Strategy, ValueTree},
     test_runner::TestRunner,
 };
 
-use super::common::{
-    Failures, authored, current_situation, is_completed, is_damaged, is_dead_end, terminal_at_start,
-};
+use super::common::{Demonstrations, Failures, authored, current_situation, terminal_at_start};
 use crate::support::{Terminal, effort, lessons};
 
 /// The number of random walks through each lesson when `HSM_DOJO_TEST_EFFORT` is `full`.
@@ -65,7 +62,7 @@ fn lesson_text_is_accurate_whenever_it_appears() {
 
 #[test]
 fn guide_completes_the_step_after_random_input() {
-    let mut failures = Failures::default();
+    let mut demonstrations = Demonstrations::default();
     for authored in &authored(lessons::sampled()) {
         let mut random = Prng::new();
         let plausible = plausible_lines(authored);
@@ -93,26 +90,10 @@ fn guide_completes_the_step_after_random_input() {
                     terminal.lab.close_shell(other);
                 }
             }
-            terminal.follow_guide(&step);
-
-            // During cluster setup, a random line can become the CA key's passphrase. **Show me**
-            // can't know that passphrase, so it stops and lets the learner type it.
-            let needs_passphrase = authored.lesson.client == "none"
-                && terminal.lab.tally().get(Counter::CustomPassphrases) > 0;
-            // No fact can detect a self-signed certificate, so only the step's feedback explains it.
-            let is_self_signed =
-                step.id == "check" && lines.iter().any(|it| it.contains("-signkey"));
-            let is_excused = is_dead_end(&terminal)
-                || needs_passphrase
-                || is_damaged(&terminal)
-                || is_self_signed;
-            if !is_completed(&terminal, &step.id) && !is_excused {
-                let message = format!("the guide didn't complete {} after {lines:?}", step.id);
-                failures.add(&terminal, &message);
-            }
+            demonstrations.run(&mut terminal, &step, &lines);
         }
     }
-    failures.assert_none();
+    demonstrations.assert_succeeded();
 }
 
 /// Types random lines and checks after each one that the lesson's text is still accurate (see

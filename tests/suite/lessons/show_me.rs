@@ -1,11 +1,10 @@
 //! Tests that **Show me** can complete a step no matter what the learner has already typed.
 
+use dojo_base::clock::LabTime;
 use dojo_lab::{FIRST_TERMINAL, Input, course::Guide};
 use dojo_lesson::loader::LoadedLesson;
 
-use super::common::{
-    Failures, authored, is_completed, is_damaged, is_dead_end, step_tests, terminal_before,
-};
+use super::common::{Demonstrations, authored, step_tests, terminal_before};
 use crate::support::{Terminal, effort, lessons};
 
 /// The maximum number of starting points to try per lesson. Without a limit, the lessons with many
@@ -34,7 +33,7 @@ fn starting_points(authored: &LoadedLesson) -> Vec<(&str, &Vec<String>)> {
 
 #[test]
 fn guide_finishes_the_lesson_after_any_test_script() {
-    let mut failures = Failures::default();
+    let mut demonstrations = Demonstrations::default();
     for authored in &authored(lessons::sampled()) {
         let points = starting_points(authored);
         let stride = effort::stride(30, 30).max(points.len().div_ceil(MAX_STARTING_POINTS));
@@ -43,21 +42,48 @@ fn guide_finishes_the_lesson_after_any_test_script() {
             terminal.play(script);
 
             while let Some(step) = terminal.lab.current_step().cloned() {
-                if is_dead_end(&terminal) {
-                    break;
-                }
-                terminal.follow_guide(&step);
-                if !is_completed(&terminal, &step.id) {
-                    let message = format!("the guide didn't complete {} after {script:?}", step.id);
-                    if !is_damaged(&terminal) && !is_dead_end(&terminal) {
-                        failures.add(&terminal, &message);
-                    }
+                if !demonstrations.run(&mut terminal, &step, script) {
                     break;
                 }
             }
         }
     }
-    failures.assert_none();
+    demonstrations.assert_succeeded();
+}
+
+#[test]
+fn a_long_sleep_can_be_skipped() {
+    let mut terminal = Terminal::before("pause-cluster", "add-rest");
+    let mut enter = |input| {
+        terminal
+            .lab
+            .apply(LabTime::default(), FIRST_TERMINAL, input);
+        let is_prompting = terminal.lab.prompt(FIRST_TERMINAL).is_some();
+        (
+            dojo_view::long_sleep(&terminal.lab, FIRST_TERMINAL),
+            is_prompting,
+        )
+    };
+    assert_eq!(enter(Input::Line("sleep 2".into())), (None, false));
+    enter(Input::Interrupt);
+
+    for line in [
+        "sleep 330",
+        "echo 'sleep 330' > wait.sh; bash wait.sh",
+        "sleep 330 | cat",
+    ] {
+        let (message, due) = enter(Input::Line(line.into())).0.expect(line);
+        assert_eq!(
+            message,
+            "The sleep command ends in about 6 min (simulated time)."
+        );
+        enter(Input::WaitUntil(due));
+        assert_eq!(enter(Input::Tick), (None, true));
+    }
+
+    let (_, due) = enter(Input::Line("sleep 36500d".into())).0.unwrap();
+    enter(Input::WaitUntil(due));
+    assert_eq!(enter(Input::Tick), (None, true));
 }
 
 #[test]
