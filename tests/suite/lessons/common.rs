@@ -62,15 +62,24 @@ pub(super) fn current_situation(terminal: &Terminal) -> Option<String> {
 }
 
 /// Returns `true` if the learner is stuck in a situation that has no recovery steps.
-pub(super) fn is_dead_end(terminal: &Terminal) -> bool {
+fn is_dead_end(terminal: &Terminal) -> bool {
     terminal
         .lab
         .situation(FIRST_TERMINAL)
         .is_some_and(|situation| situation.recovery.is_empty())
 }
 
-/// Dead ends that **Show me** can run into partway through a step, as `(lesson, situation)`.
-const LATE_DEAD_ENDS: &[(&str, &str)] = &[];
+/// Names every dead end that the learner is in at `step`. The lab shows only the first situation
+/// that applies, so a dead end can be hidden by an open prompt until **Show me** closes it.
+fn dead_ends(terminal: &Terminal, step: &Step) -> Vec<String> {
+    let situations = &terminal.lab.lesson().unwrap().situations;
+    situations
+        .iter()
+        .filter(|it| it.recovery.is_empty() && (it.steps.is_empty() || it.steps.contains(&step.id)))
+        .filter(|it| it.when.is_met(&terminal.scene(), &|_| false))
+        .map(|it| it.id.clone())
+        .collect()
+}
 
 /// Runs **Show me**, and counts how often there was a reason that it couldn't complete a step.
 #[derive(Default)]
@@ -88,6 +97,7 @@ impl Demonstrations {
             self.excused += 1;
             return false;
         }
+        let earlier_dead_ends = dead_ends(terminal, step);
         let earlier_damage = terminal.lab.damage();
         terminal.follow_guide(step);
         if is_completed(terminal, &step.id) {
@@ -103,8 +113,7 @@ impl Demonstrations {
                 !lab.is_blocked_by(damage) || earlier_damage.iter().any(|it| it.is_same_as(damage))
             });
         let situation = current_situation(terminal).unwrap_or_default();
-        let is_expected =
-            is_dead_end(terminal) && LATE_DEAD_ENDS.contains(&(&lesson.id, &situation));
+        let is_expected = earlier_dead_ends.contains(&situation);
         // During cluster setup, a random line can become the CA key's passphrase. **Show me** can't
         // know that passphrase, so it stops and lets the learner type it.
         let needs_passphrase =
