@@ -333,12 +333,13 @@ async fn a_long_sleep_is_skipped_by_the_button_or_by_show_me() {
     assert_contains(&page.notes(), "will start when the sleep command ends");
     page.click("Skip the wait").await;
 
-    let is_idle = || page.is_ready() && page.find(".demo-status").is_none();
-    wait_until("the first demonstration", is_idle).await;
+    let has_finished = |step| page.step_state(step) == "done" && page.is_ready();
+    wait_until("the first demonstration", || has_finished("record")).await;
     assert!(page.button("Skip the wait").is_none());
+    assert!(!page.notes().contains("sleep"));
     page.click("Skip the question").await;
     page.click("Show me").await;
-    wait_until("the second demonstration", is_idle).await;
+    wait_until("the second one", || has_finished("check-backup")).await;
 
     // With a change in progress, "Show me" starts by waiting for it.
     page.submit(

@@ -115,6 +115,9 @@ impl Model {
             return;
         }
 
+        self.notes
+            .remove(|kind| matches!(kind, NoteKind::Notice(text) if text == WAITING_FOR_SLEEP));
+
         // Pause so that the learner can enter their own passphrase. When the demonstration resumes,
         // it skips the solution's passphrase, because the program is no longer prompting for one.
         if self.lab.needs_learner_passphrase(id) && current.number > 0 {
