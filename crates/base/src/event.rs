@@ -4,12 +4,15 @@
 //! Lessons refer to events and their fields by their serialized, kebab-case names, which are listed
 //! in `crates/lesson/src/events.rs`.
 
-use serde::Serialize;
+use std::fmt;
+
+use serde::{Serialize, Serializer};
 use strum::{EnumIter, IntoStaticStr};
 
 use crate::{
+    bytes::to_hex,
     copying::CopyMistake,
-    crypto::Fingerprint,
+    crypto::{Fingerprint, keys::KeyMaterial},
     program::InputKind,
     reason::Reason,
     saved::{self, Value},
@@ -259,8 +262,30 @@ pub struct EventKey {
     pub label: String,
     /// The key class: `secret`, `public`, or `private`.
     pub class: &'static str,
-    /// The key check value, such as `0x41e3eb`, which tells apart keys with the same label.
-    pub check_value: String,
+    /// Tells apart keys with the same label.
+    pub check_value: CheckValue,
+}
+
+/// A three-byte key check value, which displays as in CloudHSM CLI: `0x41e3eb`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct CheckValue([u8; 3]);
+
+impl From<&KeyMaterial> for CheckValue {
+    fn from(material: &KeyMaterial) -> Self {
+        Self(material.check_value.0[..].try_into().unwrap_or_default())
+    }
+}
+
+impl fmt::Display for CheckValue {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "0x{}", to_hex(&self.0))
+    }
+}
+
+impl Serialize for CheckValue {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(&self.to_string())
+    }
 }
 
 /// The tool and user that made an [`HsmChange`], and the HSM that was changed.

@@ -167,7 +167,7 @@ pub(super) fn link_to(cluster: &Cluster, card: &ClusterCard) -> Link {
 /// time when it will finish.
 pub fn pending_change(world: &World) -> Option<(String, LabTime)> {
     let pending = world.account()?.next_change()?;
-    Some(describe_wait(&pending.description, pending.due, world))
+    Some(describe_wait(pending.description, pending.due, world))
 }
 
 /// Like [`pending_change`], for a `sleep` in `terminal` that's long enough to be worth skipping.

@@ -5,7 +5,6 @@ use std::{cmp::Reverse, ops::RangeInclusive, rc::Rc};
 
 use dojo_base::{
     bytes::Bytes,
-    bytes::to_hex,
     crypto::{
         Job, JobOutput, RsaKeySearch,
         keys::{Algorithm, ImportFormat, KeyMaterial, Task, TaskOutput},
@@ -290,7 +289,7 @@ pub(crate) fn key_change_event(
         change(EventKey {
             label: key.label.clone(),
             class,
-            check_value: format!("0x{}", to_hex(&key.material.check_value.0)),
+            check_value: key.material.as_ref().into(),
         }),
         origin.clone(),
     )

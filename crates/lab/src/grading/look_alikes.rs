@@ -1,9 +1,8 @@
 //! Keeps a key from standing in for the one that a lesson is about just by having its label.
 
 use dojo_base::{
-    bytes::to_hex,
     console::Console,
-    event::{EventKey, HsmChange, ToolEvent},
+    event::{CheckValue, EventKey, HsmChange, ToolEvent},
 };
 use dojo_lesson::{Fact, Lesson, WorldChange};
 use dojo_world::keys;
@@ -21,10 +20,11 @@ impl Lab {
         };
         for event in console.events_mut() {
             match event {
-                ToolEvent::Changed(HsmChange::KeySigned(key), _) => {
-                    if !is_provided(lesson, key).unwrap_or_else(|| self.is_as_asked(lesson, key)) {
-                        key.label.clear();
-                    }
+                ToolEvent::Changed(HsmChange::KeySigned(key), _)
+                    if !is_provided(lesson, key)
+                        .unwrap_or_else(|| self.is_as_asked(lesson, key)) =>
+                {
+                    key.label.clear();
                 }
                 // Exporting the learner's own key has to count against them even if the key's
                 // attributes are wrong.
@@ -66,9 +66,8 @@ fn is_provided(lesson: &Lesson, key: &EventKey) -> Option<bool> {
             && let [material, label, ..] = description.split(' ').collect::<Vec<_>>()[..]
             && label == key.label
         {
-            let check_value = keys::sample_material(material)?.check_value;
-            *is_same.get_or_insert(false) |=
-                key.check_value == format!("0x{}", to_hex(&check_value.0));
+            let check_value = CheckValue::from(&keys::sample_material(material)?);
+            *is_same.get_or_insert(false) |= key.check_value == check_value;
         }
     }
     is_same
