@@ -64,6 +64,7 @@ fn compile(edit: impl Fn(&str, &str) -> (String, String)) -> Result<Vec<Lesson>,
         fs::create_dir_all(path.parent().unwrap()).unwrap();
         fs::write(path, text).unwrap();
     }
+    fs::write(root.path().join("static/courses/indexed-events.json"), "{}").unwrap();
 
     let library = Library::read(root.path()).map_err(|error| error.to_string())?;
     let mut lessons = Vec::new();
