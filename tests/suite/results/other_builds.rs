@@ -90,6 +90,43 @@ fn work_that_now_passes_sooner_is_verified() {
 }
 
 #[test]
+fn work_that_passed_at_a_pause_keeps_its_credit_unless_the_line_did_harm() {
+    let cli =
+        "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1 /opt/cloudhsm/bin/cloudhsm-cli";
+    let play = |rest: &str| {
+        let mut learner = Learner::start("repair-key-cannot-sign", 1, None);
+        learner.play(&[
+            "^connect",
+            &format!(
+                "{cli} key set-attribute --filter attr.label=invoices --name sign --value true"
+            ),
+            &format!(
+                "{cli} crypto sign ecdsa --key-filter attr.label=invoices --hash-function sha256 \
+                 --data YWJjMTIz; {rest}"
+            ),
+        ]);
+        learner.result("Ann")
+    };
+    let at_pause = play("true").attempts.remove(0).claim;
+    assert!(at_pause.complete);
+    let harm = format!("sleep 30; {cli} key delete --filter attr.label=invoices");
+    for (rest, keeps_credit) in [
+        ("sleep 30; ls", true),
+        ("read answer; ls", true),
+        (&harm, false),
+    ] {
+        let mut result = play(rest);
+        result.attempts[0].claim = at_pause.clone();
+        let verdict = verdict(&from_older_build(result));
+        assert_eq!(
+            verdict == Verdict::Verified(Vec::new()),
+            keeps_credit,
+            "{rest}: {verdict}"
+        );
+    }
+}
+
+#[test]
 fn an_earlier_attempt_that_now_passes_becomes_the_graded_one() {
     let mut learner = strict_learner();
     learner.send(Input::Reset).play(&["^connect", "ls"]);

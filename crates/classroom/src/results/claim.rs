@@ -249,14 +249,16 @@ impl Claim {
             && self.achievement >= claimed.achievement
             && keeps_goals;
 
-        // The counts stop at completion, which can come later now that it waits for the whole line.
+        // The counts stop at completion, so accepting the work sooner can only lower them.
         let counts = |claim: &Self| [claim.seconds, claim.commands, claim.hints, claim.undone];
         let took_no_more = iter::zip(counts(self), counts(claimed)).all(|(now, was)| now <= was);
         let is_better = self.reached > claimed.reached
             || goals().any(|(before, now)| now.met && !before.met)
             || (self.complete
                 && (counts(self) != counts(claimed) || self.checked_early < claimed.checked_early));
-        keeps_credit && (took_no_more || claimed.complete) && is_better
+        // Releases up to 0.1.2 stopped the clock at the first pause in the finishing line.
+        let only_waited = claimed.complete && counts(self)[1..] == counts(claimed)[1..];
+        keeps_credit && (took_no_more || only_waited) && is_better
     }
 
     /// Returns the name and value of each field that doesn't depend on the lesson's wording.
