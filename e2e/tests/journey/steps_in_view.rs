@@ -97,7 +97,7 @@ fn assert_ending_in_view(page: &Page, questions: usize) {
         page.with_element("document.querySelector('.question input')", async |field| {
             field.click().await
         });
-        page.send_keys("1");
+        page.send_keys("AU");
         page.click("Check answer");
         page.await_in_view(".quiz-feedback .callout, .question > .row");
         page.click("Continue");

@@ -80,7 +80,11 @@ fn record_always_keeps_progress_and_includes_the_lab_if_it_fits() {
 
         let mut record = record_for(&terminal);
         for question in quiz::questions(&terminal.lab) {
-            assert!(record.observe_answer(&lesson.id, &question, "1"));
+            let answer = match &question.kind {
+                dojo_lesson::QuestionKind::MultipleChoice(_) => "1",
+                dojo_lesson::QuestionKind::ShortAnswer { answers, .. } => &answers[0],
+            };
+            assert!(record.observe_answer(&lesson.id, &question, answer));
         }
         deliver(&mut record, &terminal);
         for standard in [SCORM_12, SCORM_2004, Standard::Cmi5] {
