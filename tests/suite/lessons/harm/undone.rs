@@ -111,24 +111,32 @@ fn closing_the_port_again_is_explained_and_can_be_repaired() {
 fn a_look_alike_key_has_to_go_before_the_application_can_sign() {
     let cli = "/opt/cloudhsm/bin/cloudhsm-cli";
     let as_bob = "export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=bob:password1";
+    let generate = format!(
+        "{cli} key generate-asymmetric-pair ec --curve prime256v1 --public-label decoy \
+         --private-label invoices --private-attributes sign=true id=0x07"
+    );
+    let sign = format!(
+        "{cli} crypto sign ecdsa --key-filter attr.label=invoices --hash-function sha256 \
+         --data YWJjMTIz"
+    );
+    let share = format!(
+        "CLOUDHSM_PIN=alice:password1 {cli} key share --filter attr.label=invoices --username bob \
+         --role crypto-user"
+    );
+    let delete = format!("{cli} key delete --filter attr.id=0x07");
+
     let mut terminal = Terminal::before("repair-key-not-found", "repair");
-    terminal.play(&[
-        as_bob,
-        &format!(
-            "{cli} key generate-asymmetric-pair ec --curve prime256v1 --public-label decoy \
-             --private-label invoices --private-attributes sign=true id=0x07"
-        ),
-        &format!(
-            "{cli} crypto sign ecdsa --key-filter attr.label=invoices --hash-function sha256 \
-             --data YWJjMTIz"
-        ),
-        "export CLOUDHSM_PIN=alice:password1",
-        &format!("{cli} key share --filter attr.label=invoices --username bob --role crypto-user"),
-    ]);
+    terminal.play(&[as_bob, &share, &format!("{sign} && {generate}")]);
     assert!(!terminal.lab.is_complete());
     assert_contains(&feedback(&terminal), "more than one key");
+    terminal.play(&[&delete]);
+    assert!(terminal.lab.is_complete());
 
-    terminal.play(&[as_bob, &format!("{cli} key delete --filter attr.id=0x07")]);
+    // The look-alike's own signature proves nothing.
+    let mut terminal = Terminal::before("repair-key-not-found", "repair");
+    terminal.play(&[as_bob, &generate, &sign, &share, &delete]);
+    assert!(!terminal.lab.is_complete());
+    terminal.play(&[&sign]);
     assert!(terminal.lab.is_complete());
 }
 
