@@ -65,12 +65,12 @@ fn activate_with_reloads(lesson: &Lesson) {
 }
 
 /// Opens the lesson and checks that it's in its starting state.
-pub fn open_lesson(lesson: &Lesson) -> Page {
+pub(crate) fn open_lesson(lesson: &Lesson) -> Page {
     await_start(Page::open(lesson.route), lesson)
 }
 
 /// Like [`open_lesson`], but lets the app prepare to work offline.
-pub fn open_lesson_with_service_worker(lesson: &Lesson) -> Page {
+pub(crate) fn open_lesson_with_service_worker(lesson: &Lesson) -> Page {
     await_start(Page::open_with_service_worker(lesson.route), lesson)
 }
 
@@ -88,7 +88,7 @@ fn await_start(page: Page, lesson: &Lesson) -> Page {
 }
 
 /// Activates the cluster from the client instance's shell, calling `at_prompt` after each line.
-pub fn activate(page: &Page, lesson: &Lesson, at_prompt: fn(&Page)) {
+pub(crate) fn activate(page: &Page, lesson: &Lesson, at_prompt: fn(&Page)) {
     for (line, prompt) in lesson.activation_lines() {
         page.run(&line, prompt);
         at_prompt(page);
@@ -98,7 +98,7 @@ pub fn activate(page: &Page, lesson: &Lesson, at_prompt: fn(&Page)) {
 
 /// Restarts CMU and logs in with the new password, calling `at_prompt` after each line. Also checks
 /// that only the password prompt hides its input.
-pub fn log_in_with_new_password(page: &Page, lesson: &Lesson, at_prompt: fn(&Page)) {
+pub(crate) fn log_in_with_new_password(page: &Page, lesson: &Lesson, at_prompt: fn(&Page)) {
     for (line, prompt) in lesson.login_lines() {
         page.run(&line, prompt);
         at_prompt(page);
@@ -114,7 +114,7 @@ pub fn log_in_with_new_password(page: &Page, lesson: &Lesson, at_prompt: fn(&Pag
 
 /// Reloads the page and checks that the prompt, steps, and output are restored, with passwords
 /// masked.
-pub fn reload_and_check(page: &Page) {
+pub(crate) fn reload_and_check(page: &Page) {
     let prompt = page.prompt().expect("the terminal should be at a prompt");
     let input_type = page.input().r#type;
     let steps = page.steps();
@@ -133,7 +133,12 @@ pub fn reload_and_check(page: &Page) {
 /// Asserts that the output exactly matches the full transcript and contains the lines from AWS's
 /// documentation in order. Pass each password as it should appear on screen (`MASK` after a
 /// reload).
-pub fn assert_transcript(page: &Page, lesson: &Lesson, new_password: &str, old_password: &str) {
+pub(crate) fn assert_transcript(
+    page: &Page,
+    lesson: &Lesson,
+    new_password: &str,
+    old_password: &str,
+) {
     let command_line = format!("{}{}", lesson.instance_prompt, lesson.cmu_command);
     let gap = lesson.prompt_gap;
     let old_credentials = format!("PRECO admin {old_password}");
@@ -162,7 +167,7 @@ pub fn assert_transcript(page: &Page, lesson: &Lesson, new_password: &str, old_p
 
 /// Asserts that the lesson is complete, with no errors and no stored passwords. This navigates away
 /// from the app.
-pub fn assert_finished(page: &Page) {
+pub(crate) fn assert_finished(page: &Page) {
     let unfinished: Vec<_> = page
         .steps()
         .into_iter()
@@ -176,7 +181,7 @@ pub fn assert_finished(page: &Page) {
 }
 
 /// Asserts that browser storage has no passwords, both while the app is open and after leaving it.
-pub fn assert_no_stored_passwords(page: &Page) {
+pub(crate) fn assert_no_stored_passwords(page: &Page) {
     let while_open = page.dump_storage();
     page.leave();
     let after_leaving = page.dump_storage();

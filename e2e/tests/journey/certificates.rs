@@ -6,7 +6,7 @@ use crate::{
     site::Fault,
 };
 
-pub const SANDBOX_ROUTE: &str = "#/sandbox?preset=single";
+pub(crate) const SANDBOX_ROUTE: &str = "#/sandbox?preset=single";
 /// CMU's prompt in server mode.
 const SERVER_PROMPT: &str = "server0>";
 /// A CMU command that saves the manufacturer's certificate. The command fails until the app has
@@ -14,7 +14,7 @@ const SERVER_PROMPT: &str = "server0>";
 const GET_CERT: &str = "getCert manufacturer.crt 1";
 
 /// Waits until the server has sent `assets.pem`, ignoring the first `skip_requests` requests.
-pub fn await_download(page: &Page, skip_requests: usize) {
+pub(crate) fn await_download(page: &Page, skip_requests: usize) {
     page.wait_until("the certificates to download", || {
         page.requests()[skip_requests..]
             .iter()
@@ -23,14 +23,14 @@ pub fn await_download(page: &Page, skip_requests: usize) {
 }
 
 /// Starts CMU and enters server mode, which `getCert` requires.
-pub fn enter_server_mode(page: &Page) {
+pub(crate) fn enter_server_mode(page: &Page) {
     page.await_prompt(LINUX.instance_prompt);
     page.run(LINUX.cmu_command, CMU_PROMPT);
     page.run("server 0", SERVER_PROMPT);
 }
 
 /// Repeats `getCert` until it succeeds. The command fails until the app has loaded `assets.pem`.
-pub fn get_cert_with_retries(page: &Page) {
+pub(crate) fn get_cert_with_retries(page: &Page) {
     page.wait_until("getCert to succeed", || {
         page.run(GET_CERT, SERVER_PROMPT);
         page.output().contains("getCert Success")

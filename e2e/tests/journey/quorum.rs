@@ -72,7 +72,7 @@ fn two_officers_approve_new_user_in_cmu() {
 
 /// Runs the full quorum workflow: two officers generate and register keys, enable quorum
 /// authentication, and approve a new user. `page` must show the sandbox with the `quorum` preset.
-pub fn complete_quorum_workflow(page: &Page) {
+pub(crate) fn complete_quorum_workflow(page: &Page) {
     page.await_prompt(LINUX.instance_prompt);
     open_cmu_terminal(page);
 

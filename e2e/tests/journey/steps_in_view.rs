@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// A 1366x768 screen, less the browser's toolbars.
-pub const LAPTOP: (u32, u32) = (1366, 641);
+pub(crate) const LAPTOP: (u32, u32) = (1366, 641);
 const TABLET: (u32, u32) = (768, 1024);
 const PHONE: (u32, u32) = (360, 740);
 
@@ -26,7 +26,7 @@ const HIDDEN_PARTS: &str = "(async () => {
     });
 })()";
 
-pub fn open_without_delays((width, height): (u32, u32)) -> Page {
+pub(crate) fn open_without_delays((width, height): (u32, u32)) -> Page {
     let page = Page::open("#/");
     page.resize(width, height);
     page.put_record(

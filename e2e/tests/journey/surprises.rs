@@ -8,20 +8,20 @@ use crate::{
 };
 
 /// The plan names another AWS account.
-pub const WRONG_ACCOUNT: &str = "#/lesson/practice-build-a-cluster-3";
+pub(crate) const WRONG_ACCOUNT: &str = "#/lesson/practice-build-a-cluster-3";
 
 fn choose(page: &Page, button: &str) {
     page.tab_to(button);
     page.press(Key::Enter);
 }
 
-pub fn open_advice(page: &Page) {
+pub(crate) fn open_advice(page: &Page) {
     page.await_button("Mark as failed");
     page.click("Mark as failed");
     page.await_button("Stop here");
 }
 
-pub fn open_debrief(page: &Page) {
+pub(crate) fn open_debrief(page: &Page) {
     open_advice(page);
     page.click("Stop here");
     page.await_text("You stopped without checking");

@@ -16,7 +16,7 @@ const TEXT: &str = r"['.pane-lesson', '.terminal', '.notes', '.cluster-header']
     .replace(document.querySelector('.question fieldset')?.textContent, '')
     .replace(/Last login.*|SHA256:\S+|\d+:\d\d|\d+ (seconds?|s|min)\b/g, '')";
 
-pub fn translate(page: &Page) {
+pub(crate) fn translate(page: &Page) {
     page.execute(TRANSLATOR, Vec::new());
 }
 

@@ -36,7 +36,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// A failure that a test can inject into the LRS's request handling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LrsFault {
+pub(crate) enum LrsFault {
     /// The LRS responds with this HTTP status and an empty body.
     Status(u16),
     /// The LRS closes the connection without responding.
@@ -46,7 +46,7 @@ pub enum LrsFault {
 }
 
 /// A running LRS. Its threads keep running until the test process exits.
-pub struct Lrs {
+pub(crate) struct Lrs {
     address: SocketAddr,
     state: Arc<Mutex<State>>,
 }
@@ -90,7 +90,7 @@ struct Request {
 type Response = (u16, String);
 
 impl Lrs {
-    pub fn start() -> Self {
+    pub(crate) fn start() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").expect("failed to bind a port");
         let address = listener
             .local_addr()
@@ -116,7 +116,7 @@ impl Lrs {
     }
 
     /// Starts a new session and returns its launch parameters as a query string (cmi5 section 8.1).
-    pub fn launch(&self) -> String {
+    pub(crate) fn launch(&self) -> String {
         let mut state = self.state();
         state.latest_session += 1;
         state.token_issued = false;
@@ -138,43 +138,43 @@ impl Lrs {
 
     /// Applies `fault` to every request that matches `pattern`, replacing any previous fault.
     /// `pattern` is a substring of the method and URL, formatted like `POST /token?session=1`.
-    pub fn set_fault(&self, pattern: &'static str, fault: LrsFault) {
+    pub(crate) fn set_fault(&self, pattern: &'static str, fault: LrsFault) {
         self.state().fault = Some((pattern, fault));
     }
 
     /// Restores normal service and releases any hanging requests.
-    pub fn clear_fault(&self) {
+    pub(crate) fn clear_fault(&self) {
         self.state().fault = None;
     }
 
     /// Returns the verb of each statement, in order of arrival.
-    pub fn verbs(&self) -> Vec<String> {
+    pub(crate) fn verbs(&self) -> Vec<String> {
         self.state().verbs()
     }
 
     /// Counts the stored statements with `verb`, which is a short name such as `passed`.
-    pub fn verb_count(&self, verb: &str) -> usize {
+    pub(crate) fn verb_count(&self, verb: &str) -> usize {
         with_verb(&self.state().statements, verb).count()
     }
 
     /// Returns the stored statements with `verb`, in order of arrival.
-    pub fn statements(&self, verb: &str) -> Vec<Value> {
+    pub(crate) fn statements(&self, verb: &str) -> Vec<Value> {
         with_verb(&self.state().statements, verb).cloned().collect()
     }
 
     /// Returns the verbs of the statements received before the browser navigated to the launch's
     /// `returnURL`, or `None` if it hasn't navigated there yet.
-    pub fn verbs_at_return(&self) -> Option<Vec<String>> {
+    pub(crate) fn verbs_at_return(&self) -> Option<Vec<String>> {
         self.state().verbs_at_return.clone()
     }
 
     /// Returns `true` once the app has saved the learner's work in a state document.
-    pub fn has_record(&self) -> bool {
+    pub(crate) fn has_record(&self) -> bool {
         self.state().record.is_some()
     }
 
     /// Returns a description of each cmi5 rule that the app has broken so far.
-    pub fn violations(&self) -> Vec<String> {
+    pub(crate) fn violations(&self) -> Vec<String> {
         let state = self.state();
         let mut violations = state.violations.clone();
         violations.extend(order_violations(&state.statements));

@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// The notification that appears once the service worker has cached the whole app.
-pub const OFFLINE_READY: &str = "Ready to work offline.";
+pub(crate) const OFFLINE_READY: &str = "Ready to work offline.";
 
 /// The notification that appears once a new version has been downloaded.
 const UPDATE_AVAILABLE: &str = "An update is available.";
@@ -387,7 +387,7 @@ fn await_single_cache(page: &Page) {
 /// Waits until the page is running the updated build, version B. This inspects only the document,
 /// because any request would keep the old service worker busy and delay its replacement.
 #[track_caller]
-pub fn await_version_b(page: &Page) {
+pub(crate) fn await_version_b(page: &Page) {
     let is_b = "document.querySelector('meta[name=build]')?.content === 'B'";
     page.wait_until_js("the new version", is_b);
 }
@@ -399,7 +399,7 @@ fn assert_version(page: &Page, version: &str) {
 
 /// Creates an updated build, version B, in a temporary directory by copying the current build,
 /// editing three files, and generating a matching service worker.
-pub fn build_version_b() -> TempDir {
+pub(crate) fn build_version_b() -> TempDir {
     let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let write = |name: &str, contents: String| {
         fs::write(directory.path().join(name), contents).expect("failed to write a file");

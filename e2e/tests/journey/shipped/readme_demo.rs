@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// The image's path within `docs/`.
-pub const FILE: &str = "activation.png";
+pub(crate) const FILE: &str = "activation.png";
 
 // The image size in pixels, chosen so that the README doesn't scale it down.
 const WIDTH: u32 = 1280;
