@@ -5,7 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-pub use dojo_test_support::root;
+pub(crate) use dojo_test_support::root;
 
 /// Reads a text file. A relative `path` is resolved against the repository root.
 pub(super) fn read(path: impl AsRef<Path>) -> String {
