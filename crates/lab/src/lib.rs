@@ -6,8 +6,8 @@
 //! same start, inputs, and timestamps always produce the same effects.
 //!
 //! Because all of its state is plain data, a lab can be saved at any point ([`Lab::save`] and
-//! [`SavedLab`]), and undo simply restores an earlier copy. A lab can also record its inputs as an
-//! [`Attempt`], which is replayed later to verify a result.
+//! [`save::SavedLab`]), and undo simply restores an earlier copy. A lab can also record its inputs
+//! as an [`Attempt`], which is replayed later to verify a result.
 
 mod between_commands;
 #[cfg(not(target_arch = "wasm32"))]

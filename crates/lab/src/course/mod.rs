@@ -1,8 +1,8 @@
 //! Lessons at run time: loading them, tracking a learner's progress, and offering help.
 //!
 //! The catalog has an [`Entry`] for each built-in lesson. An [`Exercise`] identifies one of those
-//! lessons or a generated [`drill`], and loads it as a [`Lesson`]. Native builds embed the lesson
-//! files, while the web app's release build fetches each one when it's opened.
+//! lessons or a generated [`drill`], and loads it as a [`dojo_lesson::Lesson`]. Native builds embed
+//! the lesson files, while the web app's release build fetches each one when it's opened.
 //!
 //! After every input, [`Progress`] checks the lesson's goals against a [`Scene`] (the world and one
 //! terminal) and against new tool and audit log events. Goals test outcomes instead of the commands
