@@ -80,7 +80,7 @@ pub struct Cmu {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "lowercase")]
-#[expect(clippy::large_enum_variant, reason = "each CMU process has only one")]
+#[allow(clippy::large_enum_variant, reason = "each CMU process has only one")]
 pub(crate) enum State {
     /// Waiting for [`Event::Started`].
     #[default]
