@@ -1,4 +1,4 @@
-//! Small HTML elements shared by all pages, and shorthands for the most common [`ui`](super::ui)
+//! Small HTML elements shared by all pages, and shorthands for the most common `ui`
 //! components.
 //!
 //! Pass untrusted text through these functions instead of putting it directly in `html!`. They
@@ -160,7 +160,7 @@ pub(crate) fn page_header(title: &str, lead: &str) -> Html {
     }
 }
 
-/// Renders the outcome of an action in a live region. See [`Status`].
+/// Renders the outcome of an action in a live region. See `Status`.
 pub fn status(feedback: Option<Feedback>) -> Html {
     html! { <Status {feedback} /> }
 }

@@ -10,7 +10,7 @@
 //! - [`cmu`], [`kmu`], [`cloudhsm_cli`], and [`aws_cli`] are the tools. They ask the caller for
 //!   files instead of opening them, so they can run on either an emulated machine or a real one.
 //!
-//! Messages that several tools share are in [`hsm_text`] and [`key_text`], and messages that no
+//! Messages that several tools share are in [`hsm_text`] and `key_text`, and messages that no
 //! public source confirms are in [`inferred`]. The crate does no I/O and doesn't depend on the
 //! emulated machines or on lessons.
 

@@ -10,7 +10,7 @@
 //! To work with a file directly, open a [`StateFile`], [lock](StateFile::lock) it, read the
 //! [`State`], change it, and save it through the [`FileLock`]. The state is either a
 //! [`SharedWorld`], which many processes can modify in turn, or a lab, which belongs to one shell
-//! at a time. A process that opens HSM sessions also holds a [`ProcessSlot`], so that other
+//! at a time. A process that opens HSM sessions also holds a `ProcessSlot`, so that other
 //! processes can tell when it has exited.
 //!
 //! The crate handles atomic writes and the append-only journal for large files. It also reads every

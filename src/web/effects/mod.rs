@@ -1,7 +1,7 @@
 //! The lab page's side effects, which run after rendering.
 //!
-//! [`use_wake_timer`] runs the programs' timers, [`jobs()`] runs their cryptography in a web
-//! worker, [`use_demonstration`] types for **Show me**, and [`use_reveal`] scrolls the lesson. They
+//! `use_wake_timer` runs the programs' timers, [`jobs()`] runs their cryptography in a web
+//! worker, `use_demonstration` types for **Show me**, and `use_reveal` scrolls the lesson. They
 //! read the model and change it only by dispatching actions.
 
 mod after_render;

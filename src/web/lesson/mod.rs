@@ -5,7 +5,7 @@
 //! Both end with the undo controls, except during an exam.
 //!
 //! This module also renders lesson content that appears elsewhere on the page, such as the coach
-//! notes below the terminal ([`notes()`]), and the form for sharing a task ([`ShareForm`]).
+//! notes below the terminal ([`notes()`]), and the form for sharing a task (`ShareForm`).
 
 mod achievement;
 mod announcer;

@@ -30,7 +30,7 @@ const OTHER_TAB_IN_EXAM: &str = "You continued this exam in another tab, and tha
 /// Renders the coach notes, notices, and warnings. `placeholder` is the loading message to show
 /// while the learner's input is waiting for part of the app to download.
 ///
-/// [`step_status`](super::step_status) announces the notes, so this region doesn't.
+/// `step_status` announces the notes, so this region doesn't.
 pub fn notes(handle: &LabHandle, placeholder: &Html) -> Html {
     let model = handle.model();
     let (coach_notes, others): (Vec<_>, Vec<_>) = model

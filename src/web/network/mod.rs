@@ -1,7 +1,7 @@
 //! Downloads that happen after the web app starts: certificates, lessons, and updates.
 //!
-//! [`use_lesson`] fetches a lesson when it's opened. [`fetch_certificates`] fetches the HSM
-//! certificates in the background, and [`use_offline`] starts the service worker that caches the
+//! `use_lesson` fetches a lesson when it's opened. `fetch_certificates` fetches the HSM
+//! certificates in the background, and `use_offline` starts the service worker that caches the
 //! app. The certificates and the service worker wait for more urgent downloads to finish first. See
 //! `docs/loading.md`.
 

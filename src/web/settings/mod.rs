@@ -1,7 +1,7 @@
 //! The Settings dialog, where the learner can change settings and export, import, or erase their
 //! work.
 //!
-//! [`settings_dialog`] renders the Settings button and the dialog's frame, which are part of the
+//! `settings_dialog` renders the Settings button and the dialog's frame, which are part of the
 //! first download. The dialog's contents load later, through [`deferred`](super::deferred).
 
 mod dialog;

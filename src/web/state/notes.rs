@@ -9,7 +9,7 @@ const NOTES_MAX: usize = 4;
 /// A message that's shown next to the terminal.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Note {
-    /// Identifies the note for [`Notes::dismiss`]. IDs are never reused on a page.
+    /// Identifies the note for `Notes::dismiss`. IDs are never reused on a page.
     pub id: u64,
     /// The note's content, which also determines its style and how long it stays on screen.
     pub kind: NoteKind,

@@ -188,7 +188,7 @@ impl Terminal {
     }
 
     /// Puts the first of `lines` in the input field and keeps the rest for
-    /// [`Self::insert_next_line`].
+    /// `Self::insert_next_line`.
     pub fn insert(&mut self, lines: Vec<String>) {
         self.lines_to_insert = lines.into();
         self.fill_from_block();

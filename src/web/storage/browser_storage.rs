@@ -65,7 +65,7 @@ impl StorageError {
 
 /// A handle to the browser's local storage.
 ///
-/// Open a new handle for each operation, because [`Self::cached_keys`] is never refreshed.
+/// Open a new handle for each operation, because `Self::cached_keys` is never refreshed.
 pub struct BrowserStorage {
     storage: Storage,
     cached_keys: OnceCell<BTreeSet<String>>,

@@ -140,7 +140,7 @@ impl OpenedLab {
     }
 
     /// Opens the lab at `address`, trying an unsaved lab in memory first, then the lab passed to
-    /// [`open_next`], and then storage. Creates a new lab if none is found.
+    /// `open_next`, and then storage. Creates a new lab if none is found.
     pub fn restore(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Self {
         let mut opened = Self::new(address, new_lab(address, lesson.clone()));
         // A task can start with output already on screen.

@@ -4,7 +4,7 @@
 //! results, look up the answers to drills, or test a custom lesson.
 //! The task editor is part of the lab page instead, because it needs a terminal.
 //!
-//! These pages and the lesson loader ([`load_lesson`]) form a chunk, a part of the app that's
+//! These pages and the lesson loader (`load_lesson`) form a chunk, a part of the app that's
 //! downloaded on demand. The rest of the web app must reach them through `deferred`, because a
 //! direct call would pull their code into the caller's chunk.
 

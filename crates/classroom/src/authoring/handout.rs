@@ -102,7 +102,7 @@ impl Handout {
     }
 
     /// Encodes the handout for use in a link, after `task/`. Returns `None` if the encoded text
-    /// would be longer than [`LINK_MAX`] characters.
+    /// would be longer than `LINK_MAX` characters.
     pub fn link(&self) -> Option<String> {
         let encoded = BASE64.encode(packing::pack(&self.write()));
         (encoded.len() <= LINK_MAX).then_some(encoded)

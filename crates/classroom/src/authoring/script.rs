@@ -70,7 +70,7 @@ pub fn attempt(driver: &mut impl ScriptDriver, lines: &[impl AsRef<str>]) -> Res
     Interpreter::new(driver).attempt(lines)
 }
 
-/// Expands the placeholders in `line`, substituting [`LEARNER_PASSWORD`] wherever the learner would
+/// Expands the placeholders in `line`, substituting `LEARNER_PASSWORD` wherever the learner would
 /// type their own password.
 pub fn expand_line(lab: &Lab, line: &str) -> String {
     course::expand_placeholders(line, &scene(lab))

@@ -61,7 +61,7 @@ impl KeySpec {
     /// Checks that `hsm` can generate this key.
     ///
     /// # Errors
-    /// Fails if [`Hsm::check_algorithm`] rejects the algorithm or size, or if an RSA exponent is
+    /// Fails if `Hsm::check_algorithm` rejects the algorithm or size, or if an RSA exponent is
     /// even or out of range.
     pub fn check(self, hsm: &Hsm) -> Result<(), HsmError> {
         hsm.check_algorithm(self.algorithm, self.size)?;

@@ -35,7 +35,7 @@ impl Cluster {
         self.certificate == other.certificate && self.trust_anchor == other.trust_anchor
     }
 
-    /// Copies each token key that's at least [`SYNCHRONIZATION_MINUTES`] old to the reachable HSMs
+    /// Copies each token key that's at least `SYNCHRONIZATION_MINUTES` old to the reachable HSMs
     /// that don't have it. A key that has been deleted from any HSM is skipped.
     ///
     /// AWS performs this synchronization itself, so it doesn't appear in the audit log

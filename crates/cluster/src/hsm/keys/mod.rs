@@ -99,7 +99,7 @@ impl Hsm {
     /// Looks up a key and checks that the logged-in crypto user can use it in this session.
     ///
     /// # Errors
-    /// Fails for the same reasons as [`Hsm::readable_key`], or if the key is a session key that
+    /// Fails for the same reasons as `Hsm::readable_key`, or if the key is a session key that
     /// belongs to a different session.
     pub fn usable_key(&self, session: SessionHandle, handle: u32) -> Result<&Rc<Key>, HsmError> {
         let key = self.readable_key(session, handle)?;
