@@ -1,7 +1,7 @@
 //! The pane next to the terminal, which shows either a lesson or the sandbox.
 //!
-//! [`lesson_pane()`] shows the current step with its hints, the list of steps, and a summary once
-//! the lesson is complete. [`sandbox_pane()`] describes the preset and how to start each tool.
+//! `lesson_pane` shows the current step with its hints, the list of steps, and a summary once
+//! the lesson is complete. `sandbox_pane` describes the preset and how to start each tool.
 //! Both end with the undo controls, except during an exam.
 //!
 //! This module also renders lesson content that appears elsewhere on the page, such as the coach

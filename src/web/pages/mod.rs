@@ -1,6 +1,6 @@
 //! The pages that learners see, one for each kind of [`Route`].
 //!
-//! [`Home`], `CoursePage`, [`Practice`], `Workspace` (the lab page), and [`not_found()`] are
+//! [`Home`], `CoursePage`, [`Practice`], `Workspace` (the lab page), and `not_found` are
 //! part of the first download. The other pages load later, and
 //! `deferred_page` and `wrap_lab` are their entry points. The app calls those two functions
 //! only through [`deferred`], because a direct call would pull their pages into

@@ -42,7 +42,12 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "The message that the learner sees while this part of the goal isn't met.",
     ),
     ("by", "The logged-in user who made the change."),
+    (
+        "ca",
+        "The file in the learner's home directory that has the CA's certificate.",
+    ),
     ("check", "The ID of a check in the readiness review."),
+    ("check-value", "The key's check value, such as `0x41e3eb`."),
     ("class", "The key class: `secret`, `public`, or `private`."),
     ("client", "The client: `cli` or `pkcs11`."),
     (
@@ -63,7 +68,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("failed", "Whether the exit status was nonzero."),
     (
         "file",
-        "A file in the learner's home directory that must contain the public key.",
+        "The name of a file in the learner's home directory.",
     ),
     ("fingerprint", "The certificate's fingerprint."),
     (
