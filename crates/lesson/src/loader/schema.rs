@@ -416,6 +416,16 @@ mod tests {
     use std::{env, fs};
 
     #[test]
+    fn every_reference_in_the_schema_resolves() {
+        let schema = serde_json::to_value(super::schema()).unwrap();
+        let text = schema.to_string();
+        for rest in text.split("\"$ref\":\"#").skip(1) {
+            let (pointer, _) = rest.split_once('"').unwrap();
+            assert!(schema.pointer(pointer).is_some(), "{pointer}");
+        }
+    }
+
+    #[test]
     #[expect(
         clippy::disallowed_methods,
         reason = "this test maintains a generated file"
