@@ -45,7 +45,7 @@ pub enum Chunk {
     Shell(Flavour),
     /// CMU and the code that all HSM tools share.
     Tools,
-    /// CloudHSM CLI and its configuration tool.
+    /// CloudHSM CLI, its configuration tool, and the scanner for passwords in shell commands.
     Cli,
     /// All remaining programs and learner pages, and the code that reads saved labs.
     Rest,
@@ -269,6 +269,7 @@ pub fn register_cli() {
     }
     register_tools();
     registry::register(CLI_CODE);
+    registry::register_password_scanner();
     HAS_CLI.set(true);
 }
 

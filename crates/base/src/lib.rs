@@ -11,7 +11,8 @@
 //! - [`text`], [`arguments`], and [`diagnosis`] help programs format output, parse command lines,
 //!   and explain why they rejected a file.
 //! - [`crypto`] describes cryptographic jobs, which the `dojo-jobs` crate runs.
-//! - [`saved`] and [`bytes`] convert state to and from JSON.
+//! - [`saved`] and [`bytes`] convert state to and from JSON, and [`passwords`] keeps passwords out
+//!   of it.
 
 pub mod arguments;
 pub mod bytes;
@@ -22,6 +23,7 @@ pub mod copying;
 pub mod crypto;
 pub mod diagnosis;
 pub mod event;
+pub mod passwords;
 pub mod program;
 pub mod reason;
 pub mod record;

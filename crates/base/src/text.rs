@@ -21,7 +21,7 @@ pub enum Meaning {
     Prompt,
     /// Text that the learner entered.
     Typed,
-    /// A password entered in an HSM tool. It's visible on screen but masked when saved.
+    /// A password that the learner entered. It's visible on screen but masked when saved.
     Secret,
 }
 

@@ -5,14 +5,16 @@
 //! the same secret. The hash is fast and the salt is saved with the lab, so anyone with the saved
 //! state can still crack a guessable password.
 //!
-//! When input is recorded, each password is replaced with a [`stand_in`], a word that encodes its
-//! digest. Replaying that word produces the same secret.
+//! When a tool's input is recorded, each password is replaced with a [`stand_in`], a word that
+//! encodes its digest. Replaying that word produces the same secret. A password that's entered
+//! anywhere else is replaced right away, by [`Salt::conceal`].
 
-use std::{fmt, ops::Range};
+use std::{borrow::Cow, fmt, ops::Range};
 
 use dojo_base::{
     bytes::{from_hex, to_hex},
     copying::CopyMistake,
+    passwords::{self, PasswordMemory, StandIn},
     text::MASK,
 };
 use serde::{Deserialize, Serialize};
@@ -44,6 +46,9 @@ pub struct Salt {
     /// during replay. Otherwise, anyone could log in with a digest copied from a saved lab.
     #[serde(skip)]
     pub accepts_stand_ins: bool,
+    /// The passwords behind the stand-ins from [`Self::conceal`]. Without it, nothing is concealed.
+    #[serde(skip)]
+    pub memory: Option<PasswordMemory>,
 }
 
 impl PartialEq for Salt {
@@ -63,6 +68,44 @@ impl Salt {
         Self {
             bytes: Hex(hasher.finalize().into()),
             accepts_stand_ins: false,
+            memory: None,
+        }
+    }
+
+    /// Returns the [stand-in](passwords) for `password`, and remembers the password. Text that
+    /// already has a stand-in is returned unchanged.
+    pub fn conceal(&self, password: &str) -> String {
+        let is_plain = !password.is_empty() && !passwords::has_stand_in(password);
+        let Some(memory) = self.memory.as_ref().filter(|_| is_plain) else {
+            return password.to_owned();
+        };
+        let secret = Secret::from_password(self, password);
+        let mistake = MISTAKE_SUFFIXES
+            .iter()
+            .position(|(mistake, _)| Some(*mistake) == secret.copy_mistake);
+        let properties = u8::from(secret.printable)
+            | u8::from(secret.placeholder) << 1
+            | u8::from(secret.has_colon) << 2
+            | mistake.map_or(0, |index| index as u8 + 1) << 3;
+        let fields = [&secret.digest.0[..], &[properties]].concat();
+        let stand_in = StandIn::write(password, &self.with_check(&fields));
+        memory.insert(stand_in.clone(), password.to_owned());
+        stand_in
+    }
+
+    /// Encodes a stand-in's fields with check digits, so that a digest that's copied from a saved
+    /// lab isn't enough to log in.
+    fn with_check(&self, fields: &[u8]) -> String {
+        let fields = to_hex(fields);
+        let check = to_hex(&self.random_bytes(&fields)[..4]);
+        fields + &check
+    }
+
+    /// Puts back the remembered passwords in `text`, for a command that needs their text.
+    pub fn reveal<'a>(&self, text: &'a str) -> Cow<'a, str> {
+        match &self.memory {
+            Some(memory) => memory.reveal(text),
+            None => Cow::Borrowed(text),
         }
     }
 
@@ -106,7 +149,35 @@ impl Secret {
         {
             return secret;
         }
-        Self::from_password(salt, text)
+        if !passwords::has_stand_in(text) {
+            return Self::from_password(salt, text);
+        }
+        let joined = || {
+            salt.memory
+                .as_ref()?
+                .join(text, &|whole| salt.conceal(whole))
+        };
+        Self::from_concealed(salt, text)
+            .or_else(|| Self::from_concealed(salt, &joined()?))
+            .unwrap_or_else(|| Self::from_password(salt, text))
+    }
+
+    /// Decodes `text` if all of it is one stand-in from [`Salt::conceal`].
+    fn from_concealed(salt: &Salt, text: &str) -> Option<Self> {
+        let (_, found) = passwords::stand_ins(text).find(|(_, found)| found.word == text)?;
+        let hash = from_hex(found.hash)?;
+        let (digest, &[properties, ..]) = hash.split_first_chunk::<32>()? else {
+            return None;
+        };
+        let mistake = usize::from(properties >> 3).checked_sub(1);
+        (salt.with_check(&hash[..=digest.len()]) == found.hash).then_some(Self {
+            digest: Hex(*digest),
+            length: found.characters,
+            printable: properties & 1 != 0,
+            placeholder: properties & 2 != 0,
+            has_colon: properties & 4 != 0,
+            copy_mistake: mistake.and_then(|index| Some(MISTAKE_SUFFIXES.get(index)?.0)),
+        })
     }
 
     fn from_stand_in(text: &str) -> Option<Self> {
@@ -223,13 +294,16 @@ pub fn with_stand_ins(salt: &Salt, line: &str, ranges: Vec<Range<usize>>) -> Str
 }
 
 /// Decodes the password stand-ins in a recorded line.
-pub fn recorded_secrets(line: &str) -> impl Iterator<Item = Secret> {
+pub fn recorded_secrets(salt: &Salt, line: &str) -> impl Iterator<Item = Secret> {
+    let concealed = passwords::stand_ins(line);
     line.split_whitespace()
         .filter_map(|word| Secret::from_stand_in(&word[word.find(STAND_IN_PREFIX)?..]))
+        .chain(concealed.filter_map(|(_, found)| Secret::from_concealed(salt, found.word)))
 }
 
 /// Prepares a recorded line for display by replacing each password stand-in with asterisks.
 pub fn mask_stand_ins(line: &str) -> String {
+    let line = passwords::mask(line);
     let mut segments = line.split(STAND_IN_PREFIX);
     let mut output = segments.next().unwrap_or_default().to_owned();
     for segment in segments {
@@ -346,6 +420,41 @@ mod tests {
 
         let recorded = with_stand_ins(&salt, "a horse -h <horse>", vec![2..7, 8..10, 11..18]);
         assert_eq!(mask_stand_ins(&recorded), "a ******** -h <********>");
+    }
+
+    #[test]
+    fn concealed_password_is_the_same_secret_even_after_a_reload() {
+        let reloaded = Salt::from_seed(1);
+        let live = Salt {
+            memory: Some(PasswordMemory::default()),
+            ..reloaded.clone()
+        };
+        for password in [
+            "horse",
+            "<horse>",
+            "two horses",
+            "a:hörse",
+            "“horse”",
+            "'horse'",
+        ] {
+            let word = live.conceal(password);
+            assert!(!word.contains("rse"), "{word}");
+            assert_eq!(
+                saved::write(&Secret::new(&reloaded, &word)),
+                saved::write(&Secret::new(&reloaded, password)),
+            );
+        }
+
+        let joined = format!("{}-{}", live.conceal("sea"), live.conceal("horse"));
+        assert_eq!(Secret::new(&live, &joined), Secret::new(&live, "sea-horse"));
+    }
+
+    #[test]
+    fn digest_from_a_saved_lab_is_not_a_password() {
+        let salt = Salt::from_seed(1);
+        let secret = Secret::new(&salt, "horse");
+        let forged = StandIn::write("horse", &format!("{}0100000000", secret.digest_hex()));
+        assert_ne!(Secret::new(&salt, &forged), secret);
     }
 
     #[test]

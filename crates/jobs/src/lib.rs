@@ -37,6 +37,7 @@ use rsa::{
 /// jobs.
 pub fn run(job: &Job) -> JobOutput {
     match job {
+        _ if lacks_passphrase(job) => JobOutput::Failed(JobError::PassphraseNotSaved),
         Job::Search(search) => search::run(search),
         Job::X509(task) => JobOutput::X509(run_x509(task)),
         Job::Key(task) => JobOutput::Key(hsm::run(task)),
@@ -68,6 +69,12 @@ pub fn run(job: &Job) -> JobOutput {
             verify(&key.0, Some(padding), &bytes.0, &signature.0)
         }
     }
+}
+
+fn lacks_passphrase(job: &Job) -> bool {
+    matches!(job, Job::Read { .. } | Job::Write { .. })
+        && (job.clone().passphrase_mut())
+            .is_some_and(|text| dojo_base::passwords::has_stand_in(text))
 }
 
 /// Like [`run`], but continues a [`Job::Search`] until it finds a key.

@@ -41,7 +41,7 @@ pub(super) fn copy_mistake(line: &str, session: &Session, world: &World) -> Opti
     }
 
     // Once the quotation marks are part of a password, it's right to type them.
-    secret::recorded_secrets(line).find_map(|secret| {
+    secret::recorded_secrets(&world.salt, line).find_map(|secret| {
         secret
             .copy_mistake()
             .filter(|_| !world.is_user_secret(&secret))

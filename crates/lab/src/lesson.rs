@@ -5,6 +5,7 @@ use dojo_base::{
     event::{Rejection, ToolEvent},
     reason::Reason,
 };
+use dojo_cluster::secret::Secret;
 use dojo_lesson::{Document, Fact, Inline, Lesson, Note, Quantifier, ReviewCheck, Situation, Step};
 use dojo_world::registry;
 use strum::VariantArray;
@@ -276,12 +277,14 @@ impl Lab {
                 self.count(Counter::Commands, 1);
             }
             Input::Line(line) if self.is_at_passphrase_prompt(id) => {
+                let hash = |text| Secret::new(&self.world().salt, text);
                 let is_in_solution = self
                     .lesson
                     .iter()
                     .flat_map(|lesson| &lesson.steps)
                     .flat_map(|step| &step.solution)
-                    .any(|solution_line| solution_line.strip_prefix("> ") == Some(line));
+                    .filter_map(|solution_line| solution_line.strip_prefix("> "))
+                    .any(|answer| hash(answer) == hash(line));
                 if !is_in_solution {
                     self.count(Counter::CustomPassphrases, 1);
                 }
@@ -375,6 +378,7 @@ impl Lab {
                 Effect::Notice(USERNAME_RULES.to_owned()),
             );
         }
+        self.display_passwords(&mut effects);
         self.failures.observe(&effects);
         effects.extend(self.waiting_effect(id));
         effects

@@ -23,6 +23,7 @@ mod grading;
 mod input;
 mod lesson;
 mod migrate;
+mod passwords;
 mod practice;
 mod recording;
 mod revision;
@@ -46,7 +47,9 @@ use dojo_base::{
     console::Console,
     crypto::{Job, JobOutput},
     event::ToolEvent,
+    passwords::PasswordMemory,
     record::Record,
+    text::Text,
 };
 use dojo_cluster::assets::Certificates;
 pub use driver::Driver;
@@ -110,6 +113,8 @@ pub struct Lab {
     events: Option<Vec<ToolEvent>>,
     /// What has run since [`Lab::restart_record`]. The console holds it during an input.
     record: Option<Box<Record>>,
+    /// The passwords that have been entered outside the HSM tools. They aren't saved.
+    passwords: PasswordMemory,
 }
 
 impl Lab {
@@ -142,6 +147,7 @@ impl Lab {
             failures: FailureLog::default(),
             events: None,
             record: None,
+            passwords: PasswordMemory::default(),
         }
     }
 
@@ -198,6 +204,13 @@ impl Lab {
     fn advance(&mut self, at: LabTime, terminal: TerminalId, input: Input) -> Vec<Effect> {
         let mut console = Console::default();
         let input = self.filter_input(input, &mut console);
+        let echo = match &input {
+            Input::Line(line) | Input::Show(line) => {
+                self.echo(terminal, terminals::first_line(line))
+            }
+            _ => Text::default(),
+        };
+        let input = self.conceal(terminal, input);
         self.record_input(at, terminal, &input);
         self.align_baseline();
         self.set_clock(at);
@@ -233,10 +246,11 @@ impl Lab {
                 text,
             } => self.put_file(machine, &path, text, &mut console),
             Input::Fault { .. } | Input::AddHsm => self.change_hsms(input, &mut console),
-            input => self.pass_to_program(terminal, input, &mut console),
+            input => self.pass_to_program(terminal, input, echo, &mut console),
         }
 
         let effects = self.finish_input(terminal, console, cause);
+        self.record_joined_passwords();
         self.record_outcome();
         effects
     }

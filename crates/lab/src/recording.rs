@@ -10,8 +10,9 @@ use dojo_base::{
     clock::LabTime,
     console::Effect,
     crypto::{Job, JobOutput},
+    passwords::{JoinedPasswords, has_stand_in},
     program::{FileFailure, Waiting},
-    saved::is_default,
+    saved::{self, is_default},
 };
 use dojo_cluster::{assets::Certificates, hsm::Client};
 use dojo_machine::MachineId;
@@ -92,10 +93,16 @@ pub struct RecordingEntry {
     /// Whether the input arrived before the front end had supplied the HSMs' certificates.
     #[serde(rename = "early", default, skip_serializing_if = "is_default")]
     pub before_certificates: bool,
+    /// The output of a job that used a passphrase, as JSON. A replay can't run such a job.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub job_output: Option<String>,
+    /// The passwords that the shell put together while it handled the input.
+    #[serde(default, skip_serializing_if = "JoinedPasswords::is_empty")]
+    pub joined_passwords: JoinedPasswords,
 }
 
-/// The saved form of an input. Most variants mirror the [`Input`] variant of the same name. An HSM
-/// password is replaced by a placeholder that contains its digest.
+/// The saved form of an input. Most variants mirror the [`Input`] variant of the same name. A
+/// password is replaced by a stand-in that contains its digest.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[allow(missing_docs, reason = "undocumented variants mirror those of `Input`")]
@@ -109,8 +116,8 @@ pub enum RecordedInput {
     Interrupt,
     EndOfInput,
     Tick,
-    /// The terminal's pending cryptographic job finished. Its output isn't recorded, because replay
-    /// can recompute it.
+    /// The terminal's pending cryptographic job finished. Replay recomputes its output, unless
+    /// that's in [`RecordingEntry::job_output`].
     Job,
     WaitUntil(LabTime),
     Connect,
@@ -177,6 +184,16 @@ impl Attempt {
             && with_same_repeats == **last
     }
 
+    /// Returns `true` if a password was entered outside the HSM tools, or a job used a passphrase.
+    pub fn has_stand_ins(&self) -> bool {
+        self.inputs.iter().any(|entry| match &entry.input {
+            RecordedInput::Line(line) | RecordedInput::Hidden(line) | RecordedInput::Show(line) => {
+                has_stand_in(line)
+            }
+            _ => entry.job_output.is_some(),
+        })
+    }
+
     /// Appends an entry, or records a [`RecordedInput::Gap`] if the recording is full.
     fn push(&mut self, entry: RecordingEntry) {
         let size: usize = self.inputs.iter().map(|entry| entry.estimated_size()).sum();
@@ -225,13 +242,20 @@ impl RecordingEntry {
             RecordedInput::File(Some(bytes)) => bytes.0.len(),
             _ => 0,
         };
-        Self::OVERHEAD_BYTES + payload
+        let joined = self.joined_passwords.iter();
+        Self::OVERHEAD_BYTES
+            + payload
+            + self.job_output.as_ref().map_or(0, String::len)
+            + joined
+                .map(|(text, whole)| text.len() + whole.len())
+                .sum::<usize>()
     }
 
     fn is_immediate_tick(&self) -> bool {
         matches!(self.input, RecordedInput::Tick)
             && self.delay_micros == 0
             && !self.before_certificates
+            && self.joined_passwords.is_empty()
     }
 }
 
@@ -458,7 +482,33 @@ impl Lab {
                 input,
                 repeats: 0,
                 before_certificates: self.certificates.is_none(),
+                job_output: None,
+                joined_passwords: JoinedPasswords::new(),
             });
+        }
+    }
+
+    /// Returns the entry for the input that's being handled, if it was recorded.
+    fn current_entry(&mut self) -> Option<&mut RecordingEntry> {
+        let entry = Rc::make_mut(self.attempts.last_mut()?).inputs.last_mut()?;
+        (!matches!(entry.input, RecordedInput::Gap)).then(|| Rc::make_mut(entry))
+    }
+
+    pub(super) fn record_job_output(&mut self, job: &Job, output: &JobOutput) {
+        if let Some(entry) = self.current_entry()
+            && matches!(entry.input, RecordedInput::Job)
+            && job.clone().passphrase_mut().is_some()
+        {
+            entry.job_output = Some(saved::write(output));
+        }
+    }
+
+    pub(super) fn record_joined_passwords(&mut self) {
+        let joined = self.passwords.replace_joined(JoinedPasswords::new());
+        if !joined.is_empty()
+            && let Some(entry) = self.current_entry()
+        {
+            entry.joined_passwords.extend(joined);
         }
     }
 
@@ -471,6 +521,11 @@ impl Lab {
 
     /// Returns the cryptographic job that a terminal is waiting for, if any.
     pub fn awaited_job(&self, terminal: TerminalId) -> Option<Job> {
+        Some(self.reveal_job(self.waiting_job(terminal)?))
+    }
+
+    /// Like [`Self::awaited_job`], but with the stand-in for any passphrase.
+    pub(super) fn waiting_job(&self, terminal: TerminalId) -> Option<Job> {
         match self.session(terminal)?.waiting(self.world())? {
             Waiting::Job(job) => Some(job),
             _ => None,
@@ -491,6 +546,20 @@ impl Lab {
         self.certificates = (!recorded.before_certificates).then(|| Rc::clone(certificates));
         self.run_job = None;
         self.state.world.salt.accepts_stand_ins = true;
+        self.passwords
+            .replace_joined(recorded.joined_passwords.clone());
+        let job = job.map(|(job, output)| {
+            let recorded = recorded
+                .job_output
+                .as_deref()
+                .filter(|_| job.clone().passphrase_mut().is_some());
+            (
+                job,
+                recorded
+                    .and_then(|json| saved::read(json).ok())
+                    .unwrap_or(output),
+            )
+        });
 
         let input = match recorded.input.clone() {
             RecordedInput::Line(line) | RecordedInput::Hidden(line) => Input::Line(line),

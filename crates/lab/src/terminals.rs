@@ -3,6 +3,7 @@
 use dojo_base::{
     console::{Console, EditRequest, Effect, Prompt, PromptKind},
     event::ToolEvent,
+    passwords,
     program::{InputKind, Waiting},
     text::{self, Meaning, Text},
 };
@@ -65,7 +66,13 @@ impl Lab {
     pub fn echo(&self, terminal: TerminalId, line: &str) -> Text {
         match self.session(terminal) {
             Some(session) if self.prompt(terminal).is_some() => {
-                visible(session.echo(line, self.world()))
+                let typed = session.typed_passwords(line, self.world());
+                let echo = session.echo(line, self.world());
+                if typed.is_empty() || echo.is_empty() {
+                    visible(echo)
+                } else {
+                    visible(Text::typed(line, typed.into_iter().map(|it| it.range)))
+                }
             }
             _ => Text::default(),
         }
@@ -257,9 +264,30 @@ impl Lab {
         self.state.world.drop_lost_clients(alive);
     }
 
-    pub(super) fn pass_to_program(&mut self, id: TerminalId, input: Input, console: &mut Console) {
+    /// `echo` is a line as it was typed, since `input` has stand-ins for its passwords.
+    pub(super) fn pass_to_program(
+        &mut self,
+        id: TerminalId,
+        input: Input,
+        echo: Text,
+        console: &mut Console,
+    ) {
         self.snapshot_before_command(id, &input);
         self.count_line(id, &input);
+
+        let job = self
+            .waiting_job(id)
+            .filter(|_| matches!(input, Input::Tick));
+        let input = match (job, self.run_job) {
+            (Some(job), Some(run)) => {
+                let output = run(&self.reveal_job(job.clone()));
+                Input::Job(job, output)
+            }
+            _ => input,
+        };
+        if let Input::Job(job, output) = &input {
+            self.record_job_output(job, output);
+        }
 
         let State {
             world, sessions, ..
@@ -283,7 +311,7 @@ impl Lab {
                 let line = first_line(&line);
                 let newline = prompt.is_some_and(|prompt| prompt.echoes());
                 console.emit(Effect::Typed {
-                    text: visible(session.echo(line, world)),
+                    text: echo,
                     newline,
                 });
                 if self.lesson.is_some() || self.events.is_some() {
@@ -310,12 +338,7 @@ impl Lab {
                 });
                 session.end_of_input(world, console);
             }
-            Input::Tick => match (self.run_job, session.waiting(world)) {
-                (Some(run), Some(Waiting::Job(job))) => {
-                    session.deliver_job_output(&job, run(&job), world, console);
-                }
-                _ => session.tick(world, console),
-            },
+            Input::Tick => session.tick(world, console),
             Input::Job(job, output) => session.deliver_job_output(&job, output, world, console),
             Input::Connect => session.connect(world, console),
             Input::File(file)
@@ -348,6 +371,7 @@ impl Lab {
             Some(Effect::RunJob(_)) if self.run_job.is_some() => {
                 Some(Effect::WakeAt(self.state.world.clock))
             }
+            Some(Effect::RunJob(job)) => Some(Effect::RunJob(self.reveal_job(job))),
             effect => effect,
         }
     }
@@ -377,6 +401,7 @@ impl Lab {
 
     fn undo_label(&self, id: TerminalId, line: &str) -> String {
         let label = self.echo(id, line).masked().plain();
+        let label = passwords::mask(&label).into_owned();
         if label.chars().count() > LABEL_MAX {
             label.chars().take(LABEL_MAX - 1).chain(['…']).collect()
         } else {

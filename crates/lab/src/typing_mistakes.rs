@@ -1,7 +1,7 @@
 //! Detects mistakes that programs don't report, such as typing a password at a prompt that echoes.
 
 use dojo_base::{event::ToolEvent, program::InputKind, text::find_placeholder};
-use dojo_cluster::{cloudhsm_cli, cmu};
+use dojo_cluster::{cloudhsm_cli, cmu, secret};
 use dojo_world::{Session, World};
 
 /// Shell commands that learners type into an HSM tool by mistake. No CMU or CloudHSM CLI command
@@ -31,7 +31,9 @@ pub(super) fn typing_mistakes(line: &str, session: &Session, world: &World) -> V
         .any(|word| word.split('=').next() == Some("--password"));
 
     let mut mistakes = Vec::new();
-    if session.is_at_shell() && has_placeholder(line) {
+    let hides_placeholder =
+        || secret::recorded_secrets(&world.salt, line).any(|it| it.is_placeholder());
+    if session.is_at_shell() && (has_placeholder(line) || hides_placeholder()) {
         mistakes.push(ToolEvent::PlaceholderTyped);
     }
     if is_at_tool && (SHELL_COMMANDS.contains(first) || is_path(first) || first.ends_with(".exe")) {

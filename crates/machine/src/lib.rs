@@ -48,7 +48,10 @@ pub use kernel::{
     installed::InstalledProgram,
     program::ProgramCode,
     run::{Interactive, PartialCommand, Run, SimpleProgram, View},
-    session::{SavedSession, Session},
+    session::{
+        SavedSession, Session,
+        line_use::{LineUse, Syntax},
+    },
 };
 pub use programs::registry::{LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
 pub use shell::last_word;

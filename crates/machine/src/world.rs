@@ -2,7 +2,7 @@
 
 use std::any::Any;
 
-use dojo_base::{clock::LabTime, saved::Value};
+use dojo_base::{clock::LabTime, passwords::PasswordMemory, saved::Value};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -60,6 +60,11 @@ pub trait World: Any {
 
     /// Returns the system log entry, if any, for a running service that the extension provides.
     fn service_log(&self, _machine: MachineId, _service: &Service) -> Option<&'static str> {
+        None
+    }
+
+    /// Returns the passwords that stand-ins have replaced, if the simulator replaces any.
+    fn passwords(&self) -> Option<&PasswordMemory> {
         None
     }
 

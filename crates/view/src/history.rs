@@ -85,7 +85,7 @@ impl PendingEntry {
         let is_command = lab.prompt(terminal)?.kind == PromptKind::Command;
         let session = lab.session(terminal)?;
         (is_command && LineError::check(line).is_none())
-            .then(|| Self(session.history_entry(line, lab.world())))
+            .then(|| Self(lab.recall(&session.history_entry(line, lab.world()))))
     }
 
     /// Call this just before Ctrl-C. Returns the lines so far of the command that it abandons.

@@ -1,7 +1,7 @@
 //! Adds CloudHSM support to the general-purpose machine emulator. This module registers the tools,
 //! services, and packages, and implements [`dojo_machine::World`] for the lab's [`World`].
 
-use dojo_base::{clock::LabTime, saved::Value};
+use dojo_base::{clock::LabTime, passwords::PasswordMemory, saved::Value};
 use dojo_cluster::{
     client::{CMU_PORT, SDK_PORT},
     cloudhsm_cli::Environment,
@@ -88,6 +88,10 @@ impl dojo_machine::World for World {
 
     fn service_log(&self, machine: MachineId, _: &Service) -> Option<&'static str> {
         daemon::log_line(self, machine)
+    }
+
+    fn passwords(&self) -> Option<&PasswordMemory> {
+        self.salt.memory.as_ref()
     }
 
     /// Mirrors CloudHSM CLI's environment variables into `derived`, storing the password as a

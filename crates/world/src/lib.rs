@@ -16,6 +16,7 @@ pub mod damage;
 pub mod extension;
 pub mod keys;
 mod migrate;
+mod passwords;
 mod preset;
 pub mod probe;
 pub mod registry;
@@ -36,10 +37,13 @@ pub use client::{
     ClientFiles, ClientPaths, StandaloneDaemon,
     install::{KEY_FILE, cli_package_version, cli_release},
 };
+pub use passwords::{
+    may_hold_password,
+    positions::{option_values, password_arguments},
+};
 pub use preset::Preset;
 pub use session::Session;
 pub use software::Software;
-pub use tools::passwords::{option_values, password_arguments};
 pub use tools::{
     CLI_CODE, CMU_CODE, DEFERRED_TOOL_CODE, TOOL_CODE, Tool, configure_help::configure_tables,
 };

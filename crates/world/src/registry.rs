@@ -5,6 +5,7 @@
 //! builds. To prevent that, the web app tries each input on a copy of the lab inside [`if_loaded`].
 //! It keeps the copy only if every program the input needed was available.
 
+use dojo_base::passwords::TypedPassword;
 use dojo_cluster::{
     cloud::Cluster,
     hsm::Key,
@@ -14,11 +15,12 @@ use dojo_cluster::{
     },
 };
 use dojo_lesson::Stage;
-use dojo_machine::{ProgramCode, key_module::KeyModule};
+use dojo_machine::{ProgramCode, Syntax, key_module::KeyModule};
 
 pub use self::lookup::register_first_stages;
 pub use self::lookup::{
-    if_loaded, loaded_groups, register, register_comparison, register_review, register_staging,
+    if_loaded, loaded_groups, register, register_comparison, register_password_scanner,
+    register_review, register_staging,
 };
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 
@@ -78,6 +80,14 @@ fn run_comparison(worlds: Comparison, depth: Depth) -> Vec<Damage> {
 /// Finds nothing until the code has loaded, which [`if_loaded`] treats like a missing program.
 pub(crate) fn compare(worlds: Comparison, depth: Depth) -> Vec<Damage> {
     lookup::comparison().map_or_else(Vec::new, |code| code(worlds, depth))
+}
+
+type ScannerCode = fn(&str, Syntax) -> Vec<TypedPassword>;
+
+/// Finds the passwords in a shell command. Returns `None` if the code hasn't loaded, which
+/// [`if_loaded`] treats like a missing program.
+pub(crate) fn command_passwords(command: &str, syntax: Syntax) -> Option<Vec<TypedPassword>> {
+    lookup::password_scanner().map(|code| code(command, syntax))
 }
 
 /// The stages before a cluster's activation, and the certificates that they hand out.
@@ -183,6 +193,13 @@ mod lookup {
     /// Does nothing, because this build includes the damage comparison.
     pub fn register_comparison() {}
 
+    pub(super) fn password_scanner() -> Option<super::ScannerCode> {
+        Some(crate::passwords::command_line::find)
+    }
+
+    /// Does nothing, because this build includes the scanner for passwords in shell commands.
+    pub fn register_password_scanner() {}
+
     pub(super) fn staging() -> Option<super::StagingCode> {
         Some(super::STAGING_CODE)
     }
@@ -219,6 +236,7 @@ mod lookup {
         static GROUPS: RefCell<Vec<&'static [ProgramCode]>> = const { RefCell::new(Vec::new()) };
         static REVIEW: Cell<Option<super::ReviewCode>> = const { Cell::new(None) };
         static COMPARISON: Cell<Option<super::ComparisonCode>> = const { Cell::new(None) };
+        static SCANNER: Cell<Option<super::ScannerCode>> = const { Cell::new(None) };
         static STAGING: Cell<Option<super::StagingCode>> = const { Cell::new(None) };
         static FIRST_STAGES: Cell<Option<super::FirstStagesCode>> = const { Cell::new(None) };
         static MISSES: Cell<u64> = const { Cell::new(0) };
@@ -257,6 +275,15 @@ mod lookup {
     /// Makes the newly downloaded damage comparison available to lessons.
     pub fn register_comparison() {
         COMPARISON.set(Some(super::run_comparison));
+    }
+
+    pub(super) fn password_scanner() -> Option<super::ScannerCode> {
+        count_miss(SCANNER.get())
+    }
+
+    /// Makes the newly downloaded scanner for passwords in shell commands available.
+    pub fn register_password_scanner() {
+        SCANNER.set(Some(crate::passwords::command_line::find));
     }
 
     pub(super) fn staging() -> Option<super::StagingCode> {

@@ -28,8 +28,8 @@ use crate::web::{
 };
 
 const PRIVACY_NOTICE: &str = "The result file includes all your attempts at this exercise in this \
-    browser, attempts at its other versions, and everything you typed. Passwords that you entered \
-    in a CloudHSM tool are stored as hashes, but anyone with the file can read everything else.";
+    browser, attempts at its other versions, and everything you typed. What you entered as a \
+    password is stored as a hash, but anyone with the file can read everything else.";
 
 const TIME_IS_UP: &str = "Time's up. Your exam was submitted automatically.";
 

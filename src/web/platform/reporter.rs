@@ -59,7 +59,7 @@ const UNAIDED_COUNTS: &str = "When you finish an attempt here, your best result 
     lesson, but never lower it.";
 
 const PRIVACY_WARNING: &str = "This lab is saved to the learning platform. The platform's \
-    administrators can read your lab files and everything you type in a shell.";
+    administrators can read your lab files and your shell commands, without their passwords.";
 
 struct Reporter {
     standard: Standard,

@@ -46,7 +46,7 @@ impl Model {
             };
             for (machine, command) in session.remembered_commands() {
                 terminal.select_history(("shell", machine == MachineId::Instance));
-                terminal.history_mut().submit(command);
+                terminal.history_mut().submit(&self.lab.recall(command));
             }
         }
         for id in self.lab.terminals().collect::<Vec<_>>() {

@@ -12,7 +12,7 @@ use super::{BrowserStorage, attempts::attempts_in};
 
 /// The privacy warning to show wherever saved work can be exported.
 pub(crate) const EXPORT_WARNING: &str = "Anyone who has the exported file can read the files in your lab \
-    and everything you typed in a shell, so use only made-up passwords.";
+    and the commands that you typed. Passwords are hashed but can be guessed, so use made-up ones.";
 
 #[derive(Serialize)]
 struct RecordsFile<'a> {

@@ -3,6 +3,7 @@
 
 mod chunks;
 mod damaged;
+mod passwords;
 mod reloads;
 mod samples;
 mod secrets;

@@ -71,6 +71,24 @@ pub enum Job {
     Key(#[serde(with = "embedded")] Box<keys::Task>),
 }
 
+impl Job {
+    /// Returns the passphrase that the job encrypts or decrypts a key with, if it does either.
+    pub fn passphrase_mut(&mut self) -> Option<&mut String> {
+        match self {
+            Self::Read { passphrase, .. } => passphrase.as_mut(),
+            Self::Write { format, .. } => match format {
+                KeyFormat::Traditional { encryption, .. } => encryption.as_mut(),
+                KeyFormat::Protected(encryption) | KeyFormat::ProtectedWithSha1(encryption) => {
+                    Some(encryption)
+                }
+                KeyFormat::Pkcs8 { .. } | KeyFormat::Public { .. } => None,
+            }
+            .map(|encryption| &mut encryption.passphrase),
+            _ => None,
+        }
+    }
+}
+
 /// The result of a [`Job`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -150,6 +168,8 @@ pub enum JobError {
     NotAKey,
     /// The key is encrypted, and the passphrase doesn't decrypt it.
     WrongPassphrase,
+    /// The passphrase was entered before the lab was reloaded, so only its stand-in is left.
+    PassphraseNotSaved,
     /// The digest's length doesn't match any SHA-2 function.
     NotADigest,
     /// The data is too long to sign with a key of this size.

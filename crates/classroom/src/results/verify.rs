@@ -395,7 +395,8 @@ impl CatchUp {
             delay_micros: 0,
             input: RecordedInput::Tick,
             repeats: 0,
-            ..*next
+            job_output: None,
+            ..next.clone()
         };
         while was_at_prompt && self.ticks < Self::TICKS_MAX && lab.prompt(next.terminal).is_none() {
             self.ticks += 1;
@@ -415,7 +416,7 @@ pub(super) async fn replay_input(
     recorded: &RecordingEntry,
     runner: &mut impl ReplayRunner,
 ) -> Result<Vec<Effect>, &'static str> {
-    // Recordings don't include the output of jobs, so each job has to run again.
+    // Recordings leave out the output of nearly every job, so each one has to run again.
     let mut finished_job = None;
     if let Some(job) = lab.awaited_job(recorded.terminal)
         && recorded.input == RecordedInput::Job

@@ -57,7 +57,7 @@ impl LineEditor {
         let mut history = History::default();
         if let Some(session) = lab.borrow().session(FIRST_TERMINAL) {
             for (_, command) in session.remembered_commands() {
-                history.submit(command);
+                history.submit(&lab.borrow().recall(command));
             }
         }
         Self {

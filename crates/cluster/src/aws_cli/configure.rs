@@ -1,16 +1,21 @@
 //! `aws configure` and its `get` and `set` subcommands
 //! (`docs/reference/cluster-setup.md` §4).
 
+use dojo_base::passwords;
+
 use super::{
     Exit, Home, Replay, Stop,
     failure::Failure,
     home::{DEFAULT_PROFILE, KEY_ID, SECRET_KEY, is_secret},
 };
+use crate::secret::Salt;
+
+pub(super) const SECRET_KEY_LABEL: &str = "AWS Secret Access Key";
 
 /// The settings that `aws configure` prompts for, as `(setting name, prompt label)` pairs.
 const PROMPTS: [(&str, &str); 4] = [
     (KEY_ID, "AWS Access Key ID"),
-    (SECRET_KEY, "AWS Secret Access Key"),
+    (SECRET_KEY, SECRET_KEY_LABEL),
     ("region", "Default region name"),
     ("output", "Default output format"),
 ];
@@ -29,12 +34,13 @@ pub(super) fn run(
     profile: &str,
     replay: &mut Replay,
     home: &mut Home,
+    salt: &Salt,
 ) -> Result<Exit, Stop> {
     let missing = |names| {
         Err(Failure::Usage(format!("the following arguments are required: {names}")).into())
     };
     match words.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        [] => prompt_for_settings(profile, replay, home)?,
+        [] => prompt_for_settings(profile, replay, home, salt)?,
         ["get", name] => {
             let (profile, name) = split_profile(name, profile);
             return Ok(match home.file_setting(profile, name) {
@@ -79,12 +85,17 @@ fn split_profile<'a>(name: &'a str, current_profile: &'a str) -> (&'a str, &'a s
 
 /// Prompts for each setting. An empty answer keeps the current value. Nothing is written until the
 /// last prompt has been answered.
-fn prompt_for_settings(profile: &str, replay: &mut Replay, home: &mut Home) -> Result<(), Stop> {
+fn prompt_for_settings(
+    profile: &str,
+    replay: &mut Replay,
+    home: &mut Home,
+    salt: &Salt,
+) -> Result<(), Stop> {
     let mut answers = Vec::new();
     for (name, label) in PROMPTS {
         let current = match home.file_setting(profile, name) {
             None => "None".to_owned(),
-            Some(secret) if is_secret(name) => mask(secret),
+            Some(secret) if is_secret(name) => mask(secret, salt),
             Some(value) => value.to_owned(),
         };
         let answer = replay.line(&format!("{label} [{current}]: "))?;
@@ -100,10 +111,12 @@ fn prompt_for_settings(profile: &str, replay: &mut Replay, home: &mut Home) -> R
 }
 
 /// Hides all but the last few characters of a credential behind a fixed number of asterisks.
-fn mask(secret: &str) -> String {
+fn mask(secret: &str, salt: &Salt) -> String {
     const ASTERISKS: usize = 16;
     const VISIBLE_CHARACTERS: usize = 4;
 
+    let secret = (salt.memory.as_ref()).map_or(secret.into(), |memory| memory.recall(secret));
+    let secret = passwords::mask(&secret);
     let hidden = secret.chars().count().saturating_sub(VISIBLE_CHARACTERS);
     let visible: String = secret.chars().skip(hidden).collect();
     "*".repeat(ASTERISKS) + &visible

@@ -192,6 +192,11 @@ impl AwsCli {
             .clone()
             .map_or(Waiting::Input, Waiting::from)
     }
+
+    /// Returns `true` while `aws configure` is prompting for the secret access key.
+    pub fn asks_for_secret_key(&self) -> bool {
+        matches!(self.waiting(), Waiting::Line(prompt) if prompt.text.starts_with(configure::SECRET_KEY_LABEL))
+    }
 }
 
 /// Returns `true` if a command line might read the contents of a backup. A front end can skip
@@ -223,7 +228,9 @@ fn run(
             output: format!("{}\n", failure::version_text(context.version)),
             ..Exit::default()
         }),
-        Command::Configure(words) => configure::run(words, &profile, replay, context.home),
+        Command::Configure(words) => {
+            configure::run(words, &profile, replay, context.home, context.salt)
+        }
         Command::Operation(operation, options) => run_operation(
             line,
             operation,

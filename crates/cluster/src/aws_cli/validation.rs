@@ -60,7 +60,7 @@ fn describe(violation: &Violation) -> Option<String> {
         Constraint::MinLength(min) => {
             let length = value
                 .as_str()
-                .map(|text| text.chars().count())
+                .map(dojo_base::passwords::count_characters)
                 .or(value.as_array().map(Vec::len))?;
             format!("Invalid length for parameter {name}, value: {length}, valid min length: {min}")
         }

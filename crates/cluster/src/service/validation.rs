@@ -184,7 +184,7 @@ fn broken_constraint(shape: &Shape, value: &Value) -> Option<Constraint> {
             Value::String(text),
         ) => {
             // Skip the pattern if the length is wrong, so that oversized input is rejected quickly.
-            check_length(length, text.chars().count()).or_else(|| {
+            check_length(length, dojo_base::passwords::count_characters(text)).or_else(|| {
                 pattern
                     .filter(|pattern| !pattern.matches(text))
                     .map(Constraint::Pattern)

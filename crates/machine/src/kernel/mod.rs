@@ -14,6 +14,7 @@ pub(crate) mod installed;
 pub(crate) mod launch;
 mod open_files;
 mod output;
+mod passwords;
 pub(crate) mod process;
 pub(crate) mod program;
 pub(crate) mod run;

@@ -101,6 +101,11 @@ pub trait Interactive {
         None
     }
 
+    /// Returns `true` if the next line is a password even though the prompt echoes it.
+    fn reads_password(&self) -> bool {
+        false
+    }
+
     /// Returns an editor's unsaved text, if there is any.
     fn draft(&self) -> Option<&str> {
         None

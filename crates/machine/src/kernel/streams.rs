@@ -138,10 +138,14 @@ pub(crate) enum PipeRole {
 }
 
 /// Returns where to split `bytes` so that the first chunk has at most `limit` bytes. This never
-/// splits a UTF-8 character, because the terminal decodes each chunk separately.
+/// splits a UTF-8 character, because the terminal decodes each chunk separately. It doesn't split a
+/// password's stand-in either.
 pub(super) fn chunk_end(bytes: &[u8], limit: usize) -> usize {
     if bytes.len() <= limit {
         return bytes.len();
+    }
+    if let Some(start @ 1..) = dojo_base::passwords::stand_in_around(bytes, limit) {
+        return start;
     }
     (limit.saturating_sub(3).max(1)..=limit)
         .rfind(|end| !matches!(bytes[*end], 0x80..=0xbf))

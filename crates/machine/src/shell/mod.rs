@@ -30,7 +30,7 @@ pub use self::bash::{last_word, statement_lines};
 pub(crate) use self::pattern::Pattern;
 use self::{bash::Bash, cmd::Cmd};
 use crate::{
-    ProgramCode, World,
+    LineUse, ProgramCode, Syntax, World,
     files::{FileError, Path},
     kernel::{
         context::{ProgramContext, Variables},
@@ -230,6 +230,22 @@ impl Shell {
         match self.flavour {
             Flavour::Linux => self.bash.unfinished_command(),
             Flavour::Windows => self.cmd.pending_input.as_deref(),
+        }
+    }
+
+    pub(crate) fn line_use(&self, line: &str) -> LineUse<'_> {
+        let syntax = match self.flavour {
+            Flavour::Linux => Syntax::Bash,
+            Flavour::Windows if self.is_powershell() => Syntax::PowerShell,
+            Flavour::Windows => Syntax::Cmd,
+        };
+        match (&self.bash.pending_read, &self.cmd.pending_prompt) {
+            (Some(read), _) => read.line_use(line),
+            (_, Some(prompt)) => prompt.line_use(line),
+            (None, None) => LineUse::Command {
+                syntax,
+                start: self.unfinished_command(),
+            },
         }
     }
 

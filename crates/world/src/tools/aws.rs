@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use super::{lab_world, lab_world_mut};
 
 /// Gives AWS KMS the password for a key store's `kmsuser`.
-pub(super) const PASSWORD_OPTION: &str = "--key-store-password";
+pub(crate) const PASSWORD_OPTION: &str = "--key-store-password";
 
 /// A running `aws` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -40,6 +40,10 @@ impl Interactive for Aws {
 
     fn input_kind(&self) -> Option<InputKind> {
         matches!(self.cli.waiting(), Waiting::Line(_)).then_some(InputKind::Answer)
+    }
+
+    fn reads_password(&self) -> bool {
+        self.cli.asks_for_secret_key()
     }
 
     fn complete_argument(&self, command: PartialCommand) -> Completions {

@@ -4,7 +4,7 @@
 //! from the program context, gives its tool access to the clusters, and forwards the tool's output.
 //! The configure tools mostly edit files on the machine, so they're implemented here.
 
-mod aws;
+pub(crate) mod aws;
 mod cloudhsm_cli;
 mod cloudhsm_mgmt_util;
 mod configure;
@@ -16,8 +16,7 @@ mod configure_pkcs11;
 mod configure_sdk5;
 mod key_mgmt_util;
 pub(super) mod openssl_module;
-pub(super) mod passwords;
-mod pkcs11_tool;
+pub(crate) mod pkcs11_tool;
 
 use std::any::Any;
 

@@ -15,6 +15,7 @@ mod budget;
 mod context;
 mod lifecycle;
 mod line_editor;
+pub(crate) mod line_use;
 mod pauses;
 mod pipelines;
 mod priority;

@@ -454,10 +454,11 @@ impl Session {
     }
 }
 
-fn deliver(event: Event, program: &mut Program, context: &mut ProgramContext) -> Outcome {
+fn deliver(mut event: Event, program: &mut Program, context: &mut ProgramContext) -> Outcome {
     if let Event::Started(arguments) = &event {
         context.report_files(arguments);
     }
+    context.reveal_to(program, &mut event);
     let has_finished_waiting = matches!(event, Event::ChildrenExited(_));
     let is_interrupt =
         matches!(event, Event::Interrupt) || (has_finished_waiting && context.was_interrupted);

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
-    crypto::{Job, JobOutput, RsaKeySearch},
+    crypto::{Job, JobError, JobOutput, RsaKeySearch},
     event::ToolEvent,
     reason::Reason,
     replay::{self, RecordedResponse, Replay},
@@ -242,6 +242,13 @@ impl<'a, 'b> Call<'a, 'b> {
         }
     }
 
+    /// Shows a notice, unless it was already shown before the command paused and was rerun.
+    pub(super) fn notice(&mut self, text: &str) {
+        if self.count_write() {
+            self.context.console.notice(text);
+        }
+    }
+
     /// Records an attempt to write output. Returns `true` if the caller should perform the write,
     /// or `false` if an earlier run of this command already did.
     fn count_write(&mut self) -> bool {
@@ -367,9 +374,16 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Returns a job's output, waiting for the job if it hasn't run yet.
     pub(super) fn job(&mut self, job: Job) -> Result<JobOutput, Stop> {
-        self.jobs
-            .take(|(finished, output)| (*finished == job).then(|| output.clone()))
-            .ok_or(Stop::Waiting(Need::Job(job)))
+        loop {
+            match (self.jobs).take(|(finished, output)| (*finished == job).then(|| output.clone()))
+            {
+                None => return Err(Stop::Waiting(Need::Job(job))),
+                Some(JobOutput::Failed(JobError::PassphraseNotSaved)) => {
+                    self.ask_for_forgotten_passphrase()?;
+                }
+                Some(output) => return Ok(output),
+            }
+        }
     }
 
     /// Derives pseudo-random bytes from `label` and the command's start time, so that a paused

@@ -75,7 +75,7 @@ impl Call<'_, '_> {
         let passphrase = if is_encrypted && source.passphrase.is_none() {
             Some(self.prompt_to_decrypt(&source)?)
         } else {
-            source.passphrase.clone()
+            source.passphrase.clone().filter(|_| is_encrypted)
         };
 
         let output = if matches_format {

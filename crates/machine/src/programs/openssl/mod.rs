@@ -131,6 +131,10 @@ impl Interactive for Openssl {
         }
     }
 
+    fn reads_password(&self) -> bool {
+        self.progress.waits_for == Some(Need::Line)
+    }
+
     fn complete_argument(&self, command: PartialCommand) -> Completions {
         completion::complete(command.arguments, command.word)
     }
@@ -150,6 +154,12 @@ impl Run for Openssl {
                 if self.is_at_passphrase_prompt() {
                     context.write_to(&Sink::Terminal, b"\n");
                 }
+                // A filter earlier in the pipeline gets a password as text.
+                let line = if self.reads_password() {
+                    context.conceal(&line)
+                } else {
+                    line
+                };
                 self.progress.replies.push(Response::Line(line));
             }
             Event::Bytes(bytes) => {

@@ -1,5 +1,7 @@
 //! Reads a passphrase from an argument such as `pass:secret`, or prompts for one.
 
+use dojo_base::passwords::count_bytes;
+
 use super::{
     call::{Call, Need, NoLine, Stop},
     messages::{self, error_lines},
@@ -57,6 +59,16 @@ impl Call<'_, '_> {
         Err(self.fail(&format!("{error}\nError getting {noun}")))
     }
 
+    /// Asks for a passphrase that was entered before a reload. The lab remembers the answer, so the
+    /// job that needed it can be repeated.
+    pub(super) fn ask_for_forgotten_passphrase(&mut self) -> Result<(), Stop> {
+        self.notice("Passwords aren't saved, so enter this command's passphrase again.");
+        match self.read_line(Need::Passphrase("Passphrase:".to_owned()))? {
+            Ok(_) => Ok(()),
+            Err(_) => Err(Stop::Ended(1)),
+        }
+    }
+
     /// Prompts for a key file's passphrase as OpenSSL 1.0.2 does, asking again if it's too short or
     /// too long. If `confirm` is set, the user has to type it twice.
     ///
@@ -89,7 +101,7 @@ impl Call<'_, '_> {
                         return Ok(None);
                     }
                 };
-                if !(MIN_LENGTH..=MAX_LENGTH).contains(&line.len()) {
+                if !(MIN_LENGTH..=MAX_LENGTH).contains(&count_bytes(&line)) {
                     self.print_stderr(&length_error(MAX_LENGTH));
                     continue 'retry;
                 }
@@ -120,7 +132,7 @@ impl Call<'_, '_> {
             let Ok(line) = self.read_line(Need::Passphrase(prompt.to_owned()))? else {
                 return Ok(Err(failure));
             };
-            if !(MIN_LENGTH..=MAX_PEM_LENGTH).contains(&line.len()) {
+            if !(MIN_LENGTH..=MAX_PEM_LENGTH).contains(&count_bytes(&line)) {
                 let error = if self.is_v3() {
                     version_3::error_lines(&[version_3::PASSPHRASE_LENGTH])
                 } else {

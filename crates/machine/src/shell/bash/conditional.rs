@@ -13,6 +13,7 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Result<Option<usize>, Halt> {
         let mut expander = Expander::new(self, context);
+        expander.reveals_passwords = true;
         let text = expander.expand_string(word)?;
         for (pattern, target) in patterns {
             if expander.expand_pattern(pattern, &text)?.matches(&text) {
@@ -56,6 +57,7 @@ impl Shell {
     ) -> Result<i32, Halt> {
         let mut expander = Expander::new(self, context);
         let words: Vec<_> = words.iter().map(String::as_str).collect();
+        expander.reveals_passwords = words.len() > 2;
         let arguments = match words[..] {
             [left, operator @ ("=" | "==" | "!="), pattern] => {
                 let text = expander.expand_string(left)?;

@@ -187,7 +187,7 @@ pub(super) struct Bash {
     /// The pipe that the running command substitution writes to.
     capture: Option<PipeId>,
     #[serde(rename = "reading")]
-    pending_read: Option<PendingRead>,
+    pub(super) pending_read: Option<PendingRead>,
     /// The start time of each running `time` command, innermost last.
     timers: Vec<LabTime>,
     /// Whether the shell has paused a long-running script and is waiting to be resumed. Pausing

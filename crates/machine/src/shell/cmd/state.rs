@@ -5,6 +5,8 @@ use std::{
     rc::Rc,
 };
 
+use crate::LineUse;
+use dojo_base::passwords::TypedPassword;
 use dojo_base::{console::Prompt, program::Waiting};
 use serde::{Deserialize, Serialize};
 
@@ -265,6 +267,17 @@ pub(crate) enum PendingPrompt {
 }
 
 impl PendingPrompt {
+    pub(crate) fn line_use(&self, line: &str) -> LineUse<'_> {
+        match self {
+            Self::Variable(name, _) => LineUse::Variables {
+                names: std::slice::from_ref(name),
+                is_hidden: false,
+                values: Vec::from_iter(TypedPassword::at(line, 0..line.len())),
+            },
+            Self::Pause | Self::Terminate => LineUse::Other,
+        }
+    }
+
     fn text(&self) -> &str {
         match self {
             Self::Variable(_, text) => text,

@@ -26,7 +26,7 @@ use dojo_cluster::secret::{self, Salt};
 use dojo_machine::{Interactive, PartialCommand, ProgramContext, Run, View};
 use serde::{Deserialize, Serialize};
 
-pub(super) use self::request::password_arguments;
+pub(crate) use self::request::password_arguments;
 use self::{invocation::Invocation, request::Request};
 use super::lab_world;
 

@@ -3,6 +3,8 @@
 
 use std::ops::Not;
 
+use crate::LineUse;
+use dojo_base::passwords::{self, TypedPassword};
 use dojo_base::{bytes::Bytes, console::Prompt, program::Waiting};
 use serde::{Deserialize, Serialize};
 
@@ -90,6 +92,46 @@ impl PendingRead {
         matches!(self.request.target, Target::Records { .. })
     }
 
+    pub(crate) fn line_use(&self, line: &str) -> LineUse<'_> {
+        let request = &self.request;
+        // `read -sn1` waits for a keypress.
+        if self.is_mapfile() || request.limit == Some(1) {
+            return LineUse::Other;
+        }
+        let is_split = self.names.len() > 1 || request.target == Target::Array;
+        let is_trimmed = !self.names.is_empty() && request.target != Target::Exact;
+        let separators = self.separators.as_deref().unwrap_or(" \t");
+        let is_separator = |character: char| {
+            character == char::from(request.delimiter())
+                || (is_split && separators.contains(character))
+        };
+        let is_padding = |character: char| {
+            is_trimmed && character.is_ascii_whitespace() && separators.contains(character)
+        };
+
+        let mut values = Vec::new();
+        let mut end = 0;
+        for field in line.split_inclusive(is_separator) {
+            let value = field.trim_start_matches(is_padding);
+            end += field.len();
+            let start = end - value.len();
+            let value = value.trim_end_matches(|it| is_separator(it) || is_padding(it));
+            // A recorded line's stand-in is longer than the limit.
+            let limit = request.limit.filter(|_| !passwords::has_stand_in(value));
+            let characters = decode(value, request.escapes);
+            let text = to_text(&characters[..limit.unwrap_or(usize::MAX).min(characters.len())]);
+            if !text.is_empty() {
+                let range = start..start + value.len();
+                values.push(TypedPassword { range, text });
+            }
+        }
+        LineUse::Variables {
+            names: &self.names,
+            is_hidden: self.hidden,
+            values,
+        }
+    }
+
     pub(crate) fn waiting(&self) -> Waiting {
         if self.request.is_piped {
             Waiting::Input
@@ -138,20 +180,23 @@ impl Request {
         })
     }
 
-    /// Decodes the input, processing backslashes unless the command was `read -r`.
     fn characters(&self) -> Vec<Character> {
-        let text = String::from_utf8_lossy(&self.received.0);
-        let mut input = text.chars().filter(|c| *c != '\0');
-        let mut characters = Vec::new();
-        while let Some(character) = input.next() {
-            if character == '\\' && self.escapes {
-                characters.extend(input.next().filter(|c| *c != '\n').map(|c| (c, true)));
-            } else {
-                characters.push((character, false));
-            }
-        }
-        characters
+        decode(&String::from_utf8_lossy(&self.received.0), self.escapes)
     }
+}
+
+/// Decodes `read`'s input, processing backslashes if `escapes` is set.
+fn decode(text: &str, escapes: bool) -> Vec<Character> {
+    let mut input = text.chars().filter(|c| *c != '\0');
+    let mut characters = Vec::new();
+    while let Some(character) = input.next() {
+        if character == '\\' && escapes {
+            characters.extend(input.next().filter(|c| *c != '\n').map(|c| (c, true)));
+        } else {
+            characters.push((character, false));
+        }
+    }
+    characters
 }
 
 impl Shell {
@@ -312,6 +357,13 @@ impl Shell {
         };
         // A continuation line has no prompt.
         read.prompt.clear();
+        // A typed password was cut to the limit before its stand-in replaced it.
+        if let (Some(limit), Ok(line)) = (&mut read.request.limit, str::from_utf8(input))
+            && !read.request.is_piped
+            && passwords::has_stand_in(line)
+        {
+            *limit = line.trim_end().chars().count();
+        }
         if let Some(used) = read.request.feed(input) {
             if let Source::Pipe(pipe) = context.streams.input {
                 context.pipes.put_back(pipe, &input[used..]);

@@ -63,6 +63,8 @@ pub(super) struct Expander<'a, 'b> {
     pub substitutions_used: usize,
     /// The number of punctuation characters in the arithmetic expressions being evaluated.
     pub arithmetic_punctuation: usize,
+    /// Whether a variable expands to the text of its passwords instead of their stand-ins.
+    pub reveals_passwords: bool,
     /// Whether the step can still be restarted. It can't once a built-in has begun to run.
     can_restart: bool,
     position: Position,
@@ -78,6 +80,7 @@ impl<'a, 'b> Expander<'a, 'b> {
             context,
             substitutions_used: 0,
             arithmetic_punctuation: 0,
+            reveals_passwords: false,
             can_restart: true,
             position: Position::Argument,
             nesting_depth: 0,

@@ -2,6 +2,7 @@
 //! `${name%pattern}`. Most of them apply to each item of an array.
 
 use brush_parser::word::{Parameter, SpecialParameter};
+use dojo_base::passwords;
 
 use super::{Expander, Halt, Segment, TEXT_AFTER_SUBSCRIPT, parameter::Value};
 use crate::shell::{
@@ -126,7 +127,7 @@ impl Expander<'_, '_> {
         self.check_locale(&value)?;
         let length = match value {
             Value::Unset => 0,
-            Value::Text(text) => text.chars().count(),
+            Value::Text(text) => passwords::count_characters(&text),
             Value::List { items, .. } => items.len(),
         };
         Ok(Value::Text(length.to_string()))

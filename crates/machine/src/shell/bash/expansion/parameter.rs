@@ -108,7 +108,14 @@ impl Expander<'_, '_> {
                 }
             }
             Expression::Modified(subject, operator) => {
-                self.apply_operator(subject, operator, quoted)?
+                let revealed = std::mem::replace(&mut self.reveals_passwords, true);
+                let value = self.apply_operator(subject, operator, quoted);
+                self.reveals_passwords = revealed;
+                if revealed {
+                    value?
+                } else {
+                    value?.map(|text| self.context.conceal(text))
+                }
             }
             Expression::Length(parameter) => self.length(parameter)?,
             Expression::Keys { name, is_joined } => self.list_keys(name, is_joined)?,
@@ -214,7 +221,7 @@ impl Expander<'_, '_> {
         parameter: Parameter,
         indirect: bool,
     ) -> Result<(Parameter, Value), Halt> {
-        let value = self.value(&parameter)?;
+        let value = self.revealed_value(&parameter)?;
         if !indirect {
             return Ok((parameter, value));
         }
@@ -232,7 +239,9 @@ impl Expander<'_, '_> {
         };
         let problem = match parse_reference(&reference) {
             // A subscript could refer back to this same parameter.
-            Some(target) => return self.nested(|it| Ok((target.clone(), it.value(&target)?))),
+            Some(target) => {
+                return self.nested(|it| Ok((target.clone(), it.revealed_value(&target)?)));
+            }
             None if self.version() == Version::V4_2 => None,
             None if !value.items().is_empty() => {
                 Some(format!("{reference}: invalid variable name"))
@@ -241,6 +250,14 @@ impl Expander<'_, '_> {
                 .then(|| format!("{}: invalid indirect expansion", display_name(&parameter))),
         };
         problem.map_or(Ok((parameter, Value::Unset)), |it| Err(Halt::Strict(it)))
+    }
+
+    fn revealed_value(&mut self, parameter: &Parameter) -> Result<Value, Halt> {
+        let value = self.value(parameter)?;
+        if !self.reveals_passwords {
+            return Ok(value);
+        }
+        Ok(value.map(|text| self.context.reveal(text).into_owned()))
     }
 
     /// Like [`Self::resolve`], but an unset parameter is an error if `set -u` is on.

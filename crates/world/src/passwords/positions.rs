@@ -1,0 +1,82 @@
+//! Asks each tool which words of a command line are passwords.
+
+use dojo_cluster::{cloudhsm_cli, cmu, kmu};
+
+use super::{PASSWORD_VARIABLES, PIN_VARIABLES};
+use crate::tools::{aws, pkcs11_tool};
+
+/// The options of OpenSSL's commands that take a source, such as `pass:TEXT` or `file:PATH`.
+const OPENSSL_OPTIONS: [&str; 4] = ["pass", "passin", "passout", "password"];
+
+/// Like [`password_arguments`], and adds the passwords for OpenSSL and in the environment. Each
+/// password is the end of one of `words`.
+pub(super) fn shell_passwords(words: &[String]) -> Vec<&str> {
+    let is_openssl_option = |name: &str| {
+        name.starts_with('-') && OPENSSL_OPTIONS.contains(&name.trim_start_matches('-'))
+    };
+    let sources = option_values(words, is_openssl_option);
+    let mut passwords = password_arguments(words);
+    passwords.extend(sources.filter_map(|source| source.strip_prefix("pass:")));
+    passwords.extend(variable_values(words, &PASSWORD_VARIABLES));
+    let pins = variable_values(words, &PIN_VARIABLES);
+    passwords.extend(pins.map(|pin| pin.split_once(':').map_or(pin, |(_, password)| password)));
+    passwords
+}
+
+/// Returns the values in `NAME=VALUE`, PowerShell's `$env:NAME = VALUE`, and commands such as
+/// `setx NAME VALUE` and `aws configure set profile.dev.name VALUE`.
+fn variable_values<'a>(words: &'a [String], names: &'a [&str]) -> impl Iterator<Item = &'a str> {
+    let is_listed = |name: &str| {
+        let name = name.to_ascii_lowercase();
+        let name = name.strip_prefix("$env_").unwrap_or(&name);
+        let name = name.rsplit([':', '.']).next().unwrap_or_default();
+        names.iter().any(|listed| listed.eq_ignore_ascii_case(name))
+    };
+    let takes_separate_value = |word: &String| {
+        let word = word.to_ascii_lowercase();
+        ["set", "setx", "set-item"].contains(&word.as_str()) || word.ends_with("variable")
+    };
+    words.iter().enumerate().filter_map(move |(index, word)| {
+        let (name, value) = match (word.split_once('='), &words[index + 1..]) {
+            (Some((name, "")), [value, ..]) if name.starts_with('$') => (name, value.as_str()),
+            (Some(assignment), _) => assignment,
+            (None, [equals, value, ..]) if equals == "=" => (word.as_str(), value.as_str()),
+            (None, [value, ..]) if value.starts_with('=') => (word.as_str(), &value[1..]),
+            (None, [value, ..]) if words[..index].last().is_some_and(takes_separate_value) => {
+                (word.as_str(), value.as_str())
+            }
+            (None, _) => return None,
+        };
+        is_listed(name).then_some(value)
+    })
+}
+
+/// Returns the passwords that `words` would give to a CloudHSM tool or the AWS CLI.
+///
+/// The command can start at any word, and its program can be missing, as it is for a line that's
+/// typed at a tool's prompt.
+pub fn password_arguments(words: &[String]) -> Vec<&str> {
+    let is_password_option =
+        |name: &str| cloudhsm_cli::line::is_password_option(name) || name == aws::PASSWORD_OPTION;
+    let mut passwords: Vec<_> = option_values(words, is_password_option).collect();
+    passwords.extend((0..words.len()).filter_map(|start| cmu::password_argument(&words[start..])));
+    passwords.extend(kmu::table::password_arguments(words));
+    passwords.extend(pkcs11_tool::password_arguments(words));
+    // An option that's missing its value is followed by the next option.
+    passwords.retain(|password| !password.starts_with("--"));
+    passwords
+}
+
+/// Returns the value in each `NAME VALUE` or `NAME=VALUE` whose name passes `is_wanted`.
+pub fn option_values(
+    words: &[String],
+    is_wanted: impl Fn(&str) -> bool,
+) -> impl Iterator<Item = &str> {
+    words.iter().enumerate().filter_map(move |(index, word)| {
+        let (name, value) = match word.split_once('=') {
+            Some(pair) => pair,
+            None => (word.as_str(), words.get(index + 1)?.as_str()),
+        };
+        is_wanted(name).then_some(value)
+    })
+}
