@@ -75,6 +75,10 @@ fn collect(text: &[Letter], syntax: Syntax, depth: usize, found: &mut Vec<Letter
             .position(|word| word != "sudo" && !word.contains('='));
         let end = program.filter(|index| is_one_of(&words[*index], &TEXT_PROGRAMS));
 
+        let runner = words
+            .iter()
+            .position(|word| is_one_of(word, &COMMAND_RUNNERS));
+
         for password in positions::shell_passwords(&words[..end.unwrap_or(words.len())]) {
             let is_its_word =
                 |word: &String| (word.as_bytes().as_ptr_range()).contains(&password.as_ptr());
@@ -83,6 +87,10 @@ fn collect(text: &[Letter], syntax: Syntax, depth: usize, found: &mut Vec<Letter
             };
             let word = &command[index];
             let mut start = word.len() - password.chars().count();
+            let is_nested = runner.is_some_and(|runner| runner < index) && password.contains(' ');
+            if is_nested && start > 0 {
+                continue;
+            }
             // A program takes a word that starts with a dash for an option.
             if start == 0 && password.starts_with('-') {
                 start = if password == "-h" { word.len() } else { 1 };
@@ -95,12 +103,12 @@ fn collect(text: &[Letter], syntax: Syntax, depth: usize, found: &mut Vec<Letter
             }
         }
 
-        let runner = words
-            .iter()
-            .position(|word| is_one_of(word, &COMMAND_RUNNERS));
         if let Some(runner) = runner.filter(|_| end.is_none() && depth > 0) {
             for argument in &command[runner + 1..] {
-                collect(argument, syntax, depth - 1, found);
+                let equals = argument.iter().position(|letter| letter.character == '=');
+                let name_end = equals.filter(|_| words[runner] == "alias");
+                let nested = &argument[name_end.map_or(0, |index| index + 1)..];
+                collect(nested, syntax, depth - 1, found);
             }
         }
     }
@@ -146,6 +154,8 @@ mod tests {
                 "CLOUDHSM_PIN=a:«pw» echo CLOUDHSM_PIN=a:text",
                 "x=$(CLOUDHSM_PIN=a:«pw» cli `cli --password «two»`)",
                 "sudo bash -c 'CLOUDHSM_PIN=a:«pw» cli --password \"«two»\"'",
+                "alias hsm='CLOUDHSM_PIN=a:«pw» cli'",
+                "watch cli --password '«p w»'",
                 "openssl rsa -passin pass:«pw» -passout 'pass:«p w»' -in pass:name",
                 "pkcs11-tool --pin alice:«pw» -lp bob:«two»",
                 "aws kms update-custom-key-store --key-store-password «pw»",
