@@ -18,17 +18,21 @@
 //!
 //! # Durability
 //!
-//! Saves aren't flushed to disk, because that would take longer than the command itself. A power
-//! failure can therefore leave an empty state file. If an empty file already has a lock file, it's
-//! assumed to have lost its contents and is rejected instead of reinitialized.
+//! A rewrite is flushed to disk before it's renamed, and so is an append that has chunks, so no save
+//! depends on earlier data that a power failure could lose. Other appends, such as a login's, are
+//! too frequent to wait for. If the last append is torn, the save before it opens, with a notice.
+//!
+//! If an empty file already has a lock file, it's assumed to have lost its contents and is rejected
+//! instead of reinitialized.
 
 use std::{
     cell::RefCell,
     ffi::OsString,
-    fs::{self, File, OpenOptions, Permissions},
+    fs::{self, File, OpenOptions},
     io::{self, Read, Write},
-    os::unix::fs::{MetadataExt, PermissionsExt},
+    os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
+    sync::Once,
     thread,
     time::Duration,
 };
@@ -46,6 +50,7 @@ use crate::{
     journal::{self, CorruptionFlag, Journal, Save, Scope},
     lock_file::{self, LockFile},
     migrate::{format_2, format_3},
+    notice::print_notice,
     paths::{copy_ownership, directory_of},
     state::{Kind, SharedWorld, State, detect_kind, parse},
 };
@@ -55,7 +60,7 @@ use crate::{
 pub(crate) const BYTES_MAX: u64 = 1 << 30;
 /// The first bytes of every state file. A large file without this prefix is rejected before the
 /// rest of it is read.
-const SIGNATURE: &[u8] = b"{\"program\":\"hsm-dojo\"";
+pub(crate) const SIGNATURE: &[u8] = b"{\"program\":\"hsm-dojo\"";
 /// How many times to retry locking a file that contains a lab. A shell holds that lock until it
 /// exits, so wait only long enough for a short command to finish.
 const LAB_LOCK_RETRIES: u32 = 100;
@@ -64,6 +69,11 @@ const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(10);
 const FIRST_PROCESS_CLIENT: u32 = 1 << 31;
 /// The directory mode bit that stops users from replacing each other's files.
 const STICKY_BIT: u32 = 0o1000;
+const TORN_NOTICE: &str = "the last save is incomplete, probably because of a power failure, so \
+    HSM Dojo is using the one before it. Check whether you need to repeat your last command.";
+
+/// A process can read its state file many times before it saves.
+static TORN_REPORTED: Once = Once::new();
 
 /// A handle to a state file, which doesn't have to exist yet.
 #[derive(Debug)]
@@ -417,6 +427,10 @@ impl StateFile {
         journal
             .attach(&mut shared.world, &self.corruption)
             .map_err(|error| self.journal_error(error))?;
+        if journal.is_torn {
+            TORN_REPORTED
+                .call_once(|| print_notice(&format!("{}: {TORN_NOTICE}", self.path.display())));
+        }
         self.cached_world.replace(Some(shared.clone()));
         Ok(shared)
     }
@@ -494,10 +508,19 @@ impl StateFile {
                 self.check_reopens(bytes.len() as u64, is_too_deep)?;
                 self.replace(&bytes)
             }
-            Save::Append(offset, bytes) => {
+            Save::Append {
+                offset,
+                bytes,
+                has_chunks,
+            } => {
                 self.check_reopens(offset + bytes.len() as u64, is_too_deep)?;
                 let opened = OpenOptions::new().write(true).open(&self.path);
-                opened.and_then(|mut file| journal::append(&mut file, offset, &bytes))
+                let append = if has_chunks {
+                    journal::append_and_flush
+                } else {
+                    journal::append
+                };
+                opened.and_then(|mut file| append(&mut file, offset, &bytes))
             }
         };
         let metadata = written
@@ -535,16 +558,16 @@ impl StateFile {
         // We hold the lock, so an existing temporary file must be from a process that was killed.
         let _ = fs::remove_file(&temp_path);
 
-        // Give a new state file the usual permissions: 0o666, minus the umask.
+        // A temporary file has mode 600, which a new state file keeps because it has private keys.
         let mut file = tempfile::Builder::new()
             .prefix(temp_path.file_name().unwrap_or_default())
             .rand_bytes(0)
-            .permissions(Permissions::from_mode(0o666))
             .tempfile_in(directory_of(&self.path))?;
         file.as_file_mut().write_all(bytes)?;
         if let Ok(metadata) = fs::metadata(&self.path) {
             copy_ownership(file.as_file(), &metadata)?;
         }
+        file.as_file().sync_all()?;
         file.persist(&self.path)?;
         Ok(())
     }

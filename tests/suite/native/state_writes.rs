@@ -149,7 +149,7 @@ fn file_size_limit_leaves_saved_state_unchanged() {
 }
 
 #[test]
-fn state_file_respects_umask_and_lock_file_is_world_writable() {
+fn new_state_file_is_private_and_lock_file_is_world_writable() {
     let native = NativeEnv::new();
     let mode = |name: &str| {
         fs::metadata(native.path(name))
@@ -158,14 +158,14 @@ fn state_file_respects_umask_and_lock_file_is_world_writable() {
             .mode()
             & 0o777
     };
-    for (umask, expected_mode) in [("022", 0o644), ("007", 0o660), ("077", 0o600)] {
+    for umask in ["000", "022", "077"] {
         let init = ["init", umask];
         let result = run(
             command_with_setup(&native, &format!("umask {umask}"), executable(), &init),
             "",
         );
         assert_status(&result, 0);
-        assert_eq!(mode(umask), expected_mode);
+        assert_eq!(mode(umask), 0o600);
         assert_eq!(mode(&format!("{umask}.lock")), 0o666);
 
         fs::set_permissions(native.path(umask), fs::Permissions::from_mode(0o666)).unwrap();
@@ -191,4 +191,24 @@ fn removes_temporary_file_left_by_a_killed_process() {
     assert_status(&result, 0);
     assert_eq!(native.file_names(), ["world", "world.lock"]);
     assert_ne!(native.world(), saved);
+}
+
+#[test]
+fn torn_append_gets_one_notice_until_the_next_save() {
+    let native = NativeEnv::new();
+    let fault = |name: &str| {
+        let result = run_dojo(&native, &["fault", "world", "10.0.1.10", name]);
+        assert_status(&result, 0);
+        result.stderr.matches("the last save is incomplete").count()
+    };
+    native.write_file("world", include_str!("../../samples/session_keys_5.txt"));
+    assert_eq!(fault("slow"), 0);
+    assert_eq!(fault("healthy"), 0);
+
+    let mut bytes = fs::read(native.path("world")).unwrap();
+    let end = bytes.len();
+    bytes[end - 2_048..end - 1_536].fill(0);
+    fs::write(native.path("world"), bytes).unwrap();
+    assert_eq!(fault("healthy"), 1);
+    assert_eq!(fault("slow"), 0);
 }

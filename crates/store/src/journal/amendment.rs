@@ -8,7 +8,7 @@ use dojo_cluster::hsm::SessionKeyDelta;
 use dojo_world::World;
 use serde::{Deserialize, Serialize};
 
-use super::{Error, lines::parse_line};
+use super::{Error, lines::parse_line, torn::is_torn};
 use crate::SharedWorld;
 
 /// The most that a save's amendments can add up to, which keeps the footer near the end.
@@ -54,7 +54,7 @@ pub(super) fn line(mut old: SharedWorld, new: &SharedWorld) -> Option<String> {
 pub(super) fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     bytes
         .split_inclusive(|byte| *byte == b'\n')
-        .take_while(|line| line.starts_with(LINE_START) && line.ends_with(b"\n"))
+        .take_while(|line| line.starts_with(LINE_START) && line.ends_with(b"\n") && !is_torn(line))
 }
 
 pub(super) fn apply_all(bytes: &[u8], world: &mut World) -> Result<(), Error> {

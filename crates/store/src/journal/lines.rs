@@ -9,7 +9,7 @@ use std::{
 use dojo_lab::save::chunks::ChunkKey;
 use serde::de::DeserializeOwned;
 
-use super::{Error, amendment};
+use super::Error;
 use crate::state_file::BYTES_MAX;
 
 /// How many trailing bytes to search for the footer at first.
@@ -91,29 +91,26 @@ pub(crate) fn check_spans(spans: &[Span], end: u64) -> Result<(), Error> {
     }
 }
 
-/// Parses the last complete line that starts with `prefix`.
-///
-/// A line without a line break is left over from an interrupted save, so it's skipped. A complete
-/// line that doesn't parse is an error, because falling back to an earlier line would silently undo
-/// a change.
-pub(crate) fn last_line<T: DeserializeOwned>(
-    file: &File,
-    prefix: &[u8],
-) -> Result<(T, Span), Error> {
-    let size = file.metadata()?.len();
-    for length in [TAIL_BYTES, TAIL_BYTES + amendment::BYTES_MAX, size].map(|it| it.min(size)) {
-        let tail = read_span(file, (size - length, length))?;
-        let mut offset = size;
+/// Returns the last complete line before `end` that starts with `prefix`, and its offset. A line
+/// without a line break is left over from an interrupted save, so it's skipped.
+pub(crate) fn last_line(file: &File, prefix: &[u8], end: u64) -> Result<(Vec<u8>, u64), Error> {
+    let mut length = TAIL_BYTES.min(end);
+    loop {
+        let tail = read_span(file, (end - length, length))?;
+        let mut offset = end;
         for line in tail.split_inclusive(|byte| *byte == b'\n').rev() {
             offset -= line.len() as u64;
             // The tail may start in the middle of a line, so its first line doesn't count.
-            let is_complete = offset > size - length && line.ends_with(b"\n");
+            let is_complete = offset > end - length && line.ends_with(b"\n");
             if is_complete && line.starts_with(prefix) {
-                return Ok((parse_line(line)?, (offset, line.len() as u64)));
+                return Ok((line.to_vec(), offset));
             }
         }
+        if length == end {
+            return Err(Error::Corrupted);
+        }
+        length = end.min(length * 4);
     }
-    Err(Error::Corrupted)
 }
 
 /// Truncates the file to `offset` and appends `bytes`. A partial write is rolled back.
@@ -126,4 +123,10 @@ pub(crate) fn append(file: &mut File, offset: u64, bytes: &[u8]) -> io::Result<(
         // If the rollback also fails, the next save will truncate the partial write.
         let _ = file.set_len(offset);
     })
+}
+
+/// Like [`append`], but waits until the file is on disk.
+pub(crate) fn append_and_flush(file: &mut File, offset: u64, bytes: &[u8]) -> io::Result<()> {
+    append(file, offset, bytes)?;
+    file.sync_data().inspect_err(|_| _ = file.set_len(offset))
 }

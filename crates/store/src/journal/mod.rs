@@ -16,7 +16,8 @@
 //!
 //! The current state is the last complete footer, along with the line before it, the chunks it
 //! refers to, and the amendments after it. Anything else that follows is left over from an
-//! interrupted save, so readers ignore it and the next save removes it.
+//! interrupted save, so readers ignore it and the next save removes it. The same goes for a last
+//! save that a power failure left with holes (see `torn`).
 //!
 //! Once the file has doubled in size and grown by more than 1 MB, it's compacted. Only what the
 //! latest save needs is written to `.NAME.hsm-dojo-new`, which is then renamed over the original.
@@ -45,6 +46,7 @@ mod cache;
 pub(super) mod lines;
 #[cfg(test)]
 mod tests;
+mod torn;
 
 use std::{
     borrow::Cow,
@@ -66,8 +68,8 @@ use dojo_lab::save::{
     },
 };
 use dojo_world::World;
-pub(super) use lines::append;
-use lines::{Span, chunk_lines, format_chunk_line, last_line, read_rest, read_span};
+use lines::{Span, chunk_lines, format_chunk_line, read_rest, read_span};
+pub(super) use lines::{append, append_and_flush};
 use serde::{Deserialize, Serialize};
 
 use crate::SharedWorld;
@@ -133,6 +135,8 @@ pub(super) struct Journal {
     writer: ChunkWriter,
     cache: ChunkCache,
     last: Option<LastSave>,
+    /// Whether the latest read skipped a torn append.
+    pub is_torn: bool,
 }
 
 /// The latest save that this process has read or written.
@@ -162,9 +166,13 @@ impl LastSave {
 pub(super) enum Save {
     /// The complete contents of a new or compacted file.
     Whole(Vec<u8>),
-    /// An append to the existing file. Holds `(file offset, bytes to write)`. The bytes replace
-    /// anything left by an interrupted save.
-    Append(u64, Vec<u8>),
+    /// An append to the existing file, which replaces anything left by an interrupted save.
+    Append {
+        offset: u64,
+        bytes: Vec<u8>,
+        /// Whether the bytes include chunks, which later saves will depend on.
+        has_chunks: bool,
+    },
 }
 
 /// Why a journal can't be read or saved.
@@ -207,13 +215,16 @@ impl Journal {
             *self = Self::default();
         }
 
-        let (footer, (footer_start, footer_bytes)) = last_line::<Footer>(file, FOOTER_START)?;
+        let (footer, (footer_start, footer_bytes)) = torn::last_footer(file)?;
         let start = footer_start
             .checked_sub(footer.world_bytes)
             .ok_or(Error::Corrupted)?;
         let mut lines = read_span(file, (start, footer.world_bytes + footer_bytes))?;
         let amendments_start = lines.len();
-        lines.extend(amendment::lines(&read_rest(file, footer_start + footer_bytes)?).flatten());
+        let rest = read_rest(file, footer_start + footer_bytes)?;
+        torn::check_rest(&rest)?;
+        lines.extend(amendment::lines(&rest).flatten());
+        self.is_torn = torn::is_torn(&rest);
 
         if scope.old_records || scope.backup_contents {
             let scan_start = self.last.as_ref().map_or(0, |last| last.end);
@@ -342,7 +353,11 @@ impl Journal {
             let size_limit = compacted.saturating_add(allowed_growth).min(bytes_max);
             if next.end <= size_limit {
                 self.last = Some(next);
-                return Ok(Some(Save::Append(last.end, bytes)));
+                return Ok(Some(Save::Append {
+                    offset: last.end,
+                    bytes,
+                    has_chunks: !chunks.is_empty(),
+                }));
             }
             old_bytes = read_span(old_file, (0, last.end))?;
         }

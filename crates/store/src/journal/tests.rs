@@ -2,6 +2,7 @@
 
 mod amendments;
 mod backups;
+mod torn;
 
 use std::{fs, path::PathBuf};
 

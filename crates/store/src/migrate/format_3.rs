@@ -57,7 +57,8 @@ pub(crate) struct LastSave {
 
 impl LastSave {
     pub(crate) fn read(file: &File) -> Result<Self, Error> {
-        let (footer, (footer_start, _)) = last_line::<Footer>(file, FOOTER_START)?;
+        let (line, footer_start) = last_line(file, FOOTER_START, file.metadata()?.len())?;
+        let footer: Footer = parse_line(&line)?;
         let start = footer_start
             .checked_sub(footer.world_bytes)
             .ok_or(Error::Corrupted)?;

@@ -89,8 +89,11 @@ fn an_interrupted_amendment_is_ignored_and_then_overwritten() {
     save(&file, &world);
     let bytes = fs::read(&directory.path).unwrap();
 
-    for length in [size + 1, size + 100, bytes.len() - 1] {
-        fs::write(&directory.path, &bytes[..length]).unwrap();
+    let mut torn = bytes.clone();
+    torn[size + 50..size + 100].fill(0);
+    let truncated = [size + 1, size + 100, bytes.len() - 1].map(|length| &bytes[..length]);
+    for interrupted in truncated.into_iter().chain([&torn[..]]) {
+        fs::write(&directory.path, interrupted).unwrap();
         let file = directory.file();
         let mut reread = read(&file);
         assert!(reread == before);
