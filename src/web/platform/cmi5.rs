@@ -8,7 +8,9 @@ use std::{cell::RefCell, collections::VecDeque, rc::Rc};
 use dojo_base::saved;
 use dojo_classroom::platform::{
     Report,
-    cmi5::{Launch, LaunchData, Statement, Timestamps, Verb, closing_batch, closing_record},
+    cmi5::{
+        Delivery, Launch, LaunchData, Statement, Timestamps, Verb, closing_batch, closing_record,
+    },
 };
 use js_sys::{Object, Reflect, encode_uri_component};
 use wasm_bindgen::JsCast;
@@ -357,20 +359,14 @@ impl Session {
             if self.is_closing() {
                 return receipt;
             }
-            match self
-                .put_statement(&statement)
-                .send(&background_timeout())
-                .await
-            {
-                // 409 Conflict means that the platform already has the statement, because an
-                // earlier request got through even though its response was lost.
-                Some((200..=299 | 409, _)) => {}
-                // A platform may reject interactions. Keep going so that the record is still saved.
-                Some((400..=499, _)) if statement.verb == Verb::Answered => {}
-                _ => return receipt,
+            let request = self.put_statement(&statement);
+            let response = request.send(&background_timeout()).await;
+            match response.map(|(status, _)| statement.verb.delivery(status)) {
+                Some(Delivery::Done) => receipt.delivered.extend(receipt_name),
+                Some(Delivery::Unconfirmed) => {}
+                Some(Delivery::Failed) | None => return receipt,
             }
             self.sent_verbs.borrow_mut().push(statement.verb);
-            receipt.delivered.extend(receipt_name);
         }
         receipt.is_accepted = true;
         receipt

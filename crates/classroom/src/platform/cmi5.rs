@@ -155,6 +155,31 @@ impl Verb {
     pub const fn is_once_per_enrollment(self) -> bool {
         matches!(self, Self::Completed | Self::Passed)
     }
+
+    /// Interprets the HTTP status of the response to a statement with this verb.
+    pub const fn delivery(self, status: u16) -> Delivery {
+        match (status, self) {
+            // 409 Conflict means that the platform already has the statement, because an earlier
+            // request got through even though its response was lost.
+            (200..=299 | 409, _) => Delivery::Done,
+            // A platform may reject interactions.
+            (400..=499, Self::Answered) => Delivery::Done,
+            (403, _) if self.is_once_per_enrollment() => Delivery::Unconfirmed,
+            _ => Delivery::Failed,
+        }
+    }
+}
+
+/// What became of a statement that the platform responded to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Delivery {
+    /// The statement never has to be sent again.
+    Done,
+    /// The rest of the report can be sent, but the next session has to try this statement again.
+    /// Some platforms reject a repeated verb with 403, which can also mean that a session expired.
+    Unconfirmed,
+    /// The rest of the report has to wait for a retry.
+    Failed,
 }
 
 /// An xAPI statement that's ready to send.

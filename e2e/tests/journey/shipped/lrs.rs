@@ -41,6 +41,8 @@ pub(crate) enum LrsFault {
     Status(u16),
     /// The LRS closes the connection without responding.
     Dropped,
+    /// The LRS handles the request, but its response is lost.
+    Unconfirmed,
     /// The LRS doesn't respond until the fault is cleared.
     Hangs,
 }
@@ -199,6 +201,10 @@ fn serve_connection(mut stream: &TcpStream, state: &Mutex<State>) -> io::Result<
 
         let (status, body) = match current_fault() {
             Some(LrsFault::Dropped) => return Ok(()),
+            Some(LrsFault::Unconfirmed) => {
+                lock(state).respond(&request);
+                return Ok(());
+            }
             Some(LrsFault::Status(status)) => (status, String::new()),
             Some(LrsFault::Hangs) | None => lock(state).respond(&request),
         };
@@ -411,7 +417,8 @@ impl State {
         })
     }
 
-    /// Validates and stores one statement. Responds with 409 if its ID is already stored.
+    /// Validates and stores one statement. Responds with 409 if its ID is already stored. Like
+    /// ADL's reference player, it first rejects a second `completed` or `passed` with 403 (9.3).
     fn store_statement(&mut self, request: &Request) -> Response {
         let statement: Value = serde_json::from_str(&request.body).unwrap_or_default();
         let id = id_of(&statement);
@@ -419,6 +426,10 @@ impl State {
             request.has_param("statementId", &id) && id.len() == UUID_LEN,
             "9.1: the statement ID must be a UUID that matches the URL",
         );
+        let verb = verb_of(&statement);
+        if ["completed", "passed"].contains(&verb.as_str()) && self.verbs().contains(&verb) {
+            return (403, String::new());
+        }
         if self
             .statements
             .iter()

@@ -649,6 +649,32 @@ fn cmi5_receives_answer_and_unaided_result() {
 }
 
 #[test]
+fn cmi5_reports_the_rest_after_a_repeated_verb_is_forbidden() {
+    let package = unpack("cmi5");
+    let lrs = Lrs::start();
+    let page = launch_cmi5(&package, &lrs);
+    page.wait_until("the record to be saved", || lrs.has_record());
+    lrs.set_fault("PUT /xapi/statements", LrsFault::Unconfirmed);
+    activate(&page);
+    page.wait_until("a `completed` statement", || {
+        lrs.verb_count("completed") > 0
+    });
+    page.with_element("document.querySelector('.question input')", async |field| {
+        field.click().await
+    });
+    page.click("Check answer");
+    page.leave();
+    page.wait_until("the session to end", || lrs.verb_count("terminated") > 0);
+    assert_eq!(lrs.verb_count("answered"), 0);
+
+    lrs.clear_fault();
+    page.goto(&new_lesson_session(&lrs));
+    page.wait_until("an `answered` statement", || lrs.verb_count("answered") > 0);
+    assert_eq!(["completed", "passed"].map(|it| lrs.verb_count(it)), [1, 1]);
+    assert_eq!(lrs.violations(), Vec::<String>::new());
+}
+
+#[test]
 fn cmi5_unaided_item_passes_only_without_a_hint() {
     let package = unpack("cmi5");
     let lrs = Lrs::start();

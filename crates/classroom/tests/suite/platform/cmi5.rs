@@ -3,7 +3,7 @@
 use dojo_base::saved::{self, Value};
 use dojo_classroom::platform::{
     self, Edition, Record, Standard,
-    cmi5::{Launch, LaunchData, Statement, Timestamps, Verb, closing_batch},
+    cmi5::{Delivery, Launch, LaunchData, Statement, Timestamps, Verb, closing_batch},
 };
 
 use super::{SCORM_2004, complete_lesson, record_for, report};
@@ -364,4 +364,20 @@ fn launch_data_is_validated() {
     );
 
     assert!(!launch_data(r#","launchMode":"Review""#).unwrap().for_credit);
+}
+
+#[test]
+fn a_forbidden_repeat_does_not_stop_a_report_or_count_as_delivered() {
+    for (verb, status, expected) in [
+        (Verb::Completed, 403, Delivery::Unconfirmed),
+        (Verb::Passed, 403, Delivery::Unconfirmed),
+        (Verb::Passed, 204, Delivery::Done),
+        (Verb::Passed, 409, Delivery::Done),
+        (Verb::Passed, 401, Delivery::Failed),
+        (Verb::Initialized, 403, Delivery::Failed),
+        (Verb::Answered, 403, Delivery::Done),
+        (Verb::Answered, 500, Delivery::Failed),
+    ] {
+        assert_eq!(verb.delivery(status), expected, "{verb:?} {status}");
+    }
 }
