@@ -38,6 +38,7 @@ mod platform;
 mod production;
 mod records;
 mod reference;
+mod rehearsal;
 mod runbook_practice;
 mod runner_fixtures;
 mod sandbox;

@@ -24,6 +24,7 @@ mod placeholders;
 mod rehearsal;
 mod report;
 mod run;
+mod saving;
 mod secrets;
 mod spelling;
 mod start;
@@ -37,6 +38,7 @@ pub use rehearsal::{Action, Plan, Rehearsal, Stop};
 pub use report::{
     Item, Report, Section, StepReport, Tally, Verdict, changes::between as changes_between,
 };
+pub use saving::SavedRehearsal;
 pub use start::{Assumption, Choices};
 
 /// A runbook with three deliberate mistakes. It starts from the `activation` preset.

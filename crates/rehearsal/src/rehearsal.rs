@@ -1,6 +1,7 @@
 //! A rehearsal's progress through a runbook.
 
 use std::{
+    cell::OnceCell,
     collections::{BTreeMap, BTreeSet},
     ops::Range,
     rc::Rc,
@@ -13,10 +14,11 @@ use dojo_world::{Preset, World};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Correction, Document, Kind, Launch, Outcome, Placeholder, Status, Step,
+    Correction, Document, Kind, Launch, Outcome, Placeholder, SavedRehearsal, Status, Step,
     offers::Offer,
     placeholders::{self, Placeholders},
     run::{State, StepRecord, StepRun},
+    saving::Passwords,
     secrets,
     start::{Assumption, Choices, Inference, Setup},
 };
@@ -74,6 +76,9 @@ pub struct Rehearsal {
     inference: Option<Rc<Inference>>,
     /// Each finished step's outcome, and the state after it.
     finished: Vec<Rc<(Outcome, State)>>,
+    written_passwords: Rc<OnceCell<Passwords>>,
+    /// The passwords that any step has used, even one that was later undone.
+    used_passwords: Rc<BTreeSet<String>>,
 }
 
 impl Rehearsal {
@@ -121,14 +126,21 @@ impl Rehearsal {
     ) -> Self {
         Rc::make_mut(&mut document).select_distribution(setup.world.era());
         plan.actions.truncate(document.steps.len());
+        let mut placeholders = Placeholders::new(&document, setup.world.instance.flavour);
+        for blank in launch.blanks() {
+            placeholders.require(blank);
+        }
+        let filled = Rc::new(launch.with_blanks_filled(&plan.values));
         Self {
             plan,
-            placeholders: Rc::new(Placeholders::new(&document, setup.world.instance.flavour)),
-            start: Rc::new(State::new(setup, &document, &launch)),
+            placeholders: Rc::new(placeholders),
+            start: Rc::new(State::new(setup, &document, &filled)),
             launch,
             inference: None,
             document,
             finished: Vec::new(),
+            written_passwords: Rc::default(),
+            used_passwords: Rc::default(),
         }
     }
 
@@ -138,7 +150,10 @@ impl Rehearsal {
     /// Returns a message for the user, and changes nothing, if a choice isn't valid.
     pub fn choose(&mut self, choices: Choices) -> Result<(), String> {
         let seed = self.inference.as_ref().map_or(1, |it| it.seed);
-        *self = Self::inferred(self.plan.clone(), choices, seed, Rc::clone(&self.launch))?;
+        *self = Self {
+            used_passwords: Rc::clone(&self.used_passwords),
+            ..Self::inferred(self.plan.clone(), choices, seed, Rc::clone(&self.launch))?
+        };
         self.rewind(0);
         Ok(())
     }
@@ -194,10 +209,12 @@ impl Rehearsal {
     }
 
     fn reopened(&self, plan: Plan, launch: Rc<Launch>) -> Result<Self, String> {
-        match &self.inference {
+        let mut reopened = match &self.inference {
             Some(old) => Self::inferred(plan, old.choices.clone(), old.seed, launch),
             None => Self::in_world(plan, self.starting_world().clone(), launch),
-        }
+        }?;
+        reopened.used_passwords = Rc::clone(&self.used_passwords);
+        Ok(reopened)
     }
 
     /// Returns the user's choices, or `None` if the starting point wasn't inferred.
@@ -225,8 +242,8 @@ impl Rehearsal {
         self.inference.as_ref().map(|it| &it.setup)
     }
 
-    /// Returns the plan without its passwords.
-    pub fn plan_to_save(&self) -> Plan {
+    /// Returns what to store in order to resume later, which has no passwords.
+    pub fn to_save(&self) -> SavedRehearsal {
         let mut plan = self.plan.clone();
         plan.values.retain(|key, _| {
             self.placeholders
@@ -234,7 +251,27 @@ impl Rehearsal {
                 .get(key)
                 .is_some_and(|it| !it.is_secret)
         });
-        plan
+        let offsets = self.steps().iter().map(Step::offset);
+        let mut saved = SavedRehearsal {
+            actions: offsets.zip(plan.actions.iter().copied()).collect(),
+            plan,
+            launch: Launch {
+                environment: BTreeMap::new(),
+                ..Launch::clone(&self.launch)
+            },
+        };
+        let read = || {
+            let original = (!self.plan.corrections.is_empty())
+                .then(|| Document::parse(&self.plan.source, &BTreeMap::new()).ok())
+                .flatten();
+            Passwords::read(&self.document, original.as_ref(), &self.launch)
+        };
+        let mut passwords = self.written_passwords.get_or_init(read).clone();
+        for password in &*self.used_passwords {
+            passwords.add_text(password);
+        }
+        saved.remove_passwords(&passwords);
+        saved
     }
 
     /// Returns the steps, with corrections applied.
@@ -380,7 +417,9 @@ impl Rehearsal {
         } else {
             self.plan.values.insert(key, value.to_owned());
         }
-        if let Some(old) = &self.inference {
+        if self.launch.blanks().any(|it| it.name == placeholder.name) {
+            *self = self.reopened(self.plan.clone(), Rc::clone(&self.launch))?;
+        } else if let Some(old) = &self.inference {
             let new = Inference::new(
                 &self.document,
                 &self.plan.values,
@@ -389,7 +428,8 @@ impl Rehearsal {
                 old.seed,
             )?;
             if new.setup != old.setup {
-                self.start = Rc::new(State::new(new.setup.clone(), &self.document, &self.launch));
+                let launch = Rc::new(self.launch.with_blanks_filled(&self.plan.values));
+                self.start = Rc::new(State::new(new.setup.clone(), &self.document, &launch));
                 self.finished.clear();
             }
             self.inference = Some(Rc::new(new));
@@ -434,13 +474,6 @@ impl Rehearsal {
     /// Returns what a saved plan did with the next step, if it got that far.
     pub fn pending_action(&self) -> Option<Action> {
         self.plan.actions.get(self.position()).copied()
-    }
-
-    /// Returns the plan's actions by [`Step::offset`], which is how to save them. A later release
-    /// might find other steps, and that would shift their indexes.
-    pub fn actions_by_offset(&self) -> BTreeMap<usize, Action> {
-        let offsets = self.steps().iter().map(Step::offset);
-        offsets.zip(self.plan.actions.iter().copied()).collect()
     }
 
     /// Starts over with saved actions, which become [pending](Self::pending_action).
@@ -493,6 +526,7 @@ impl Rehearsal {
             outcome_without_running(step, action)
         } else if self.missing_values([index]).is_empty() {
             let step = &mut step.clone();
+            step.fill_blanks(&self.plan.values);
             step.expected = step.expected.as_ref().map(|text| state.translate(text));
             StepRun::new(&mut state, runner, &self.placeholders, &self.plan.values)
                 .run(step, self.section_output(step))
@@ -505,6 +539,7 @@ impl Rehearsal {
             outcome.findings.push(problem.finding.clone());
         }
         state.ledger.finish_step();
+        Rc::make_mut(&mut self.used_passwords).extend(state.secrets.used().map(str::to_owned));
         if self.pending_action() != Some(action) {
             self.plan.actions.truncate(index);
             self.plan.actions.push(action);

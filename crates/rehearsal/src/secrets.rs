@@ -15,7 +15,7 @@ use crate::{
 const OTHER_OPTIONS: [&str; 5] = ["-passin", "-passout", "-pass", "-storepass", "-keypass"];
 
 /// An HSM's shortest password. Anything shorter is masked only where it's a whole word.
-const DISTINCT_BYTES_MIN: usize = 7;
+pub(crate) const DISTINCT_BYTES_MIN: usize = 7;
 
 /// Longer text is masked a word at a time, which limits how many lengths there are to look for.
 const BYTES_MAX: usize = 128;
@@ -56,6 +56,8 @@ enum Role {
     /// A username, key label, or profile name.
     Name,
     Password,
+    /// A password that a command was given when it ran.
+    Used,
 }
 
 /// The passwords that a runbook has used so far, and the names that resemble them, by length.
@@ -64,7 +66,7 @@ pub(crate) struct Secrets(BTreeMap<usize, BTreeMap<String, Role>>);
 
 impl Secrets {
     pub(crate) fn add(&mut self, secret: &str) {
-        self.insert(secret, Role::Password);
+        self.insert(secret, Role::Used);
     }
 
     fn insert(&mut self, text: &str, role: Role) {
@@ -83,24 +85,27 @@ impl Secrets {
     /// Adds the passwords among the arguments and variables of a command that ran.
     pub(crate) fn add_used(&mut self, call: &Invocation) {
         for (text, role) in roles(call) {
-            self.insert(text, role);
+            self.insert(
+                text,
+                if role == Role::Password {
+                    Role::Used
+                } else {
+                    role
+                },
+            );
         }
+    }
+
+    /// Iterates over the passwords that commands were given when they ran.
+    pub(crate) fn used(&self) -> impl Iterator<Item = &str> {
+        let all = self.0.values().flatten();
+        all.filter_map(|(text, role)| (*role == Role::Used).then_some(text.as_str()))
     }
 
     /// Adds the passwords that are written in `text`. That covers commands that never run, and
     /// passwords whose spelling the shell changes, such as by removing backslashes.
     pub(crate) fn add_written(&mut self, text: &str) {
-        let flat = text.replace("\\\n", " ").replace(r"\n", "\n");
-        let unparsed = flat.lines().map(|line| {
-            let words = line.split_whitespace();
-            let words = words.map(|word| word.trim_matches(['\'', '"', ';', '(', ')']));
-            Invocation {
-                assignments: words.clone().filter_map(syntax::assignment).collect(),
-                words: words.map(str::to_owned).collect(),
-                ..Invocation::default()
-            }
-        });
-        for call in syntax::invocations(text).into_iter().chain(unparsed) {
+        for call in syntax::invocations(text).into_iter().chain(unparsed(text)) {
             for (text, role) in roles(&call) {
                 let text = text.trim_matches(QUOTES);
                 if !text.starts_with(['<', '$', '%']) && !text.ends_with('>') {
@@ -129,13 +134,40 @@ impl Secrets {
     }
 }
 
+/// Splits each line into words, for the commands in strings and here-documents.
+pub(crate) fn unparsed(text: &str) -> Vec<Invocation> {
+    let flat = text.replace("\\\n", " ").replace(r"\n", "\n");
+    let calls = flat.lines().map(|line| {
+        let words = line.split_whitespace();
+        let words = words.map(|word| word.trim_matches(['\'', '"', ';', '(', ')']));
+        Invocation {
+            assignments: words.clone().filter_map(syntax::assignment).collect(),
+            words: words.map(str::to_owned).collect(),
+            ..Invocation::default()
+        }
+    });
+    calls.collect()
+}
+
+/// Iterates over the passwords among a command's arguments and variables.
+pub(crate) fn passwords_in(call: &Invocation) -> impl Iterator<Item = &str> {
+    let found = roles(call).into_iter();
+    let found = found.filter(|(_, role)| *role != Role::Name);
+    found.map(|(text, _)| text.trim_matches(QUOTES))
+}
+
+/// Returns `true` if a variable or option called `name` has a password, not its location.
+pub(crate) fn holds_password(name: &str) -> bool {
+    names_secret(name) && !regex!(r"(?i)(file|path|dir|[_-](id|url|length))$").is_match(name)
+}
+
 fn is_in_word(c: char) -> bool {
     c.is_alphanumeric() || "_-".contains(c)
 }
 
 fn roles(call: &Invocation) -> Vec<(&str, Role)> {
     let others = option_values(&call.words, |name| OTHER_OPTIONS.contains(&name))
-        .filter(|value| !value.starts_with("file:") && !value.starts_with("env:"))
+        .filter(|value| !regex!(r"^(file:|env:|fd:|stdin$)").is_match(value))
         .map(|value| value.strip_prefix("pass:").unwrap_or(value));
     let passwords = password_arguments(&call.words).into_iter().chain(others);
     let names = option_values(&call.words, |it| {
@@ -151,7 +183,7 @@ fn roles(call: &Invocation) -> Vec<(&str, Role)> {
         if name == "CLOUDHSM_PIN" || name == "n3fips_password" {
             let (user, password) = value.split_once(':').unwrap_or(("", value));
             roles.extend([(user, Role::Name), (password, Role::Password)]);
-        } else if is_likely && names_secret(name) {
+        } else if is_likely && holds_password(name) {
             roles.push((value, Role::Suspect));
         }
     }

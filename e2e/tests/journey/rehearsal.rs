@@ -148,8 +148,11 @@ fn an_assumption_can_be_changed_and_survives_a_reload() {
         Vec::new(),
     );
     page.await_text("1 to do");
+    assert!(!page.dump_storage().contains("Made-up-1"));
     page.reload();
     page.click("Run the rest");
+    fill(&page, "runbookpassword1", "Made-up-1");
+    choose(&page, "Run the rest");
     page.await_text("0 of 1 CloudHSM command ran, and 1 failed.");
     page.assert_no_errors();
 }

@@ -2,7 +2,6 @@
 
 use std::{
     cell::{Ref, RefCell},
-    collections::BTreeMap,
     rc::{Rc, Weak},
 };
 
@@ -246,21 +245,19 @@ impl Handle {
 
     /// Shows and saves `session`, unless that would overwrite another tab's work.
     fn publish(&self, session: &Session) -> bool {
+        let saved = session.rehearsal.to_save();
         let mut record = RehearsalRecord {
             name: session.name.clone(),
             preset: session.preset,
             flavour: session.flavour,
-            plan: session.rehearsal.plan_to_save(),
+            plan: saved.plan,
             choices: session.rehearsal.choices().cloned(),
             actions: None,
-            launch: session.rehearsal.is_bash_file().then(|| Launch {
-                environment: BTreeMap::new(),
-                ..session.rehearsal.launch().clone()
-            }),
+            launch: session.rehearsal.is_bash_file().then_some(saved.launch),
         };
         // A record from an earlier release stays as it is until something else in it changes.
         if self.model().stored.as_ref() != Some(&record) {
-            record.actions = Some(session.rehearsal.actions_by_offset());
+            record.actions = Some(saved.actions);
         }
         let has_changed = self.model().stored.as_ref() != Some(&record);
         if !self.is_up_to_date(has_changed.then_some(&record)) {

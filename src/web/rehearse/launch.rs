@@ -60,7 +60,7 @@ pub(super) fn dialog(handle: &Handle, session: &Session) -> Option<Html> {
                             onchange={on_change(handle, set_environment)}
                         />
                     </label>
-                    <p class="help">{ "The arguments are saved in this browser. The environment isn't, so put made-up passwords there." }</p>
+                    <p class="help">{ "The arguments are saved in this browser, except for any that are recognized as passwords. The environment isn't saved." }</p>
                     <label class="choice">
                         <input type="checkbox" id="rehearse-root" checked={launch.is_root} onchange={on_root} />
                         <span>{ "Run as root" }</span>

@@ -14,7 +14,8 @@ use crate::web::{
 };
 
 const LEAD: &str = "Run your own runbook on the emulated machines, one step at a time. \
-    It's saved in this browser and never uploaded. Remove any real passwords first.";
+    It's never uploaded. It's saved in this browser without the passwords that HSM Dojo finds, \
+    but remove any real ones first.";
 const PASTE_ID: &str = "rehearse-paste";
 
 pub(super) fn render(handle: &Handle) -> Html {

@@ -14,6 +14,8 @@ use crate::web::{
 
 const DIALOG_ID: &str = "rehearse-values";
 const PASSWORD_HELP: &str = "Make up passwords. They aren't saved or put in the report.";
+const REMOVED_HELP: &str = "This password was in your runbook or its arguments, so it wasn't \
+    saved. Enter it as it was written, or make one up.";
 
 pub(super) fn field_id(scope: &str, placeholder: &Placeholder) -> String {
     format!("{scope}-value-{}", placeholder.key())
@@ -74,6 +76,8 @@ pub(super) fn fields(
                 />
                 if let Some(offer) = offer {
                     <div class="help">{ marked_up(&offer) }</div>
+                } else if placeholder.is_removed_password() {
+                    <div class="help">{ REMOVED_HELP }</div>
                 }
             </label>
         }

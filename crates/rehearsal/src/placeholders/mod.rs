@@ -127,6 +127,8 @@ pub(crate) struct Placeholders {
     pub by_key: BTreeMap<String, Placeholder>,
     /// The keys that each step uses.
     pub by_step: Vec<Vec<String>>,
+    /// How many keys count toward the limit. Those that saving adds don't.
+    count: usize,
 }
 
 impl Placeholders {
@@ -170,7 +172,7 @@ impl Placeholders {
                 .iter()
                 .filter(|command| command.runs_on(flavour))
             {
-                if all.by_key.len() > PLACEHOLDERS_MAX {
+                if all.count > PLACEHOLDERS_MAX {
                     break;
                 }
                 let mut slots = all.in_command(command);
@@ -190,6 +192,8 @@ impl Placeholders {
                         regular_keys.insert(placeholder.key());
                     }
                     keys.push(placeholder.key());
+                    let is_new = !all.by_key.contains_key(&placeholder.key());
+                    all.count += usize::from(is_new && !placeholder.is_removed_password());
                     let known = all
                         .by_key
                         .entry(placeholder.key())
@@ -213,9 +217,17 @@ impl Placeholders {
         all
     }
 
+    /// Adds a placeholder that every step needs.
+    pub(crate) fn require(&mut self, placeholder: Placeholder) {
+        for keys in &mut self.by_step {
+            keys.push(placeholder.key());
+        }
+        self.by_key.insert(placeholder.key(), placeholder);
+    }
+
     /// Rejects a runbook that has too many placeholders on either operating system.
     pub(crate) fn check_limit(document: &Document) -> Result<(), String> {
-        let is_over = |flavour| Self::new(document, flavour).by_key.len() > PLACEHOLDERS_MAX;
+        let is_over = |flavour| Self::new(document, flavour).count > PLACEHOLDERS_MAX;
         if Flavour::ALL.into_iter().any(is_over) {
             return Err(format!(
                 "the runbook has more than the limit of {PLACEHOLDERS_MAX} placeholders and unset \

@@ -198,7 +198,7 @@ export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=\"admin:$PW\"
     let rehearsal = rehearse_bash(fetch, &["PW=Zebra-1234"]);
     assert!(rehearsal.starting_world().is_user_password("Zebra-1234"));
     assert_eq!(Report::of(&rehearsal).verdict().0, Inconclusive);
-    assert!(rehearsal.plan_to_save().values.is_empty());
+    assert!(rehearsal.to_save().plan.values.is_empty());
 }
 
 #[test]

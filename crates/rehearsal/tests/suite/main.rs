@@ -13,6 +13,7 @@ mod reading;
 mod recorded;
 mod reports;
 mod saved;
+mod saved_passwords;
 mod scripts;
 mod starting;
 mod values;

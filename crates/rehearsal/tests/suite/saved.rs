@@ -38,9 +38,9 @@ fn the_first_releases_actions_skip_the_same_steps() {
         ("- `aws cloudhsmv2 describe-clusters`\n\n", &[], &[]),
     ] {
         let mut rehearsal = restore(&format!("{start}{blocks}"), saved);
-        assert_eq!(rehearsal.plan_to_save().actions, expected, "{start}");
-        let by_offset = rehearsal.actions_by_offset();
+        assert_eq!(rehearsal.to_save().plan.actions, expected, "{start}");
+        let by_offset = rehearsal.to_save().actions;
         rehearsal.restore_actions(&by_offset);
-        assert_eq!(rehearsal.plan_to_save().actions, expected, "{start}");
+        assert_eq!(rehearsal.to_save().plan.actions, expected, "{start}");
     }
 }

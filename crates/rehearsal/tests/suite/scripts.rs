@@ -254,7 +254,7 @@ fn an_older_plan_keeps_its_edits_and_skips_on_the_same_commands() {
     plan.regroup(&mut actions);
     let mut rehearsal = Rehearsal::infer(plan, Choices::default(), 1).unwrap();
     rehearsal.restore_actions(&actions);
-    assert_eq!(rehearsal.plan_to_save().actions, [Run, Run, Skip]);
+    assert_eq!(rehearsal.to_save().plan.actions, [Run, Run, Skip]);
     assert!(rehearsal.steps()[0].code.ends_with("echo new\n}"));
     assert_eq!(rehearsal.steps()[2].code, "echo skipped");
 }

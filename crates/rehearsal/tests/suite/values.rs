@@ -45,7 +45,7 @@ fn passwords_stay_out_of_everything_that_is_kept() {
         transcript(&rehearsal),
         Report::of(&rehearsal).to_markdown("a", "b"),
         rehearsal.corrected_markdown(),
-        format!("{:?}", rehearsal.plan_to_save()),
+        format!("{:?}", rehearsal.to_save().plan),
     ] {
         assert!(!text.contains("Hidden"), "{text}");
     }
