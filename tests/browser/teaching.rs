@@ -2,7 +2,7 @@
 
 use dojo_classroom::{
     authoring::{CLI_TEMPLATE, TEMPLATE},
-    results::CourseResult,
+    results::{CourseResult, ResultFile, migrate::original_override_ids},
 };
 use dojo_cluster::assets::Certificates;
 use dojo_lab::course::{Achievement, Course, Entry, catalog};
@@ -496,4 +496,43 @@ async fn override_needs_a_reason_and_is_exported_and_remembered() {
         page.click("Clear all").await;
         page.click("Clear results").await;
     }
+}
+
+#[wasm_bindgen_test]
+async fn an_override_from_0_1_2_follows_its_attempt_until_another_is_graded() {
+    const REPLACED: &str = "(4 points: Oral exam) no longer applies";
+    let page = TestPage::fresh("#/lesson/users").await;
+    page.submit("pwd").await;
+    let (_, first) = download_result(&page, "users", "Gus").await;
+    page.close().await;
+    let page = TestPage::open("#/lesson/users").await;
+    page.submit("ls").await;
+    let (_, continued) = download_result(&page, "users", "gus").await;
+    page.close().await;
+    let mut retried = ResultFile::read(&continued).unwrap().result;
+    let mut attempt = retried.attempts[0].clone();
+    attempt.number += 1;
+    retried.attempts.push(attempt);
+
+    let first = ResultFile::read(&first).unwrap().result;
+    let id = original_override_ids(&first, first.graded()).pop().unwrap();
+    let key = format!("hsm-dojo.1.override.{id}");
+    let record = r#"{"format":1,"value":{"points":4,"reason":"Oral exam"}}"#;
+    let mut page = TestPage::with_record("#/instructors/results", &key, record).await;
+    page.provide_certificates(certificates()).await;
+    for text in [continued, first.write()] {
+        choose_files(&page, &[("a.json", &text)]);
+        wait_for_text(&page, "Points overridden").await;
+        assert!(!page.text("main").contains(REPLACED));
+        clear_results(&page).await;
+    }
+
+    choose_files(&page, &[("b.json", &retried.write())]);
+    wait_for_text(&page, REPLACED).await;
+    assert!(!page.text("main").contains("Points overridden"));
+    page.click("Remove override").await;
+    assert!(!page.text("main").contains(REPLACED));
+    assert!(!format!("{:?}", all_records()).contains("Oral exam"));
+    clear_results(&page).await;
+    page.close().await;
 }

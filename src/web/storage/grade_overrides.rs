@@ -2,30 +2,46 @@
 
 use std::collections::BTreeMap;
 
-use dojo_base::{bytes::to_hex, saved};
-use dojo_classroom::results::{GradeOverride, ResultFile, StoredOverride};
-use sha2::{Digest, Sha256};
+use dojo_classroom::results::{AttemptEntry, GradeOverride, ResultFile, StoredOverride};
 
 use super::{fallback_store, keys::OVERRIDE_PREFIX};
 
-/// The key covers the learner and their graded work, so it survives downloading the file again.
-fn key(result: &ResultFile) -> String {
-    let work = result
-        .graded()
-        .map(|attempt| (&attempt.start, &attempt.inputs));
-    let digest = Sha256::digest(saved::write(&(&result.name, &result.exercise, work)));
-    format!("{OVERRIDE_PREFIX}{}", to_hex(&digest[..16]))
+pub(super) fn key(result: &ResultFile, attempt: Option<&AttemptEntry>) -> String {
+    format!(
+        "{OVERRIDE_PREFIX}attempt.{}",
+        StoredOverride::id(result, attempt)
+    )
 }
 
-pub(crate) fn grade_override(result: &ResultFile) -> Option<GradeOverride> {
-    let stored: StoredOverride = fallback_store::read(&key(result))?;
+/// Iterates over what an override can be attached to, newest first. `None` is for a result that
+/// was graded before it had any attempts.
+pub(super) fn attempts(result: &ResultFile) -> impl Iterator<Item = Option<&AttemptEntry>> {
+    result.attempts.iter().rev().map(Some).chain([None])
+}
+
+fn read(result: &ResultFile, attempt: Option<&AttemptEntry>) -> Option<GradeOverride> {
+    let stored: StoredOverride = fallback_store::read(&key(result, attempt))?;
     Some(stored.for_result(result))
 }
 
+/// Returns the override for the graded attempt.
+pub(crate) fn grade_override(result: &ResultFile) -> Option<GradeOverride> {
+    read(result, result.graded())
+}
+
+/// Returns an override for any of the attempts, even one that's no longer graded.
+pub(crate) fn any_grade_override(result: &ResultFile) -> Option<GradeOverride> {
+    attempts(result).find_map(|attempt| read(result, attempt))
+}
+
+/// Sets or removes the graded attempt's override, and removes those of the other attempts.
 pub(crate) fn save_grade_override(result: &ResultFile, grade: Option<&GradeOverride>) {
-    match grade {
-        Some(grade) => fallback_store::replace(&key(result), &StoredOverride::new(grade, result)),
-        None => fallback_store::remove(&key(result)),
+    let graded = key(result, result.graded());
+    for key in attempts(result).map(|attempt| key(result, attempt)) {
+        match grade.filter(|_| key == graded) {
+            Some(grade) => fallback_store::replace(&key, &StoredOverride::new(grade, result)),
+            None => fallback_store::remove(&key),
+        }
     }
 }
 

@@ -19,7 +19,8 @@
 //! | `draft.<name>.start` | The draft's starting point | A lab with its screens |
 //! | `draft.<name>.task-<number>.*` | The same, for each additional draft | |
 //! | `open-draft` | The number of the draft that the task editor opens | A number or `null` |
-//! | `override.<digest>` | An instructor's grade for one result | `GradeOverride` |
+//! | `override.attempt.<digest>` | An instructor's grade for one attempt | `StoredOverride` |
+//! | `override.<digest>` | The same from 0.1.2, until its result is opened | `StoredOverride` |
 //! | `override.exam.<id>` | Whether a lesson's exam is assigned | `Choice` |
 //! | `dates` | When records were written | `Dates` in `dates.rs` |
 //! | `runbook.<id>` | A runbook's values and check marks | `RunbookRecord` in `runbook.rs` |

@@ -65,7 +65,7 @@ pub(crate) use export::{EXPORT_WARNING, with_attempts};
 pub use export::{export_everything, lab_file};
 pub(crate) use fallback_store::{in_memory, write_text};
 pub(crate) use grade_overrides::{
-    grade_override, lesson_overrides, save_grade_override, save_lesson_override,
+    any_grade_override, grade_override, lesson_overrides, save_grade_override, save_lesson_override,
 };
 pub use import::{Contents, import, read_file};
 pub(crate) use keys::OVERRIDE_PREFIX;

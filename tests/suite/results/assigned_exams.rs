@@ -342,3 +342,15 @@ fn one_version_warning_leaves_room_for_a_missing_exam() {
     assert_eq!(exercises[0].flagged(), 1);
     assert_eq!(exercises[0].needing_review(), 0);
 }
+
+#[test]
+fn an_override_that_an_exam_takes_the_place_of_is_reported() {
+    let excused = GradeOverride::parse("1", "Excused", 1).unwrap();
+    for (file, expected) in [(cy(), vec![]), (ana(), vec![(0, excused.clone())])] {
+        let mut class = open(&[file]);
+        assign(&mut class, UNAIDED);
+        assert_eq!(class.results[0].result.exercise, GUIDED);
+        class.results[0].grade_override = Some(excused.clone());
+        assert_eq!(report(&class).rows[0].lessons[0].unused_overrides, expected);
+    }
+}

@@ -9,6 +9,7 @@ mod exams;
 mod grading;
 mod lesson_record;
 mod other_builds;
+mod overrides;
 mod pending_scores;
 mod replay;
 mod rewording;

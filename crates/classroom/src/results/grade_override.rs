@@ -1,8 +1,10 @@
 //! An instructor's replacement for a computed grade.
 
+use dojo_base::{bytes::to_hex, saved};
 use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
 
-use super::ResultFile;
+use super::{AttemptEntry, ResultFile};
 
 const REASON_CHARS_MAX: usize = 500;
 
@@ -49,6 +51,14 @@ pub struct StoredOverride {
 }
 
 impl StoredOverride {
+    /// Returns the ID to store an override of `attempt` under, which doesn't contain the learner's
+    /// name. It stays the same if they continue the attempt or change their name's case.
+    pub fn id(result: &ResultFile, attempt: Option<&AttemptEntry>) -> String {
+        let attempt = attempt.map(|it| (it.start.seed, it.start.exam, it.number));
+        let identity = (result.name.to_lowercase(), &result.exercise, attempt);
+        to_hex(&Sha256::digest(saved::write(&identity))[..16])
+    }
+
     /// Prepares to save `grade` for a [checked](super::check) result.
     pub fn new(grade: &GradeOverride, result: &ResultFile) -> Self {
         Self {

@@ -17,6 +17,7 @@ mod file;
 mod grade;
 mod grade_override;
 mod lesson_record;
+pub mod migrate;
 mod related;
 mod remarks;
 mod sample;

@@ -30,6 +30,8 @@ pub(super) struct Class {
     pub errors: Vec<String>,
     /// One message for each file that duplicates another.
     pub skipped: Vec<String>,
+    /// The overrides of attempts that are no longer graded, each with its result's index.
+    pub replaced_overrides: Vec<(usize, GradeOverride)>,
     pub is_sample: bool,
 }
 
@@ -66,11 +68,20 @@ impl Class {
             });
         }
         let grades = exercises.iter().flat_map(|exercise| &exercise.grades);
+        let replaced_overrides = grades
+            .clone()
+            .filter(|grade| !is_sample && grade.grade_override.is_none())
+            .filter_map(|grade| {
+                let replaced = storage::any_grade_override(&results[grade.index].result)?;
+                Some((grade.index, replaced))
+            })
+            .collect();
         let mut courses = CourseReport::all(&files, grades);
         for course in &mut courses {
             course.rows.sort_by(|a, b| compare_names(&a.name, &b.name));
         }
         Self {
+            replaced_overrides,
             courses,
             exercises,
             skipped: files.skipped(&ClassReport::new(results)),
@@ -175,10 +186,13 @@ pub(super) fn remove(index: usize) {
 pub(crate) fn set_override(index: usize, grade: Option<GradeOverride>) {
     let class = STORE.with_borrow(|store| Rc::clone(&store.class));
     let mut files = class.files.clone();
-    if !class.is_sample {
+    if class.is_sample {
+        files.results[index].grade_override = grade;
+    } else {
         storage::save_grade_override(&files.results[index].result, grade.as_ref());
+        // Other files can have the same attempt.
+        load_overrides(&mut files);
     }
-    files.results[index].grade_override = grade;
     update(|store| {
         store.class = Rc::new(Class::new(files, class.errors.clone(), class.is_sample));
     });
@@ -198,6 +212,16 @@ pub(super) fn set_lesson_override(id: &str, grade: Option<GradeOverride>) {
     update(|store| {
         store.class = Rc::new(Class::new(files, class.errors.clone(), class.is_sample));
     });
+}
+
+fn load_overrides(files: &mut Submissions) {
+    // An override can be found through one file and apply to another.
+    for checked in &files.results {
+        storage::migrate::grade_overrides(&checked.result);
+    }
+    for checked in &mut files.results {
+        checked.grade_override = storage::grade_override(&checked.result);
+    }
 }
 
 /// Applies the saved choices that don't belong to any one result.
@@ -225,9 +249,7 @@ fn reload_overrides(event: &Event) {
     if key.is_some_and(|key| key.starts_with(storage::OVERRIDE_PREFIX)) {
         update(|store| {
             let mut files = store.class.files.clone();
-            for checked in &mut files.results {
-                checked.grade_override = storage::grade_override(&checked.result);
-            }
+            load_overrides(&mut files);
             load_course_choices(&mut files);
             store.class = Rc::new(Class::new(files, store.class.errors.clone(), false));
         });
@@ -276,11 +298,7 @@ async fn verify(
 ) -> Result<Submissions, String> {
     let outcome = async {
         let load = async |exercise: Exercise| load_lesson(exercise).await.map_err(str::to_owned);
-        let mut contents = Submissions::check(&name, &text?, load, runner).await?;
-        for checked in &mut contents.results {
-            checked.grade_override = storage::grade_override(&checked.result);
-        }
-        Ok(contents)
+        Submissions::check(&name, &text?, load, runner).await
     };
     let outcome = outcome
         .await
@@ -322,6 +340,7 @@ fn finish_batch(outcomes: Vec<Result<Submissions, String>>, is_sample: bool) {
         }
         files.remove_repeats();
         if !is_sample {
+            load_overrides(&mut files);
             load_course_choices(&mut files);
         }
         store.class = Rc::new(Class::new(files, errors, is_sample));

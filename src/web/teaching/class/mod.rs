@@ -7,6 +7,7 @@ mod details;
 mod files;
 mod lesson_score;
 mod override_form;
+mod replaced_overrides;
 mod summary;
 mod table;
 
@@ -49,6 +50,7 @@ pub(crate) fn ClassResults(ClassResultsProps { query }: &ClassResultsProps) -> H
         toolbar(&class, progress.is_some()),
         progress_report(&class, progress),
         file_problems(&class),
+        replaced_overrides::notice(&class),
         html! {
             if has_results {
                 <Exercises class={Rc::clone(&class)} query={query.clone()} />

@@ -34,6 +34,9 @@ pub struct LessonGrade {
     pub version: Option<LessonVersion>,
     /// The instructor's own grade, if it decides the points.
     pub grade_override: Option<GradeOverride>,
+    /// The overrides that don't count because an exam in another result decides the points, each
+    /// with its result's index.
+    pub unused_overrides: Vec<(usize, GradeOverride)>,
     /// The instructor's score for the whole lesson. It takes priority over any result.
     pub lesson_override: LessonOverride,
     /// Whether the lesson counts toward the course percentage. It doesn't if it was added after the
@@ -78,7 +81,14 @@ impl LessonGrade {
         let grade_override = own_grade
             .or_else(|| deciding?.grade_override.as_ref())
             .cloned();
+        let unused_overrides = grades
+            .iter()
+            .filter(|grade| first_exam.is_some_and(|(_, exam)| exam.index != grade.index))
+            .filter(|_| grade_override.is_none())
+            .filter_map(|grade| Some((grade.index, grade.grade_override.clone()?)))
+            .collect();
         let mut lesson = Self {
+            unused_overrides,
             achievement,
             unverified: None,
             result: deciding.map(|grade| grade.index),
