@@ -35,6 +35,7 @@ mod story;
 mod terminals;
 mod typing_mistakes;
 mod undo;
+mod waiting_lines;
 
 use std::rc::Rc;
 
