@@ -1,4 +1,5 @@
-//! Tests the activation in a 1366x641 window at 200% and 400% zoom, where the whole page scrolls.
+//! Tests the layouts in which the whole lab scrolls: a 1366x641 window at 200% and 400% zoom, and a
+//! phone with 200% text.
 
 use thirtyfour::Key;
 
@@ -36,4 +37,25 @@ fn activation_can_be_finished_when_zoomed() {
         page.await_in_view("#lesson-result-title:focus");
         page.assert_no_errors();
     }
+}
+
+#[test]
+fn a_mistake_is_readable_on_a_phone_with_large_text() {
+    let page = Page::open("#/");
+    page.put_record("hsm-dojo.1.settings", "text=200");
+    page.emulate_touch_screen();
+    page.emulate_phone(390);
+    page.goto(LINUX.route);
+    page.click(CONNECT_BUTTON);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("loginHSM CO admin password", CMU_PROMPT);
+    page.await_in_view(".note .callout-title");
+    page.await_in_view(".prompt-line");
+    page.wait_until_js(
+        "room for the error, and no overflow",
+        "document.querySelector('.scroller').clientHeight > 300
+            && document.documentElement.scrollWidth <= 390",
+    );
+    page.assert_no_errors();
 }
