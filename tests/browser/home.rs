@@ -263,3 +263,13 @@ async fn finishing_the_build_course_leads_to_the_runbook_and_the_next_course() {
         page.close().await;
     }
 }
+
+#[wasm_bindgen_test]
+async fn the_activation_card_shows_a_completed_lesson() {
+    let progress = r#"{"format":1,"lessons":{"activate-linux":{"complete":true,"done":[]}}}"#;
+    let page = TestPage::with_record("#/", "hsm-dojo.1.progress", progress).await;
+    assert_contains(&page.text(".activation-card"), "Completed");
+    assert_eq!(page.text(".activation-card .button"), "Review lesson");
+    page.choose("Windows").await;
+    assert!(!page.text(".activation-card").contains("Completed"));
+}

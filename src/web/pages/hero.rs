@@ -11,6 +11,7 @@ use yew::prelude::*;
 use super::learning;
 use crate::web::{
     addresses::{course_hash, lesson_hash},
+    lesson::earned_badge,
     storage::SavedProgress,
     ui::{Badge, Button, Card, Icon, Segmented, Tone, Variant},
 };
@@ -74,8 +75,11 @@ pub(crate) fn Hero(
     let id = format!("{}-{}", *tool, *system);
     let lesson = Exercise::find(&id).map(|exercise| exercise.entry);
     let minutes = lesson.map_or(0, |lesson| lesson.minutes);
+    let earned = lesson.and_then(|lesson| learning::version_earned(lesson, progress));
     let label = if lesson.is_some_and(|lesson| learning::is_in_progress(lesson, progress)) {
         "Resume lesson"
+    } else if earned.is_some() {
+        "Review lesson"
     } else {
         "Start lesson"
     };
@@ -98,6 +102,7 @@ pub(crate) fn Hero(
                 <div class="row">
                     <h2 class="card-title">{ "Activate a cluster" }</h2>
                     <Badge label={format!("{minutes} min")} />
+                    { earned.map(earned_badge) }
                 </div>
                 <p class="tool-help">
                     { "Choose CloudHSM Management Utility (CMU) if your runbook uses " }
