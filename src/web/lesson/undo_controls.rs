@@ -52,7 +52,7 @@ fn undo_history(handle: &LabHandle) -> Html {
     }
 
     html! {
-        <Menu label="Go back to…">
+        <Menu label="Go back to…" closes_on_choice=true>
             <p class="help">
                 { "You can undo commands in the simulator, but not on a real HSM." }
             </p>

@@ -11,13 +11,22 @@ use super::Icon;
 #[derive(PartialEq, Properties)]
 pub(crate) struct MenuProps {
     pub label: AttrValue,
+    /// Whether choosing a button closes the menu and returns the focus to its toggle.
+    #[prop_or_default]
+    pub closes_on_choice: bool,
     pub children: Html,
 }
 
-/// A dropdown that stays open while its buttons are used, so that one can be pressed repeatedly.
+/// A dropdown. By default, it stays open so that one of its buttons can be pressed repeatedly.
 /// Escape closes it, as does clicking, typing, or moving the focus elsewhere.
 #[function_component]
-pub(crate) fn Menu(MenuProps { label, children }: &MenuProps) -> Html {
+pub(crate) fn Menu(
+    MenuProps {
+        label,
+        closes_on_choice,
+        children,
+    }: &MenuProps,
+) -> Html {
     let is_open = use_state_eq(|| false);
     let menu = use_node_ref();
     let toggle = use_node_ref();
@@ -38,19 +47,32 @@ pub(crate) fn Menu(MenuProps { label, children }: &MenuProps) -> Html {
         move || drop(listeners)
     });
 
-    let onkeydown = {
-        let is_open = is_open.clone();
+    let close = {
+        let is_open = is_open.setter();
         let toggle = toggle.clone();
+        Callback::from(move |()| {
+            is_open.set(false);
+            if let Some(toggle) = toggle.cast::<HtmlElement>() {
+                _ = toggle.focus();
+            }
+        })
+    };
+    let onkeydown = {
+        let is_open = *is_open;
+        let close = close.clone();
         move |event: KeyboardEvent| {
-            if *is_open && event.key() == "Escape" {
+            if is_open && event.key() == "Escape" {
                 event.stop_propagation();
-                is_open.set(false);
-                if let Some(toggle) = toggle.cast::<HtmlElement>() {
-                    _ = toggle.focus();
-                }
+                close.emit(());
             }
         }
     };
+    let on_choice = closes_on_choice.then_some(move |event: MouseEvent| {
+        let target = event.target_dyn_into::<Element>();
+        if target.is_some_and(|target| matches!(target.closest("button"), Ok(Some(_)))) {
+            close.emit(());
+        }
+    });
     let onclick = {
         let is_open = is_open.clone();
         move |_| is_open.set(!*is_open)
@@ -66,7 +88,9 @@ pub(crate) fn Menu(MenuProps { label, children }: &MenuProps) -> Html {
             >
                 { label }{ Icon::ChevronDown.render() }
             </button>
-            <div class="menu-items" hidden={!*is_open}>{ children.clone() }</div>
+            <div class="menu-items" hidden={!*is_open} onclick={on_choice}>
+                { children.clone() }
+            </div>
         </div>
     }
 }
