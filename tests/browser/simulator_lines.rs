@@ -52,3 +52,30 @@ async fn typing_why_explains_the_latest_error() {
     page.submit(":why").await;
     wait_for_text(&page, "More about this error").await;
 }
+
+#[wasm_bindgen_test]
+async fn typing_hint_does_not_answer_a_confirmation() {
+    let page = TestPage::fresh("#/lesson/activate-linux").await;
+    page.click("Connect to the client instance").await;
+    page.submit_all(&[
+        CMU,
+        "loginHSM PRECO admin password",
+        "changePswd PRECO admin Kiyomizu7",
+    ])
+    .await;
+    let prompt = page.prompt();
+    page.submit(":hint").await;
+    wait_until("a hint", || page.find("#hints li").is_some()).await;
+    assert!(
+        page.output().ends_with("(y/n)?:hint\n"),
+        "{}",
+        page.output()
+    );
+    assert_eq!(page.prompt(), prompt);
+
+    while page.find("#hint-button").is_some() {
+        page.click_element("#hint-button").await;
+    }
+    page.submit(":hint").await;
+    wait_for_text(&page, "no more hints").await;
+}

@@ -21,6 +21,8 @@ const LIST_ID: &str = "hints";
 const BUTTON_ID: &str = "hint-button";
 
 const NO_HINT: &str = "There's no hint to show right now.";
+const NO_MORE_HINTS: &str =
+    "There are no more hints. You can reread the earlier ones below the step.";
 
 /// Responds to `:hint` by pressing the Hint button, so it works only when that button does.
 #[hook]
@@ -31,7 +33,10 @@ pub(crate) fn use_typed_hint(handle: &LabHandle) {
             return;
         }
         let Some(button) = browser::element_as::<HtmlElement>(BUTTON_ID) else {
-            return handle.dispatch(Action::Notify(NO_HINT));
+            let has_hints =
+                browser::element(LIST_ID).is_some_and(|list| list.child_element_count() > 0);
+            let message = if has_hints { NO_MORE_HINTS } else { NO_HINT };
+            return handle.dispatch(Action::Notify(message));
         };
         if button.offset_parent().is_none() {
             handle.change_setting("view", "all");

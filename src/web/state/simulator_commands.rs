@@ -1,6 +1,9 @@
 //! Responds to commands such as `:hint`, which the lab never sees.
 
-use dojo_base::console::{Effect, PromptKind};
+use dojo_base::{
+    console::{Effect, PromptKind},
+    program::InputKind,
+};
 use dojo_lab::TerminalId;
 use dojo_view::simulator_lines::COMMANDS;
 
@@ -36,8 +39,19 @@ impl Model {
         };
         let is_accepted = match prompt.kind {
             PromptKind::Command => !session.continues_command(self.lab.world()),
-            // CMU asks whether to retry right after an error, which is when the cause matters most.
-            PromptKind::Answer => name == ":why" && self.lab.has_just_failed(),
+            PromptKind::Answer => {
+                // These prompts offer a few fixed choices, so the line can't be meant as an answer.
+                let is_choice = matches!(
+                    session.input_kind(),
+                    Some(
+                        InputKind::Confirm
+                            | InputKind::Retry
+                            | InputKind::Rollback
+                            | InputKind::HostKey
+                    )
+                );
+                is_choice || (name == ":why" && self.lab.has_just_failed())
+            }
             PromptKind::Hidden | PromptKind::Key => false,
         };
         if !is_accepted || !COMMANDS.contains(&name) {
