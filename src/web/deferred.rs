@@ -100,11 +100,13 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
 pub(super) struct SavedLabs {
     pub restore: fn(LabAddress, Option<Rc<Lesson>>) -> OpenedLab,
     pub assemble_lab_file: fn(&BrowserStorage, &str, &str, Option<&str>) -> Option<String>,
+    pub input: storage::InputCode,
 }
 
 static SAVED_LABS: SavedLabs = SavedLabs {
     restore: OpenedLab::restore,
     assemble_lab_file: storage::assemble_lab_file,
+    input: storage::INPUT_CODE,
 };
 
 /// The entry points into `Chunk::Teaching`: the instructor pages, the lesson loader, the user

@@ -685,3 +685,42 @@ async fn import_asks_before_replacing_newer_work_which_can_be_restored() {
     page.click("Restore").await;
     wait_until("the newer lab", || page.prompt().contains("tmp]")).await;
 }
+
+#[wasm_bindgen_test]
+async fn importing_the_open_labs_own_export_changes_nothing() {
+    for button in ["Export this lab", "Export everything"] {
+        let page = TestPage::fresh(SANDBOX).await;
+        page.submit_all(&["pwd"; 20]).await;
+        page.submit_all(&[CMU, "loginHSM PRECO admin password"])
+            .await;
+        let (_, file) = capture_download(&page, button).await;
+        let before = sorted_records();
+        choose_file(&page, &file).await;
+        wait_until("the import", || !status_message(&page).is_empty()).await;
+        page.close().await;
+        assert_eq!(sorted_records(), before, "{button}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn an_import_names_the_lab_that_it_could_not_open() {
+    TestPage::fresh("#/").await.close().await;
+    let message = settings::import_text(&full_export(&[(LAB, "{")])).unwrap();
+    assert_contains(&message, "except these labs");
+    assert_contains(&message, "Sandbox: ");
+}
+
+#[wasm_bindgen_test]
+async fn waiting_lines_move_with_a_full_export() {
+    let page = TestPage::fresh("#/sandbox?preset=empty-account").await;
+    page.paste("read\necho moved");
+    page.press_key("Enter");
+    wait_for_render().await;
+    let (_, file) = capture_download(&page, "Export everything").await;
+    page.close().await;
+
+    let page = TestPage::fresh("#/sandbox?preset=empty-account").await;
+    import_file(&page, &file).await;
+    page.submit("").await;
+    assert_contains(&page.output(), "\nmoved\n");
+}

@@ -382,3 +382,26 @@ async fn nano_draft_survives_reload() {
         page.output()
     );
 }
+
+#[wasm_bindgen_test]
+async fn a_draft_survives_until_it_is_saved_or_canceled() {
+    for (button, is_saved) in [("Save", true), ("Cancel", false)] {
+        let page = TestPage::fresh(SANDBOX).await;
+        page.submit("echo first > notes").await;
+        edit_file(&page, "notes").await;
+        set_field(&page, "#file-text", "second");
+        wait_for_render().await;
+
+        let page = page.reload().await;
+        assert_eq!(editor(&page).value(), "second");
+        let page = page.hard_reload().await;
+        assert_eq!(editor(&page).value(), "second");
+
+        page.click(button).await;
+        let page = page.hard_reload().await;
+        assert!(page.find("#file-text").is_none());
+        page.submit("cat notes; echo").await;
+        assert_eq!(page.output().contains("second"), is_saved);
+        page.close().await;
+    }
+}

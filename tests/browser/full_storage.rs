@@ -268,3 +268,16 @@ async fn failure_is_shown_on_every_page_until_the_record_is_saved() {
         .await;
     }
 }
+
+#[wasm_bindgen_test]
+async fn the_warning_clears_once_saving_works() {
+    let page = TestPage::fresh("#/lesson/users").await;
+    for _ in 0..2 {
+        let full = fail_writes_if("true");
+        page.submit("pwd").await;
+        wait_until("a warning", || page.notes().contains("isn't being saved")).await;
+        drop(full);
+        page.click("Retry saving").await;
+        assert!(!page.notes().contains("isn't being saved"));
+    }
+}

@@ -436,6 +436,24 @@ async fn insert_puts_command_in_terminal_and_selects_placeholder() {
 }
 
 #[wasm_bindgen_test]
+async fn ctrl_c_cancels_an_inserted_line_whose_placeholder_is_selected() {
+    let page = TestPage::fresh("#/lesson/activate-linux").await;
+    page.click(CONNECT).await;
+    page.submit_all(&[CMU, "loginHSM PRECO admin password"])
+        .await;
+    page.click_element(".current-step [aria-label^='Insert']")
+        .await;
+    assert!(!page.press_ctrl("c"));
+    wait_for_render().await;
+    assert_eq!(page.input().value(), "");
+
+    page.set_input("echo selected");
+    page.input().select();
+    page.click("Control C: interrupt").await;
+    assert_contains(&page.output(), "echo selected^C");
+}
+
+#[wasm_bindgen_test]
 async fn block_of_several_lines_is_inserted_one_line_at_a_time() {
     let page = TestPage::fresh("#/lesson/verify-identity").await;
     page.click(CONNECT).await;
@@ -457,7 +475,11 @@ async fn block_of_several_lines_is_inserted_one_line_at_a_time() {
     assert_eq!(page.input().value(), lines[0]);
     assert_eq!(page.output(), output, "inserting shouldn't run anything");
 
+    let page = page.hard_reload().await;
+    assert_eq!(page.input().value(), lines[0]);
     page.submit("pwd").await;
+    let page = page.hard_reload().await;
+    assert!(!page.output().contains("Discarded"));
     assert_eq!(page.input().value(), lines[1]);
 
     page.press_ctrl("c");

@@ -39,6 +39,7 @@ mod production;
 mod records;
 mod reference;
 mod rehearsal;
+mod reloading;
 mod runbook_practice;
 mod runner_fixtures;
 mod sandbox;

@@ -43,10 +43,33 @@ async fn a_paste_is_shown_until_enter_and_never_answers_a_prompt() {
 }
 
 #[wasm_bindgen_test]
+async fn a_final_line_break_waits_for_enter_and_adds_no_line() {
+    let page = TestPage::fresh(CURRENT).await;
+    let prompt = page.prompt();
+    page.paste("echo one\n");
+    settle(&page).await;
+    assert_eq!(page.output(), "");
+    press(&page, "Enter").await;
+    assert_eq!(page.output(), format!("{prompt}echo one\none\n"));
+}
+
+#[wasm_bindgen_test]
+async fn the_rest_of_a_paste_runs_after_ctrl_c() {
+    let page = TestPage::fresh(CURRENT).await;
+    paste_and_enter(&page, "cat\necho still").await;
+    page.press_ctrl("c");
+    settle(&page).await;
+    assert!(page.output().ends_with("\nstill\n"), "{}", page.output());
+}
+
+#[wasm_bindgen_test]
 async fn a_line_after_ssh_runs_locally_once_the_connection_ends() {
     let page = TestPage::fresh("#/lesson/install-and-configure").await;
-    page.paste("ssh -i cloudhsm-client.pem ec2-user@10.0.0.10\necho on $USER\n");
-    settle(&page).await;
+    paste_and_enter(
+        &page,
+        "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10\necho on $USER\n",
+    )
+    .await;
     page.submit("yes").await;
     paste_and_enter(&page, "echo one\necho two").await;
     assert_contains(&page.output(), "\ntwo\n");
@@ -59,9 +82,11 @@ async fn a_line_after_ssh_runs_locally_once_the_connection_ends() {
 async fn waiting_lines_are_discarded_with_a_notice() {
     let page = TestPage::fresh(CURRENT).await;
     paste_and_enter(&page, "cat\necho never").await;
+    page.click("Discard waiting lines").await;
+    assert_contains(&page.output(), "[Simulator] Discarded 1 pasted line");
+    assert!(page.button("Discard waiting lines").is_none());
     page.press_ctrl("c");
     settle(&page).await;
-    assert_contains(&page.output(), "[Simulator] Discarded 1 pasted line.");
 
     paste_and_enter(&page, "bash\necho never").await;
     page.click("Undo").await;
@@ -109,6 +134,9 @@ async fn the_up_arrow_recalls_a_whole_command() {
         press(&page, "Enter").await;
         page.paste(&(lines.join("\n") + "\n"));
         settle(&page).await;
+        if address == CURRENT {
+            press(&page, "Enter").await;
+        }
         press(&page, "ArrowUp").await;
         press(&page, "Enter").await;
         assert_eq!(page.output().matches(output).count(), 4, "{lines:?}");
@@ -125,6 +153,4 @@ async fn each_command_in_a_paste_is_recalled_by_itself() {
         press(&page, "ArrowUp").await;
         assert_eq!(page.input().value(), expected);
     }
-    // An unsent line would reappear in the next test.
-    page.set_input("");
 }

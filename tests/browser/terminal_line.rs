@@ -5,7 +5,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlElement;
 
 use crate::support::{
-    CMU, CMU_PROMPT, TestPage, all_records, assert_contains, wait_for_render, wait_until, window,
+    CMU, CMU_PROMPT, TestPage, all_records, assert_contains, focused_element, wait_for_render,
+    wait_until, window,
 };
 
 #[wasm_bindgen_test]
@@ -125,11 +126,9 @@ async fn password_prompt_masks_input_and_leaves_no_trace() {
     );
 
     page.submit("password-of-mine").await;
-    assert_eq!(input.type_(), "text");
-    assert!(
-        input.is_same_node(Some(&page.input())),
-        "every prompt should reuse the same input element"
-    );
+    assert_eq!(page.input().type_(), "text");
+    assert_eq!(input.type_(), "password", "it should be a separate element");
+    assert!(!input.is_connected());
 
     page.press_key("ArrowUp");
     wait_for_render().await;
@@ -141,6 +140,20 @@ async fn password_prompt_masks_input_and_leaves_no_trace() {
             .iter()
             .all(|(_, text)| !text.contains("password-of-mine"))
     );
+}
+
+#[wasm_bindgen_test]
+async fn focus_and_type_ahead_move_to_the_password_field() {
+    let page = TestPage::fresh("#/sandbox").await;
+    let has_focus = || focused_element().is_same_node(Some(&page.input()));
+    page.input().focus().unwrap();
+    page.paste(&format!("{CMU}\nloginHSM PRECO admin -hpswd\npass"));
+    wait_until("a password field", || page.input().type_() == "password").await;
+    assert!(has_focus());
+    assert_eq!(page.input().value(), "pass");
+
+    page.submit("password").await;
+    assert!(has_focus());
 }
 
 #[wasm_bindgen_test]

@@ -543,3 +543,18 @@ async fn password_repeated_in_error_is_styled_as_output() {
 
     browser::set_root_style("terminal-input", "");
 }
+
+#[wasm_bindgen_test]
+async fn going_back_closes_the_menu_and_names_every_command_in_one_note() {
+    let page = TestPage::fresh("#/sandbox").await;
+    page.submit_all(&["echo 1", "echo 2", "echo 3", "echo 4", "echo 5"])
+        .await;
+    page.click("Go back to…").await;
+    page.click("Before echo 1").await;
+    assert_eq!(page.notes().matches("Undone").count(), 1);
+    assert_contains(&page.notes(), "echo 5 · echo 4 · echo 3 · echo 2 · echo 1");
+
+    let toggle = page.button("Go back to…").unwrap();
+    assert_eq!(toggle.get_attribute("aria-expanded").unwrap(), "false");
+    assert!(crate::support::focused_element().is_same_node(Some(&toggle)));
+}

@@ -1,7 +1,7 @@
 //! Command history for the Up and Down arrow keys and for reverse search.
 //!
-//! This history is never saved, because commands for the HSM tools can contain passwords. Bash's
-//! own history is part of the lab.
+//! An HSM tool's history is never saved, because its commands can contain passwords. Bash's own
+//! history is part of the lab.
 
 use dojo_base::console::PromptKind;
 use dojo_lab::{Lab, LineError, TerminalId};
@@ -37,6 +37,11 @@ impl History {
             self.lines.remove(0);
         }
         self.lines.push(line.to_owned());
+    }
+
+    /// Returns the entered lines, oldest first.
+    pub fn lines(&self) -> &[String] {
+        &self.lines
     }
 
     /// Returns to editing a new line.

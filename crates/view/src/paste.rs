@@ -7,15 +7,17 @@ use std::collections::VecDeque;
 
 use dojo_base::{console::Effect, text::pluralize};
 use dojo_lab::{Lab, TerminalId};
+use serde::{Deserialize, Serialize};
 
 /// The pasted lines that shells have received but haven't run yet.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(transparent)]
 pub struct WaitingLines {
     /// There can be several, because a paste can start another shell. None is empty.
     pastes: Vec<Paste>,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 struct Paste {
     recipient: Recipient,
     lines: VecDeque<String>,
@@ -72,22 +74,24 @@ impl WaitingLines {
         self.pastes.iter().map(|paste| paste.lines.len()).sum()
     }
 
-    /// Says how many lines are waiting and how to discard them, if there are any.
+    /// Keeps only the pastes whose lines `keep` accepts.
+    pub fn retain(&mut self, keep: impl Fn(&VecDeque<String>) -> bool) {
+        self.pastes.retain(|paste| keep(&paste.lines));
+    }
+
+    /// Says how many lines are waiting, if there are any.
     pub fn status(&self) -> Option<String> {
         match self.count() {
             0 => None,
-            1 => Some(
-                "1 line is waiting for the shell where you pasted it. Press Ctrl-C to discard it."
-                    .to_owned(),
-            ),
+            1 => Some("1 line is waiting for the shell where you pasted it.".to_owned()),
             count => Some(format!(
-                "{count} lines are waiting for the shell where you pasted them. Press Ctrl-C to \
-                 discard them."
+                "{count} lines are waiting for the shell where you pasted them."
             )),
         }
     }
 
-    /// Discards every line because of Ctrl-C. Returns a notice if there were any.
+    /// Discards every line because of Ctrl-C, for a front end that has no other way to. Returns a
+    /// notice if there were any.
     pub fn interrupt(&mut self) -> Option<String> {
         let lines = self.discard(|_| true)?;
         Some(format!(
@@ -95,8 +99,8 @@ impl WaitingLines {
         ))
     }
 
-    /// Discards every line because the lab has gone back or forward. Returns a notice if there were
-    /// any.
+    /// Discards every line on request, or because the lab has gone back or forward. Returns a
+    /// notice if there were any.
     pub fn abandon(&mut self) -> Option<String> {
         let lines = self.discard(|_| true)?;
         Some(format!("Discarded {lines} that hadn't run yet."))

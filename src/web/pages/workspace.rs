@@ -210,13 +210,17 @@ fn use_lab(
     let model = use_reducer(|| {
         let opened = storage::open_lab(address, lesson.clone());
         *record.borrow_mut() = opened.record;
-        Model::open(
+        let mut model = Model::open(
             opened.lab,
             opened.screens,
             &opened.screen_history,
             opened.warnings,
             browser::micros(),
-        )
+        );
+        if let Some(code) = deferred::saved_labs() {
+            (code.input.restore)(address, &mut model);
+        }
+        model
     });
 
     let record = record.borrow().clone();

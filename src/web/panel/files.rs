@@ -135,7 +135,13 @@ fn file_viewer(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html
 
         // The key includes the machine, because both machines can have a file at the same path.
         let key = format!("{:?} {path}", machine.id);
-        text_area(key, path, contents, None, None)
+        let text = state.files_draft.as_deref().unwrap_or(contents);
+        let handle = handle.clone();
+        let oninput = Callback::from(move |event: InputEvent| {
+            let draft = PanelChange::FileDraft(browser::event_value(&event));
+            handle.dispatch(Action::Panel(draft));
+        });
+        text_area(key, path, text, None, Some(oninput))
     } else {
         let on_edit = change_and_focus(handle, PanelChange::EditFile(true), EDITOR_ID);
         let name = entry.name.clone();

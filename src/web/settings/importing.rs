@@ -149,10 +149,19 @@ pub(super) fn import_contents(contents: &Contents) -> Result<String, String> {
             "File imported. If the import replaced one of your labs, you can find the previous \
              version in Settings, under \"Recovery copies.\""
         }
-        Ok(None) => {
-            "Import complete. Any labs that were replaced or couldn't be opened are saved as \
-             recovery copies in Settings."
-        }
+        Ok(None) => match &storage::unreadable_labs(contents)[..] {
+            [] => {
+                "Import complete. Any labs that were replaced are saved as recovery copies in \
+                 Settings."
+            }
+            names => {
+                return Ok(format!(
+                    "Imported everything except these labs, which are corrupted or from a newer \
+                     version of HSM Dojo: {}. They're saved as recovery copies in Settings.",
+                    names.join(", ")
+                ));
+            }
+        },
         Err(error) => return Err(format!("{}. Nothing was lost", error.advice())),
     };
     Ok(message.to_owned())

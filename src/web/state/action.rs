@@ -26,6 +26,8 @@ pub enum Action {
     Submit(Vec<String>),
     /// Sends Ctrl-C. Holds the unfinished line, which stays on the screen before `^C`.
     Interrupt(String),
+    /// Discards the pasted lines that are waiting for a shell in the terminal.
+    DiscardPaste,
     /// Passes an input, such as Ctrl-D or a cryptographic job's result, to the lab. Typed lines use
     /// `Submit` instead.
     Input(Input),
@@ -73,6 +75,8 @@ pub enum Action {
     /// Shows a warning about a problem outside the lab, such as a storage failure. The warning
     /// stays until it's dismissed.
     Warn(String),
+    /// Removes the warning with this text, because its problem is over.
+    Withdraw(String),
     /// Reports that another browser tab has saved this lab, so this tab has stopped saving.
     OtherTabTookOver,
     /// Keeps this browser tab's version of the lab and resumes saving it.
@@ -102,6 +106,7 @@ impl Action {
                 | Self::Notify(_)
                 | Self::NotifyOwned(_)
                 | Self::Warn(_)
+                | Self::Withdraw(_)
                 | Self::Dismiss(_)
                 | Self::SetCertificates(_)
                 | Self::Panel(_)

@@ -61,18 +61,20 @@ impl Model {
     }
 
     fn interrupt(&mut self, micros: u64, id: TerminalId) {
-        let mut notice = None;
-        // Ctrl-C discards type-ahead, as it does in a real terminal.
-        self.with_terminal(id, |terminal| {
-            notice = terminal.waiting_lines.interrupt();
-            terminal.discard_queued();
-        });
+        // Ctrl-C discards type-ahead, as in a real terminal. Bash still runs the rest of a paste.
+        self.with_terminal(id, Terminal::discard_type_ahead);
         // A note about the interrupted program or its prompt would now be wrong.
         self.notes.remove_transient();
         self.apply_and_remember(micros, id, Input::Interrupt);
-        if let Some(notice) = notice {
-            self.add_notice(id, &notice);
-        }
+    }
+
+    pub(super) fn discard_paste(&mut self, id: TerminalId) {
+        self.with_terminal(id, |terminal| {
+            if let Some(notice) = terminal.waiting_lines.abandon() {
+                terminal.screen.add_notice(&notice);
+            }
+        });
+        self.change_count += 1;
     }
 
     pub(super) fn input(&mut self, micros: u64, id: TerminalId, input: Input) {
@@ -148,18 +150,17 @@ impl Model {
             notices.extend(terminal.waiting_lines.abandon().map(|it| (terminal.id, it)));
             terminal.discard_queued();
         }
-        self.notes.remove_transient();
 
         let is_undo = steps < 0;
+        let summary = self.undo_redo_summary(steps);
         for _ in 0..steps.unsigned_abs() {
             let (input, snapshot) = if is_undo {
                 (Input::Undo, self.lab.next_undo_snapshot())
             } else {
                 (Input::Redo, self.lab.next_redo_snapshot())
             };
-            // The previous step's coach notes describe a state that's about to be replaced.
-            self.notes
-                .remove(|kind| matches!(kind, NoteKind::Coach { .. }));
+            // The notes so far describe a state that's about to be replaced.
+            self.notes.remove_transient();
             let current = self.screens();
             for terminal in &mut self.terminals {
                 terminal.clear_wait();
@@ -178,6 +179,22 @@ impl Model {
         for (id, notice) in notices {
             self.add_notice(id, &notice);
         }
+        if let Some(summary) = summary {
+            self.notes
+                .remove(|kind| matches!(kind, NoteKind::Notice(_)));
+            self.notes.notify(summary);
+        }
+    }
+
+    /// Names the commands that a jump would undo or redo, if there are several.
+    fn undo_redo_summary(&self, steps: i32) -> Option<String> {
+        let (verb, mut labels): (_, Vec<_>) = if steps < 0 {
+            ("Undone", self.lab.undo_labels().collect())
+        } else {
+            ("Redone", self.lab.redo_labels().collect())
+        };
+        labels.truncate(steps.unsigned_abs() as usize);
+        (labels.len() > 1).then(|| format!("{verb}: {}", labels.join(" · ")))
     }
 
     /// Applies an input after advancing the lab's clock by the real time since the last input.

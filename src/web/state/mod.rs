@@ -20,6 +20,7 @@ mod simulator_commands;
 mod snapshots;
 mod terminal;
 mod terminals;
+mod unfinished;
 
 pub use action::{Action, TimedAction};
 pub use demonstration::Demonstration;
@@ -31,3 +32,4 @@ pub(crate) use pending::register_actions;
 pub(crate) use simulator_commands::Help;
 pub use snapshots::ScreenHistory;
 pub use terminal::{Fill, Terminal};
+pub(crate) use unfinished::Unfinished;

@@ -273,13 +273,24 @@ impl Model {
             Action::Notify(text) => self.notes.notify(text),
             Action::NotifyOwned(text) => self.notes.notify(text),
             Action::Warn(text) => self.notes.add(NoteKind::Warning(text)),
+            Action::Withdraw(text) => {
+                let warning = NoteKind::Warning(text);
+                self.notes.remove(|kind| *kind == warning);
+            }
             Action::OtherTabTookOver => self.notes.add(NoteKind::OtherTab),
             Action::TakeOver => {
                 self.notes.remove(|kind| *kind == NoteKind::OtherTab);
                 self.takeover_count += 1;
             }
             Action::Dismiss(note_id) => self.notes.dismiss(note_id),
-            Action::Panel(change) => self.panel.apply(change),
+            Action::Panel(change) => {
+                let had_draft = self.panel.files_draft.is_some();
+                self.panel.apply(change);
+                if had_draft || self.panel.files_draft.is_some() {
+                    self.change_count += 1;
+                }
+            }
+            Action::DiscardPaste => self.discard_paste(id),
             Action::ShowTerminal => {
                 self.active_terminal = id;
                 // The active terminal is part of the saved state, so trigger a save.
@@ -333,6 +344,7 @@ impl Model {
             Action::ClearScreen => {
                 self.back_up_screens();
                 self.with_terminal(id, |terminal| terminal.screen.apply(&Effect::Clear));
+                self.change_count += 1;
             }
             Action::Draft(text) => {
                 self.lab_mut().store_draft(id, text);

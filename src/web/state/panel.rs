@@ -93,7 +93,7 @@ impl PanelTab {
     }
 }
 
-/// The cluster panel's selections, filters, and search text. None of it is saved.
+/// The cluster panel's selections, filters, and search text. Only a file's draft is saved.
 #[derive(Clone, Debug, Default)]
 pub struct PanelState {
     /// The tab that the cluster panel is showing.
@@ -121,6 +121,8 @@ pub struct PanelState {
     pub files_open: String,
     /// Whether the Files tab shows the open file in the editor instead of the viewer.
     pub files_editing: bool,
+    /// The text in that editor, once the learner has changed it.
+    pub files_draft: Option<String>,
 }
 
 /// An update to the cluster panel's [`PanelState`].
@@ -149,6 +151,8 @@ pub enum PanelChange {
     OpenFile(MachineId, String),
     /// Starts (`true`) or stops (`false`) editing the open file.
     EditFile(bool),
+    /// Keeps the text in the open file's editor, without changing the file.
+    FileDraft(String),
     /// Shows a status message in the cluster panel until the next `PanelChange`.
     Status(Feedback),
 }
@@ -179,7 +183,7 @@ impl PanelState {
             PanelChange::CommandsTool(tool, program) => self.commands_tool = Some((tool, program)),
             PanelChange::FilesMachine(machine) => {
                 self.files_machine = Some(machine);
-                self.files_editing = false;
+                self.set_editing(false);
                 self.files_open.clear();
             }
             PanelChange::OpenFile(machine, path) => {
@@ -187,10 +191,16 @@ impl PanelState {
                 // connects to the other machine.
                 self.files_machine = Some(machine);
                 self.files_open = path;
-                self.files_editing = false;
+                self.set_editing(false);
             }
-            PanelChange::EditFile(editing) => self.files_editing = editing,
+            PanelChange::EditFile(editing) => self.set_editing(editing),
+            PanelChange::FileDraft(text) => self.files_draft = Some(text),
             PanelChange::Status(feedback) => self.status = Some(feedback),
         }
+    }
+
+    fn set_editing(&mut self, editing: bool) {
+        self.files_editing = editing;
+        self.files_draft = None;
     }
 }

@@ -112,17 +112,16 @@ impl Model {
     pub(crate) fn queued_lines(&self, id: TerminalId) -> usize {
         let terminal = self.terminals.iter().find(|terminal| terminal.id == id);
         let queued_in_terminal = terminal.map_or(0, Terminal::queued_lines);
-        let waiting_for_chunk: usize = self
-            .pending
-            .actions
-            .iter()
-            .map(|timed| match &timed.action {
-                Action::Submit(lines) if timed.terminal == id => {
-                    lines.iter().map(|text| text.split('\n').count()).sum()
-                }
-                _ => 0,
-            })
-            .sum();
-        queued_in_terminal + waiting_for_chunk
+        let waiting_for_chunk = self.pending_text(id).map(|text| text.split('\n').count());
+        queued_in_terminal + waiting_for_chunk.sum::<usize>()
+    }
+
+    /// Returns what was submitted in terminal `id` and is waiting for a program to load.
+    pub(super) fn pending_text(&self, id: TerminalId) -> impl Iterator<Item = &String> {
+        let actions = self.pending.actions.iter();
+        actions.flat_map(move |timed| match &timed.action {
+            Action::Submit(lines) if timed.terminal == id => lines.as_slice(),
+            _ => &[],
+        })
     }
 }

@@ -81,7 +81,7 @@ impl Model {
         };
 
         let id = current.terminal;
-        self.with_terminal(id, Terminal::count_demonstrated_line);
+        self.with_terminal(id, Terminal::count_line);
         let input = if &*line == END_OF_INPUT {
             Input::EndOfInput
         } else {

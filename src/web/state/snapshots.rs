@@ -11,6 +11,9 @@ const SAVED_MAX: usize = 12;
 /// The maximum number of cleared-screen backups to keep for undo.
 const CLEARED_MAX: usize = 10;
 
+/// The maximum number of those backups to save across reloads.
+const SAVED_CLEARED_MAX: usize = 3;
+
 /// The output of each terminal, as `(terminal ID, screen)` pairs.
 pub(super) type Screens = Vec<(TerminalId, Screen)>;
 
@@ -32,6 +35,10 @@ pub struct ScreenHistory {
     /// there's nothing to redo. Truncating them gives the screens for the earlier redo steps.
     #[serde(default)]
     pub undone: Screens,
+    /// The output that undoing a `clear` or a reset brings back, with the step's index in
+    /// [`Self::undo`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cleared: Vec<(usize, Screens)>,
 }
 
 impl ScreenHistory {
@@ -154,8 +161,13 @@ impl SnapshotScreens {
                 .map_or_else(Vec::new, |entry| entry.ends.clone())
         };
         let last_redo = redo.last().and_then(|number| self.find(*number));
+        let cleared = undo.iter().enumerate().filter_map(|(index, number)| {
+            let entry = self.find(*number)?;
+            (!entry.screens.is_empty()).then(|| (index, entry.screens.clone()))
+        });
         ScreenHistory {
             active_terminal,
+            cleared: cleared.take(SAVED_CLEARED_MAX).collect(),
             undo: undo.iter().map(ends).collect(),
             redo: redo.iter().map(ends).collect(),
             undone: last_redo.map_or_else(Screens::new, |entry| entry.screens.clone()),
@@ -165,14 +177,18 @@ impl SnapshotScreens {
     /// Rebuilds the snapshots' screen data from the saved `history` when a lab is opened.
     pub(crate) fn from_history(lab: &Lab, history: &ScreenHistory) -> Self {
         let [undo, redo] = lab.snapshot_numbers();
-        let undo_entries = undo
-            .into_iter()
-            .zip(&history.undo)
-            .map(|(number, ends)| Entry {
-                number,
-                ends: ends.clone(),
-                screens: Screens::new(),
-            });
+        let undo_entries =
+            undo.into_iter()
+                .zip(&history.undo)
+                .enumerate()
+                .map(|(index, (number, ends))| {
+                    let cleared = history.cleared.iter().find(|(step, _)| *step == index);
+                    Entry {
+                        number,
+                        ends: ends.clone(),
+                        screens: cleared.map_or_else(Screens::new, |(_, screens)| screens.clone()),
+                    }
+                });
         let redo_entries = redo
             .into_iter()
             .zip(&history.redo)

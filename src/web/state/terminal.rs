@@ -8,7 +8,7 @@ use dojo_base::{
     crypto::Job,
     text::Text,
 };
-use dojo_lab::{Lab, LineError, TerminalId};
+use dojo_lab::{Lab, TerminalId};
 use dojo_view::{History, Screen, paste::WaitingLines};
 
 /// The prompts with which Bash and cmd ask for the rest of a command.
@@ -41,13 +41,13 @@ pub struct Terminal {
     /// The key in `histories` for the program that's currently reading input.
     history_key: HistoryKey,
     /// Lines that have been submitted and are waiting for the program to prompt for input.
-    queued: VecDeque<String>,
+    pub(super) queued: VecDeque<String>,
     /// The later lines of a paste, which only the shell that received it can read.
     pub(super) waiting_lines: WaitingLines,
     /// The rest of a code block that's being inserted one line at a time.
-    lines_to_insert: VecDeque<String>,
-    /// The value of `submitted_lines` when a line was last inserted.
-    inserted_at: u64,
+    pub(super) lines_to_insert: VecDeque<String>,
+    /// The line that was last inserted, until the learner enters it or another one.
+    pub(super) inserted_line: Option<String>,
     /// The text that was typed before Ctrl-C, until the lab echoes `^C`.
     abandoned_line: Option<Text>,
     due: Option<LabTime>,
@@ -103,9 +103,13 @@ impl Terminal {
 
     /// Returns the command history of the program that's currently reading input.
     pub fn history(&self) -> &History {
+        self.history_of(self.history_key)
+    }
+
+    pub(super) fn history_of(&self, wanted: HistoryKey) -> &History {
         self.histories
             .iter()
-            .find(|(key, _)| *key == self.history_key)
+            .find(|(key, _)| *key == wanted)
             .map_or(const { &History::NEW }, |(_, history)| history)
     }
 
@@ -153,7 +157,7 @@ impl Terminal {
             }
             self.queued.pop_front()
         })?;
-        self.submitted_lines += 1;
+        self.count_line();
         Some(line)
     }
 
@@ -162,24 +166,23 @@ impl Terminal {
         self.queued.extend(lines);
     }
 
-    /// Takes the next queued line if the program is prompting. At a command prompt, this also adds
-    /// the line to the history if it's valid.
-    pub fn next_line(&mut self) -> Option<String> {
-        let kind = self.screen.prompt()?.kind;
-        let line = self.queued.pop_front()?;
-        if kind == PromptKind::Command && LineError::check(&line).is_none() {
-            self.history_mut().submit(&line);
-        }
-        self.submitted_lines += 1;
-        Some(line)
-    }
-
     /// Discards the lines that the program hasn't read yet, and any that are waiting to be
     /// inserted.
     pub(crate) fn discard_queued(&mut self) {
-        self.queued.clear();
+        self.discard_type_ahead();
         self.waiting_lines = WaitingLines::default();
+    }
+
+    /// Like [`Self::discard_queued`], but keeps the pasted lines that a shell has already read.
+    pub(super) fn discard_type_ahead(&mut self) {
+        self.queued.clear();
         self.lines_to_insert.clear();
+        self.inserted_line = None;
+    }
+
+    /// Returns the inserted line that the learner hasn't entered yet, as it was before any edits.
+    pub(crate) fn inserted_line(&self) -> Option<&str> {
+        self.inserted_line.as_deref()
     }
 
     /// Returns how many lines of a code block are still waiting to be inserted.
@@ -200,14 +203,14 @@ impl Terminal {
         let wants_command = self.screen.prompt().is_some_and(|prompt| {
             prompt.kind == PromptKind::Command || CONTINUATION_PROMPTS.contains(&&*prompt.text)
         });
-        if wants_command && self.queued.is_empty() && self.submitted_lines > self.inserted_at {
+        if wants_command && self.queued.is_empty() && self.inserted_line.is_none() {
             self.fill_from_block();
         }
     }
 
     fn fill_from_block(&mut self) {
         if let Some(line) = self.lines_to_insert.pop_front() {
-            self.inserted_at = self.submitted_lines;
+            self.inserted_line = Some(line.clone());
             self.fill_input(line);
         }
     }
@@ -251,10 +254,10 @@ impl Terminal {
         };
     }
 
-    /// Counts a line that a demonstration submitted. Such lines bypass the queue, so they aren't
-    /// counted automatically.
-    pub(crate) fn count_demonstrated_line(&mut self) {
+    /// Notes that a line is being passed to the lab.
+    pub(super) fn count_line(&mut self) {
         self.submitted_lines += 1;
+        self.inserted_line = None;
     }
 
     /// Recalls a line from the command history into the input field. The `step` callback moves to

@@ -89,6 +89,7 @@ impl Model {
             return self.notes.notify(WAITING_FOR_PASSWORD);
         }
         self.with_terminal(id, |terminal| terminal.insert(lines));
+        self.change_count += 1;
         self.reveal_requests += 1;
     }
 

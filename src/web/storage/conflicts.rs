@@ -6,10 +6,13 @@ use super::{
     BrowserStorage, Contents, custom_lesson,
     dates::Dates,
     fallback_store,
+    import::find,
     keys::{
         DATES_KEY, DRAFT_PREFIX, LAB_PREFIX, OVERRIDE_PREFIX, RECORD_PREFIX, RUNBOOK_PREFIX,
-        lab_key,
+        lab_key, screens_key,
     },
+    lab_record::LabRecords,
+    same_lab::is_already_stored,
     unsaved::unsaved_lab,
 };
 use crate::web::addresses::LabAddress;
@@ -17,10 +20,21 @@ use crate::web::addresses::LabAddress;
 /// Describes each record that importing `contents` would change, unless the file's version is known
 /// to be newer. A single lab's file has no date.
 pub(crate) fn newer_work(contents: &Contents) -> Vec<String> {
-    let records = match contents {
+    let records = &match contents {
         Contents::Task(_) => return Vec::new(),
-        Contents::Lab { address, lab, .. } => &vec![(lab_key(*address), lab.clone())],
-        Contents::Everything(records) => records,
+        Contents::Lab {
+            address,
+            lab,
+            chunks,
+            screens,
+            ..
+        } => {
+            let mut records = chunks.clone();
+            records.push((lab_key(*address), lab.clone()));
+            records.extend(screens.clone().map(|text| (screens_key(*address), text)));
+            records
+        }
+        Contents::Everything(records) => records.clone(),
     };
     let ours = BrowserStorage::open()
         .map(|storage| Dates::read(&storage))
@@ -42,7 +56,20 @@ pub(crate) fn newer_work(contents: &Contents) -> Vec<String> {
             .get(key)
             .zip(theirs.get(key))
             .is_some_and(|(ours, theirs)| ours < theirs);
-        let differs = || fallback_store::read_text(key).is_some_and(|stored| stored != *text);
+        let is_same_lab = |address| {
+            let imported = LabRecords {
+                lab: text,
+                screens: find(records, &screens_key(address)),
+                undo: None,
+                input: None,
+                chunks: records,
+            };
+            is_already_stored(address, &imported)
+        };
+        let differs = || {
+            fallback_store::read_text(key).is_some_and(|stored| stored != *text)
+                && !lab.is_some_and(is_same_lab)
+        };
         if is_replaced && (lab.and_then(unsaved_lab).is_some() || (!is_superseded && differs())) {
             descriptions.push(describe_record(key, key));
         }
@@ -58,6 +85,7 @@ pub(super) fn describe_record(key: &str, stored_at: &str) -> String {
         "lab" => describe_lab(name),
         "screen" => format!("Terminal output for {}", describe_lab(name)),
         "trail" => format!("Undo history for {}", describe_lab(name)),
+        "input" => format!("Unfinished input for {}", describe_lab(name)),
         "runbook" if name == "rehearsal" => "Rehearsed runbook".to_owned(),
         "runbook" => format!("Runbook values and check marks ({name})"),
         "draft" if name.ends_with("start") => "Starting state of a task draft".to_owned(),

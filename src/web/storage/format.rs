@@ -3,8 +3,7 @@
 
 use dojo_base::{saved, saved::Value};
 
-/// The current format version for browser storage records. Terminal output that spans several
-/// records uses `PIECES_FORMAT` instead, and progress with damage uses `DAMAGE_FORMAT`.
+/// The format version for browser storage records. Terminal output and progress also have later ones.
 pub(crate) const FORMAT: u32 = 1;
 
 /// Checks a record's `format` field. Call this before reading any other field, because a newer

@@ -15,6 +15,7 @@ use dojo_lab::save::{
 use super::{
     BrowserStorage, RecoveryReason, StorageError,
     attempts::add_attempt,
+    conflicts::describe_record,
     custom_lessons::save_handout,
     dates::Dates,
     export::records_file,
@@ -24,14 +25,14 @@ use super::{
     keys::{
         ATTEMPT_PREFIX, CHUNK_PREFIX, CUSTOM_LESSON_PREFIX, DATES_KEY, DRAFT_PREFIX, EXAM_PREFIX,
         LAB_PREFIX, LEARNER_KEY, OUTPUT_PREFIX, OVERRIDE_PREFIX, PLATFORM_PREFIX, PROGRESS_KEY,
-        RUNBOOK_PREFIX, SCREENS_PREFIX, is_app_key, is_chunk_key, lab_key, lab_name, screens_key,
+        RUNBOOK_PREFIX, SCREENS_PREFIX, input_key, is_app_key, is_chunk_key, lab_name, screens_key,
         undo_key,
     },
     lab_record::{LabRecords, replace_lab},
     progress::{add_progress, parse_progress},
     recovery::is_recovery_key,
     screens::{screens_from_tree, serialize_screens},
-    unsaved::{all_unsaved, set_unsaved, unsaved_lab},
+    unsaved::{all_unsaved, set_unsaved},
 };
 use crate::web::addresses::LabAddress;
 
@@ -222,6 +223,7 @@ pub fn import(contents: &Contents) -> Result<Option<LabAddress>, StorageError> {
                 lab,
                 screens: screens.as_deref(),
                 undo: None,
+                input: None,
                 chunks,
             };
             replace_lab(&storage, *address, &records).map(|()| {
@@ -260,6 +262,19 @@ fn restore(storage: &BrowserStorage, records: &Records) -> Result<(), StorageErr
     Ok(())
 }
 
+/// Names the labs in an "Export everything" file that can't be opened.
+pub(crate) fn unreadable_labs(contents: &Contents) -> Vec<String> {
+    let Contents::Everything(records) = contents else {
+        return Vec::new();
+    };
+    records
+        .iter()
+        .filter(|(key, _)| key.starts_with(LAB_PREFIX))
+        .filter(|(key, text)| readable_lab_address(records, key, text).is_none())
+        .map(|(key, _)| describe_record(key, key))
+        .collect()
+}
+
 /// Parses `text` as a lab, reading its chunks from `records`, and returns the lab's address.
 /// Returns `None` if the lab is unreadable or `key` belongs to a different lab.
 pub(super) fn readable_lab_address(records: &Records, key: &str, text: &str) -> Option<LabAddress> {
@@ -271,7 +286,7 @@ pub(super) fn readable_lab_address(records: &Records, key: &str, text: &str) -> 
     LabAddress::from_start(lab.start()).filter(|address| address.name() == name)
 }
 
-fn find<'a>(records: &'a Records, key: &str) -> Option<&'a str> {
+pub(super) fn find<'a>(records: &'a Records, key: &str) -> Option<&'a str> {
     records
         .iter()
         .find(|(record_key, _)| record_key == key)
@@ -301,7 +316,7 @@ fn restore_record(
             Some(address) if key.starts_with(LAB_PREFIX) => {
                 restore_lab(storage, records, *address, text)
             }
-            // Screens and undo history are restored with their lab.
+            // A lab's other records are restored with it.
             Some(_) => Ok(()),
             None if is_unchanged => Ok(()),
             None => back_up_unreadable_record(storage, records, key, text),
@@ -379,13 +394,6 @@ fn restore_lab(
     address: LabAddress,
     lab: &str,
 ) -> Result<(), StorageError> {
-    let screens = find(records, &screens_key(address));
-    let is_unchanged = unsaved_lab(address).is_none()
-        && storage.read(&lab_key(address))?.as_deref() == Some(lab)
-        && (screens.is_none() || storage.read(&screens_key(address))?.as_deref() == screens);
-    if is_unchanged {
-        return Ok(());
-    }
     // Never replace a stored exam. Otherwise, a learner could undo mistakes by importing an earlier
     // export.
     if address.exam().is_some() && is_stored(address) {
@@ -396,8 +404,9 @@ fn restore_lab(
     chunks.extend(chunks_in_file(records, OUTPUT_PREFIX, &address.name()));
     let lab_records = LabRecords {
         lab,
-        screens,
+        screens: find(records, &screens_key(address)),
         undo: find(records, &undo_key(address)),
+        input: find(records, &input_key(address)),
         chunks: &chunks,
     };
     replace_lab(storage, address, &lab_records)

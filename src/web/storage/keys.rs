@@ -11,6 +11,7 @@
 //! | `log.<name>.<digest>` | A chunk of the lab or its undo history | See `lab/chunks/` |
 //! | `screen.<name>` | The lab's terminal output | `SavedScreens` in `screens.rs` |
 //! | `output.<name>.<digest>` | A piece of that output | A list of `view::Block` |
+//! | `input.<name>` | The lab's unfinished input | `InputRecord` in `unfinished.rs` |
 //! | `progress` | Progress in all lessons | `SavedProgress` in `progress.rs` |
 //! | `attempt.<lesson>.<seed>.<number>.<branch>` | An attempt | `DatedAttempt` in `results/file.rs` |
 //! | `exam.<name>` | An exam's start time and status | `ExamSession` in `exam_session.rs` |
@@ -61,6 +62,8 @@ pub(crate) const SCREENS_PREFIX: &str = "hsm-dojo.1.screen.";
 
 pub(crate) const UNDO_PREFIX: &str = "hsm-dojo.1.trail.";
 
+const INPUT_PREFIX: &str = "hsm-dojo.1.input.";
+
 /// The key prefix for the chunks that store a lab and its undo history.
 pub(crate) const CHUNK_PREFIX: &str = "hsm-dojo.1.log.";
 
@@ -100,10 +103,15 @@ pub fn undo_key(address: LabAddress) -> String {
     UNDO_PREFIX.to_owned() + &address.name()
 }
 
-/// Extracts the lab's name from the storage key for a lab, its screens, or its undo history.
-/// Returns `None` for any other key, including chunk keys.
+/// Returns the storage key for a lab's unfinished input.
+pub(super) fn input_key(address: LabAddress) -> String {
+    INPUT_PREFIX.to_owned() + &address.name()
+}
+
+/// Extracts the lab's name from the storage key for a lab, its screens, its undo history, or its
+/// unfinished input. Returns `None` for any other key, including chunk keys.
 pub(super) fn lab_name(key: &str) -> Option<&str> {
-    [LAB_PREFIX, SCREENS_PREFIX, UNDO_PREFIX]
+    [LAB_PREFIX, SCREENS_PREFIX, UNDO_PREFIX, INPUT_PREFIX]
         .iter()
         .find_map(|prefix| key.strip_prefix(prefix))
 }

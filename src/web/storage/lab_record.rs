@@ -16,11 +16,13 @@ use super::{
     dates::Dates,
     export::{lab_file, records_file},
     keys::{
-        CHUNK_PREFIX, DATES_KEY, LAB_PREFIX, LEARNER_KEY, SCREENS_PREFIX, SETTINGS_KEY,
+        CHUNK_PREFIX, DATES_KEY, LAB_PREFIX, LEARNER_KEY, SCREENS_PREFIX, SETTINGS_KEY, input_key,
         is_chunk_key, lab_key, lab_name, screens_key, undo_key,
     },
     recovery::is_recovery_key,
+    same_lab::is_already_stored,
     screens::{assemble_screens, serialize_screens},
+    unfinished,
     unsaved::{drop_unsaved_lab, unsaved_lab},
 };
 use crate::web::{addresses::LabAddress, deferred, state::ScreenHistory};
@@ -58,12 +60,13 @@ pub(crate) struct LabRecords<'a> {
     pub lab: &'a str,
     pub screens: Option<&'a str>,
     pub undo: Option<&'a str>,
+    pub input: Option<&'a str>,
     /// The chunks that the lab's records refer to, as `(storage key, value)` pairs.
     pub chunks: &'a [(String, String)],
 }
 
 /// Replaces a lab's records, after making recovery copies of the stored lab and any unsaved version
-/// in memory.
+/// in memory. Does nothing if the same lab is already stored.
 ///
 /// # Errors
 ///
@@ -74,6 +77,9 @@ pub(crate) fn replace_lab(
     address: LabAddress,
     records: &LabRecords<'_>,
 ) -> Result<(), StorageError> {
+    if is_already_stored(address, records) {
+        return Ok(());
+    }
     back_up_stored_lab(&address.name(), RecoveryReason::Replaced)?;
     if let Some(unsaved) = unsaved_lab(address) {
         back_up_lab(
@@ -96,6 +102,10 @@ pub(crate) fn replace_lab(
     }
 
     replace_screens_and_undo(storage, address, records)?;
+    unfinished::remove(address);
+    if let Some(input) = records.input {
+        storage.write(&input_key(address), input)?;
+    }
     Dates::touch(&key);
     drop_unsaved_lab(address);
     Ok(())
@@ -235,6 +245,7 @@ pub fn clear_lab(address: LabAddress, reason: RecoveryReason) -> Result<(), Stor
 /// Removes a lab's records, chunks, and unsaved version without making a recovery copy.
 pub(crate) fn remove_lab(address: LabAddress) -> Result<(), StorageError> {
     drop_unsaved_lab(address);
+    unfinished::remove(address);
     let storage = BrowserStorage::open()?;
     for key in [lab_key(address), screens_key(address), undo_key(address)] {
         remove_with_chunks(&storage, &key)?;

@@ -2,7 +2,8 @@
 //! this for users.
 //!
 //! Each kind of data has its own record under a versioned key (`keys.rs` lists them). A lab has
-//! three records: the lab itself, its terminal output ("screens"), and its undo history.
+//! four records: the lab itself, its terminal output ("screens"), its undo history, and any
+//! unfinished input.
 //! Append-only data is split into chunks that are written once, so the cost of a save doesn't
 //! depend on how many commands have run. The exception is the current attempt at a lesson, which is
 //! always written in full.
@@ -29,6 +30,7 @@ mod export;
 mod fallback_store;
 mod format;
 mod grade_overrides;
+pub(crate) mod half_typed;
 mod import;
 mod keys;
 mod lab_record;
@@ -40,6 +42,7 @@ mod recovery;
 mod rehearsal;
 mod restore;
 mod runbook;
+mod same_lab;
 mod saver;
 mod saving;
 mod screens;
@@ -47,6 +50,7 @@ mod settings;
 mod status;
 mod tab_store;
 mod undo;
+mod unfinished;
 mod unsaved;
 
 pub use attempts::attempts;
@@ -67,6 +71,7 @@ pub(crate) use fallback_store::{in_memory, write_text};
 pub(crate) use grade_overrides::{
     any_grade_override, grade_override, lesson_overrides, save_grade_override, save_lesson_override,
 };
+pub(crate) use import::unreadable_labs;
 pub use import::{Contents, import, read_file};
 pub(crate) use keys::OVERRIDE_PREFIX;
 pub(crate) use keys::{LEARNER_KEY, PLATFORM_PREFIX, lab_key, screens_key};
@@ -94,5 +99,6 @@ pub(crate) use settings::save_settings;
 pub use settings::settings;
 pub(crate) use status::{SaveProblem, use_save_problem};
 pub use undo::save_undo;
+pub(crate) use unfinished::{INPUT_CODE, InputCode};
 pub(crate) use unsaved::all_unsaved;
 pub use unsaved::drop_unsaved;

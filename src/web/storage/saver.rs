@@ -1,9 +1,9 @@
 //! Decides when to write a lab and whether this tab is allowed to. Browser events and timers are
 //! handled in [`saving`](mod@super::saving).
 //!
-//! Attempts, progress, and the lab are written immediately, with progress before the lab. Terminal
-//! output, undo history, and large labs are written shortly after the input, or as soon as the page
-//! is hidden or closed. The first save also asks the browser to make storage persistent.
+//! Attempts, progress, the lab, and its unfinished input are written immediately, in that order.
+//! Terminal output, undo history, and large labs are written shortly after the input, or as soon as
+//! the page is hidden or closed. The first save also asks the browser to make storage persistent.
 //!
 //! A tab may write a lab's records only if it was the last tab to read or write them. If another
 //! tab has changed them, this tab stops saving and asks the learner which version to keep. The
@@ -28,9 +28,13 @@ use super::{
     screens::save_screens,
     status::SaveProblem,
     undo::{save_undo, stored_undo_chunks},
+    unfinished,
     unsaved::{UnsavedLab, drop_unsaved_lab, keep_unsaved, unsaved_lab},
 };
-use crate::web::state::{Action, LabHandle};
+use crate::web::{
+    deferred,
+    state::{Action, LabHandle},
+};
 
 /// A lab whose main record exceeds this size is saved on a timer, so that saving doesn't delay a
 /// command's output.
@@ -72,8 +76,13 @@ pub(crate) struct Saver {
     /// How many times the learner had chosen this tab's version over another tab's, as of the last
     /// save. If the model's count differs, there's a new choice to apply.
     takeover_count: u64,
-    /// Whether the learner has been warned that saving isn't working.
-    has_warned: bool,
+    /// The model's change count when the lab was last marked as dirty.
+    change_count: u64,
+    /// The record of unfinished input as of this tab's last write. A tab that has nothing new
+    /// leaves the stored one alone, because it may be another tab's.
+    saved_input: Option<String>,
+    /// The error that the learner has been warned about, until saving works again.
+    warned_about: Option<StorageError>,
     last_write_failed: bool,
     progress_error: Option<StorageError>,
     is_lab_dirty: bool,
@@ -99,7 +108,9 @@ impl Saver {
             chunk_writer: ChunkWriter::default(),
             saved_attempts: Vec::new(),
             takeover_count: 0,
-            has_warned: false,
+            change_count: 0,
+            saved_input: unfinished::serialize(handle),
+            warned_about: None,
             last_write_failed: false,
             progress_error: None,
             is_lab_dirty: needs_save,
@@ -133,10 +144,7 @@ impl Saver {
             return self.check_other_tab().into_iter().collect();
         }
 
-        self.is_lab_dirty = true;
-        self.is_history_dirty = true;
-        self.has_unsaved_work = true;
-        self.is_held_for_import = false;
+        self.mark_dirty();
 
         let conflict = self.check_other_tab();
         self.write_progress();
@@ -160,6 +168,14 @@ impl Saver {
             .or_else(|| self.warn_once(error))
             .into_iter()
             .collect()
+    }
+
+    fn mark_dirty(&mut self) {
+        self.change_count = self.handle.model().change_count();
+        self.is_lab_dirty = true;
+        self.is_history_dirty = true;
+        self.has_unsaved_work = true;
+        self.is_held_for_import = false;
     }
 
     /// Returns why the lab or its progress isn't being saved, if it should be.
@@ -226,10 +242,7 @@ impl Saver {
         match result {
             Ok(head) => {
                 self.last_seen_head = Some(head);
-                if self.last_write_failed {
-                    // Saving works again, so warn the learner if it fails in the future.
-                    self.has_warned = false;
-                }
+                self.write_input(unfinished::serialize(&self.handle));
                 self.last_write_failed = false;
                 self.is_lab_dirty = false;
                 self.mark_saved();
@@ -243,6 +256,11 @@ impl Saver {
         }
     }
 
+    fn write_input(&mut self, record: Option<String>) {
+        self.saved_input.clone_from(&record);
+        unfinished::write(self.handle.address(), record);
+    }
+
     fn mark_saved(&mut self) {
         self.has_unsaved_work = false;
         drop_unsaved_lab(self.handle.address());
@@ -250,11 +268,18 @@ impl Saver {
 
     fn warn_once(&mut self, error: Option<StorageError>) -> Option<Action> {
         let error = error?;
-        if self.has_warned {
+        if self.warned_about.is_some() {
             return None;
         }
-        self.has_warned = true;
+        self.warned_about = Some(error);
         Some(Action::Warn(error.warning()))
+    }
+
+    /// Returns the action that removes the storage warning, once everything is saved again.
+    pub(super) fn withdraw_warning(&mut self) -> Option<Action> {
+        let is_saving = self.problem().is_none() && fallback_store::is_all_stored();
+        let error = self.warned_about.take_if(|_| is_saving)?;
+        Some(Action::Withdraw(error.warning()))
     }
 
     /// Checks whether another tab has written or erased the lab. If so, this tab stops saving, and
@@ -289,13 +314,26 @@ impl Saver {
     /// Performs the deferred writes and retries saving the lab if an earlier write failed. Returns
     /// an action if there's a conflict or storage error to report.
     pub(super) fn flush(&mut self) -> Option<Action> {
+        // The model changes before the render that calls `save`. Writing its screens without its
+        // lab would show a command that never ran.
+        if self.change_count != self.handle.model().change_count() {
+            self.mark_dirty();
+        }
         if self.may_record() {
             _ = fallback_store::retry();
         }
         if self.progress_error.is_some() {
             self.write_progress();
         }
-        if !self.is_lab_dirty && !self.is_history_dirty {
+        // Typing in the input field changes this record without changing the model.
+        let input = unfinished::serialize(&self.handle);
+        let has_new_input = input != self.saved_input;
+        // The record is read only with a saved lab, which needs the code that reads one.
+        let is_new_lab = self.ownership == TabOwnership::ThisTab && self.last_seen_head.is_none();
+        if has_new_input && is_new_lab && deferred::saved_labs().is_some() {
+            self.mark_dirty();
+        }
+        if !self.is_lab_dirty && !self.is_history_dirty && !has_new_input {
             return None;
         }
 
@@ -316,10 +354,14 @@ impl Saver {
             }
         }
 
-        // Screens and undo history are useful only if they match the stored lab.
-        if self.is_history_dirty && !self.has_unsaved_work && is_current {
-            self.is_history_dirty = false;
-            self.write_screens_and_undo();
+        // The other records are useful only if they match the stored lab.
+        if is_current && !self.has_unsaved_work {
+            if input != self.saved_input && self.last_seen_head.is_some() {
+                self.write_input(input);
+            }
+            if std::mem::take(&mut self.is_history_dirty) {
+                self.write_screens_and_undo();
+            }
         }
         message
     }
@@ -391,6 +433,9 @@ impl Saver {
         let is_replaced = self.is_held_for_import && unsaved_lab(self.handle.address()).is_none();
         if !is_replaced && !self.prepare_to_leave() {
             self.keep_in_memory();
+        }
+        if let Some(code) = deferred::saved_labs() {
+            (code.input.keep_in_memory)(&self.handle);
         }
     }
 

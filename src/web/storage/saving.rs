@@ -220,6 +220,11 @@ impl SharedSaver {
     fn report(&self) {
         let problem = self.saver.borrow().problem();
         status::set_lab_problem(problem);
+        let action = self.saver.borrow_mut().withdraw_warning();
+        if let Some(action) = action {
+            let handle = self.saver.borrow().handle().clone();
+            handle.dispatch(action);
+        }
     }
 
     fn dispatch(&self, action: Option<Action>) {

@@ -24,6 +24,9 @@ use crate::web::{addresses::LabAddress, state::ScreenHistory};
 /// The format version for terminal output that's split across several records (pieces).
 const PIECES_FORMAT: u32 = FORMAT + 1;
 
+/// The format version for a record that has cleared output, which earlier releases would drop.
+const CLEARED_FORMAT: u32 = PIECES_FORMAT + 1;
+
 const COMMANDS_PER_PIECE: u64 = 16;
 
 /// The main storage entry for a lab's terminal output. Older output is stored separately.
@@ -46,7 +49,18 @@ struct SavedScreens {
 }
 
 impl SavedScreens {
-    fn new(format: u32, mut screens: Vec<(TerminalId, Screen)>) -> Self {
+    fn new(
+        mut screens: Vec<(TerminalId, Screen)>,
+        pieces: BTreeMap<TerminalId, Vec<ChunkKey>>,
+        history: ScreenHistory,
+    ) -> Self {
+        let format = if !history.cleared.is_empty() {
+            CLEARED_FORMAT
+        } else if !pieces.is_empty() {
+            PIECES_FORMAT
+        } else {
+            FORMAT
+        };
         let first = screens
             .iter()
             .position(|(id, _)| *id == FIRST_TERMINAL)
@@ -55,8 +69,8 @@ impl SavedScreens {
             format,
             screen: first.unwrap_or_default(),
             other_screens: screens,
-            pieces: BTreeMap::new(),
-            history: ScreenHistory::default(),
+            pieces,
+            history: masked_history(history),
         }
     }
 }
@@ -64,15 +78,19 @@ impl SavedScreens {
 /// Serializes the most recent lines of each screen as a single JSON document, for use in an
 /// exported file. Passwords are masked.
 pub fn serialize_screens(screens: &[(TerminalId, Screen)], history: ScreenHistory) -> String {
-    saved::write(&SavedScreens {
-        history: masked_history(history),
-        ..SavedScreens::new(FORMAT, masked_tails(screens))
-    })
+    saved::write(&SavedScreens::new(
+        masked_tails(screens),
+        BTreeMap::new(),
+        history,
+    ))
 }
 
 fn masked_history(history: ScreenHistory) -> ScreenHistory {
     ScreenHistory {
         undone: masked_tails(&history.undone),
+        cleared: (history.cleared.iter())
+            .map(|(step, screens)| (*step, masked_tails(screens)))
+            .collect(),
         ..history
     }
 }
@@ -109,16 +127,7 @@ pub fn save_screens(
         pieces.extend(finished);
     }
 
-    let format = if keys_by_terminal.is_empty() {
-        FORMAT
-    } else {
-        PIECES_FORMAT
-    };
-    let record = SavedScreens {
-        pieces: keys_by_terminal,
-        history: masked_history(history),
-        ..SavedScreens::new(format, tails)
-    };
+    let record = SavedScreens::new(tails, keys_by_terminal, history);
 
     let chunk_store = ChunkStore::for_output(storage, &address.name());
     let keys: Vec<ChunkKey> = pieces.iter().map(|(key, _)| key.clone()).collect();
@@ -177,7 +186,7 @@ pub(crate) fn screens_from_tree(
     tree: &Value,
     read_piece: impl Fn(&ChunkKey) -> Option<String>,
 ) -> Result<(Vec<(TerminalId, Screen)>, ScreenHistory), String> {
-    check_format(tree, PIECES_FORMAT)?;
+    check_format(tree, CLEARED_FORMAT)?;
     let record: SavedScreens = saved::from_value(tree).map_err(corrupted_message)?;
     let mut screens = record.other_screens;
     screens.insert(0, (FIRST_TERMINAL, record.screen));
@@ -205,6 +214,13 @@ pub(crate) fn screens_from_tree(
     let is_in_order = screens
         .iter()
         .chain(&record.history.undone)
+        .chain(
+            record
+                .history
+                .cleared
+                .iter()
+                .flat_map(|(_, screens)| screens),
+        )
         .all(|(_, screen)| screen.is_valid());
     if !is_in_order {
         return Err("the data is corrupted (the output is out of order)".to_owned());

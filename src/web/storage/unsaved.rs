@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use dojo_lab::{Lab, TerminalId};
 use dojo_view::Screen;
 
-use super::{custom_lessons, fallback_store, status};
+use super::{custom_lessons, fallback_store, status, unfinished};
 use crate::web::addresses::LabAddress;
 
 /// A lab whose latest state exists only in memory.
@@ -57,6 +57,7 @@ pub(crate) fn drop_unsaved_lab(address: LabAddress) {
 pub fn drop_unsaved() {
     fallback_store::clear_memory();
     custom_lessons::clear_cache();
+    unfinished::clear_memory();
     UNSAVED.with_borrow_mut(Vec::clear);
     status::refresh();
 }

@@ -13,9 +13,8 @@ use crate::web::{
 
 /// Returns the handler for a paste that has line breaks.
 ///
-/// A shell that reads a paste as a whole gets all of it at once: right away if it ends with a line
-/// break, and otherwise when the learner presses Enter. Anywhere else, each complete line is typed
-/// ahead, and the remainder stays in the input.
+/// A shell that reads a paste as a whole gets all of it when the learner presses Enter. Anywhere
+/// else, each complete line is typed ahead, and the remainder stays in the input.
 pub(crate) fn on_paste(handle: &LabHandle) -> Callback<Event> {
     let handle = handle.clone();
     Callback::from(move |event: Event| {
@@ -28,15 +27,12 @@ pub(crate) fn on_paste(handle: &LabHandle) -> Callback<Event> {
         }
 
         event.prevent_default();
+        if reads_whole_paste(handle.model().lab(), handle.terminal_id()) {
+            return editing::replace_selection(&input, &text);
+        }
         let combined = editing::line_with_insertion(&input, &text);
         let (complete, remainder) = combined.rsplit_once('\n').unwrap_or_default();
-        let lines = if !reads_whole_paste(handle.model().lab(), handle.terminal_id()) {
-            complete.split('\n').map(str::to_owned).collect()
-        } else if remainder.is_empty() {
-            vec![complete.to_owned()]
-        } else {
-            return editing::replace_selection(&input, &text);
-        };
+        let lines = complete.split('\n').map(str::to_owned).collect();
         editing::set_line(&input, remainder);
         handle.dispatch(Action::Submit(lines));
     })

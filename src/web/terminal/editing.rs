@@ -88,6 +88,12 @@ pub(crate) fn has_selection(input: &HtmlInputElement) -> bool {
     input.selection_start().ok().flatten() != input.selection_end().ok().flatten()
 }
 
+/// Returns `true` if the selection is the one that [`select_placeholder`] makes.
+pub(super) fn is_placeholder_selected(input: &HtmlInputElement) -> bool {
+    let [before, selected, _] = split_at_selection(input);
+    find_placeholder(&text(input)) == Some(before.len()..before.len() + selected.len())
+}
+
 fn place_caret(input: &HtmlInputElement, index: usize) {
     let index = u32::try_from(index).unwrap_or(u32::MAX);
     // This fails only for input types that don't support selection.

@@ -136,6 +136,8 @@ fn bound_action(event: &KeyboardEvent, input: &HtmlInputElement) -> Option<KeyAc
 
 fn ctrl_action(name: &str, input: &HtmlInputElement) -> Option<KeyAction> {
     Some(match name {
+        // The app selects a placeholder by itself, so that isn't a request to copy.
+        "c" if editing::is_placeholder_selected(input) => KeyAction::Interrupt,
         // If text is selected, let the browser copy it.
         "c" if browser::has_selection() || editing::has_selection(input) => return None,
         "c" => KeyAction::Interrupt,
@@ -202,7 +204,11 @@ fn perform(handle: &LabHandle, input: &HtmlInputElement, action: &KeyAction) {
 }
 
 fn take_line(input: &HtmlInputElement) -> String {
-    let line = editing::text(input);
+    let mut line = editing::text(input);
+    // A paste's final line break doesn't start another line.
+    if line.ends_with('\n') {
+        line.pop();
+    }
     browser::set_input_value(input, "");
     line
 }

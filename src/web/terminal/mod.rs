@@ -19,6 +19,7 @@ mod line_keys;
 mod names;
 mod page;
 mod pane;
+mod password_field;
 mod plain_text;
 mod prompt_line;
 mod toolbar;

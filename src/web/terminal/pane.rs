@@ -15,7 +15,6 @@ use super::{
     prompt_line::PromptLine,
     toolbar::toolbar,
     touch::touch_row,
-    unsent::use_discard_stale_lines,
 };
 use crate::web::{
     browser, deferred,
@@ -46,7 +45,6 @@ fn Terminals(TerminalsProps { handle, .. }: &TerminalsProps) -> Html {
     let model = handle.model();
     let terminal = model.active_terminal();
     let active = handle.for_terminal(terminal);
-    use_discard_stale_lines(model.terminals().len());
     let searched = use_state_eq(|| None);
     let previous_view = use_mut_ref(|| "all");
     let set_searched = searched.setter();

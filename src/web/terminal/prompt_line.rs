@@ -13,9 +13,16 @@ use super::{
     history_search::{HistorySearch, SEARCH_PROMPT, search_status},
     line_keys::{on_key_down, submit_if_single_key},
     names::accessible_name,
-    unsent::use_unsent_line,
+    password_field::use_field_switch,
+    unsent::{self, use_unsent_line},
 };
-use crate::web::{browser, elements::text_node, state::LabHandle};
+use crate::web::{
+    browser,
+    effects::act_and_focus,
+    elements::text_node,
+    state::{Action, LabHandle},
+    ui::Button,
+};
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct PromptLineProps {
@@ -37,7 +44,8 @@ pub(crate) fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -
     let prompt = screen.prompt();
     let kind = prompt.map(|prompt| prompt.kind);
     let is_masked = kind == Some(PromptKind::Hidden);
-    use_input_effects(handle, &input, is_masked, !hidden);
+    use_field_switch(terminal, &input, is_masked);
+    use_input_effects(handle, &input, !hidden);
     use_unsent_line(handle, &input);
 
     let prompt_text = if search.is_some() {
@@ -45,6 +53,7 @@ pub(crate) fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -
     } else {
         screen.partial_line().plain() + prompt.map_or("", |prompt| &prompt.text)
     };
+    let input_type = if is_masked { "password" } else { "text" };
     let prompt_id = format!("terminal-{terminal}-prompt");
     let placeholder = if kind == Some(PromptKind::Key) {
         Some("Space: next page, q: quit")
@@ -67,9 +76,10 @@ pub(crate) fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -
                 // As the input's description, each new prompt would be spoken before the output.
                 <span class="prompt" id={prompt_id}>{ text_node(&prompt_text) }</span>
                 <input
+                    key={input_type}
                     ref={input}
                     id={browser::terminal_input_id(terminal)}
-                    type={if is_masked { "password" } else { "text" }}
+                    type={input_type}
                     aria-label={accessible_name(terminal, " input")}
                     {placeholder}
                     enterkeyhint="send"
@@ -97,28 +107,22 @@ pub(crate) fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -
             <p class="prompt-status" role="status" aria-label="Queued lines" translate="yes">
                 { queue_status(handle) }
             </p>
+            if handle.terminal().paste_status().is_some() {
+                <p class="prompt-status" translate="yes">
+                    <Button
+                        label="Discard"
+                        name="Discard waiting lines"
+                        onclick={act_and_focus(handle, terminal, Action::DiscardPaste)}
+                    />
+                </p>
+            }
         </>
     }
 }
 
 /// Keeps the input's text and focus in sync with the model.
 #[hook]
-fn use_input_effects(handle: &LabHandle, input: &NodeRef, is_masked: bool, is_visible: bool) {
-    // Clear the input when a password prompt ends for any reason, including undo. Otherwise, a
-    // partially typed password would become readable.
-    use_effect_with((is_masked, input.clone()), |(is_masked, input)| {
-        let password_input = if *is_masked {
-            input.cast::<HtmlInputElement>()
-        } else {
-            None
-        };
-        move || {
-            if let Some(input) = password_input {
-                browser::set_input_value(&input, "");
-            }
-        }
-    });
-
+fn use_input_effects(handle: &LabHandle, input: &NodeRef, is_visible: bool) {
     // Focus the terminal when it becomes visible, but only in the wide layout.
     use_effect_with(
         (handle.terminal_id(), is_visible),
@@ -158,6 +162,7 @@ fn on_input(
         let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
             return;
         };
+        unsent::remember(&handle, &input);
         match &*search {
             Some(current) => search.set(Some(HistorySearch {
                 query: input.value(),

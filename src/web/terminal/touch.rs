@@ -74,6 +74,11 @@ fn press(terminal: TerminalId, stroke: &Stroke) {
         }
     };
 
+    // With text selected, Ctrl-C would be left to the browser, which can't copy for this button.
+    if is_ctrl {
+        editing::modify(&input, |_| {});
+    }
+
     // Dispatch a synthetic event so that the prompt line's usual key bindings apply.
     let init = KeyboardEventInit::new();
     init.set_key(key);

@@ -13,9 +13,9 @@ use web_sys::{
 use yew::AppHandle;
 
 use super::{
-    document, fire_event, keydown_event, lessons::serve_lessons, local_storage,
-    mock::simulate_slow_machine, panics::end_run_on_panic, wait_for_lab, wait_for_render,
-    wait_until, window,
+    all_records, dispatch_to_window, document, fire_event, keydown_event, lessons::serve_lessons,
+    local_storage, mock::simulate_slow_machine, panics::end_run_on_panic, wait_for_lab,
+    wait_for_render, wait_until, window,
 };
 
 /// A running instance of the app, mounted in the test document. Dropping it unmounts the app.
@@ -88,6 +88,22 @@ impl TestPage {
     pub(crate) async fn reload(self) -> Self {
         let address = browser::hash();
         self.close().await;
+        Self::open(&address).await
+    }
+
+    /// Like [`Self::reload`], but only what was stored by the `pagehide` event survives. The app
+    /// gets no chance to render or save anything after that, and loses what it kept in memory.
+    pub(crate) async fn hard_reload(self) -> Self {
+        let address = browser::hash();
+        dispatch_to_window("pagehide");
+        let stored = all_records();
+        self.close().await;
+
+        storage::drop_unsaved();
+        local_storage().clear().unwrap();
+        for (key, text) in stored {
+            local_storage().set_item(&key, &text).unwrap();
+        }
         Self::open(&address).await
     }
 

@@ -444,7 +444,7 @@ impl<'a> Shell<'a> {
         if mem::replace(&mut self.announced_lines, count) != count
             && let Some(status) = self.waiting_lines.status()
         {
-            screen::print_notice(&status);
+            screen::print_notice(&format!("{status} To discard the paste, press Ctrl-C."));
         }
 
         if self.editor.is_some() && self.is_at_shell(prompt) {
