@@ -405,3 +405,15 @@ async fn a_draft_survives_until_it_is_saved_or_canceled() {
         page.close().await;
     }
 }
+
+#[wasm_bindgen_test]
+async fn leaving_the_file_does_not_drop_its_draft() {
+    let page = TestPage::fresh(SANDBOX).await;
+    edit_file(&page, "cloudhsm_mgmt_util.cfg").await;
+    set_field(&page, "#file-text", BROKEN_CONFIG);
+    wait_for_render().await;
+    for control in ["All files", "Local computer"] {
+        page.click(control).await;
+        assert_eq!(editor(&page).value(), BROKEN_CONFIG, "{control}");
+    }
+}

@@ -63,9 +63,20 @@ fn machine_picker(handle: &LabHandle, selected: MachineId) -> Html {
         } else {
             MachineId::Instance
         };
-        handle.dispatch(Action::Panel(PanelChange::FilesMachine(machine)));
+        let change = unless_draft(&handle, PanelChange::FilesMachine(machine));
+        handle.dispatch(Action::Panel(change));
     };
     html! { <Segmented id="files-machine" name="Machine" {options} {value} {on_change} /> }
+}
+
+/// Returns `change`, which closes the open file, or a message instead if that would drop a draft.
+fn unless_draft(handle: &LabHandle, change: PanelChange) -> PanelChange {
+    let state = handle.model().panel();
+    let is_open = dojo_view::file(selected_machine(handle), &state.files_open).is_some();
+    if is_open && state.files_draft.is_some() {
+        return PanelChange::Status(Feedback::error("Save or cancel your changes first."));
+    }
+    change
 }
 
 /// Returns the machine selected in the Files tab, defaulting to the first terminal's machine.
@@ -113,7 +124,7 @@ fn metadata(entry: &Entry) -> Html {
 fn file_viewer(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html> {
     let state = handle.model().panel();
     let path = &state.files_open;
-    let close = PanelChange::OpenFile(machine.id, String::new());
+    let close = unless_draft(handle, PanelChange::OpenFile(machine.id, String::new()));
     let on_close = change_and_focus(handle, close, TAB_ID);
     let mut buttons = vec![file_button(None, "All files", on_close)];
 
