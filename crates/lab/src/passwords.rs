@@ -4,7 +4,7 @@
 use dojo_base::{
     console::Effect,
     crypto::Job,
-    passwords::{self, TypedPassword},
+    passwords::{self, PasswordMemory, TypedPassword},
     text::MASK,
 };
 
@@ -14,6 +14,12 @@ const FORGOTTEN: &str = "This command needed a password from before the lab was 
     aren't saved, so it used a placeholder. Enter the password again, and then repeat the command.";
 
 impl Lab {
+    /// Makes the lab remember passwords in `memory`, so that it still has them if it's saved and
+    /// then reopened with the same one.
+    pub fn set_password_memory(&mut self, memory: PasswordMemory) {
+        self.passwords = memory;
+    }
+
     /// Returns `input` as programs and the recording get it.
     pub(super) fn conceal(&mut self, terminal: TerminalId, input: Input) -> Input {
         // A rehearsal has to behave exactly like Bash, and its lab is never saved.

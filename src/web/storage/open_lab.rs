@@ -5,6 +5,7 @@
 
 use std::{cell::RefCell, rc::Rc};
 
+use dojo_base::passwords::PasswordMemory;
 use dojo_lab::{
     Lab, Start, TerminalId,
     save::{SavedLab, chunks::ChunkReader},
@@ -55,6 +56,9 @@ pub struct OpenedRecord {
 }
 
 thread_local! {
+    /// The passwords entered since the page loaded, which outlast a visit to another page.
+    static PASSWORDS: PasswordMemory = PasswordMemory::default();
+
     /// A lab queued by [`open_next`], waiting for the next [`open_lab()`] call with its address.
     static NEXT: RefCell<Option<(LabAddress, SavedLab)>> = const { RefCell::new(None) };
 }
@@ -172,6 +176,7 @@ impl OpenedLab {
             last_seen_head = unsaved.last_seen_head;
         }
 
+        opened.lab.set_password_memory(PASSWORDS.with(Clone::clone));
         if let Some(notice) = opened.lab.take_mask_notice() {
             opened.warnings.push(notice);
             opened.record.is_outdated = true;

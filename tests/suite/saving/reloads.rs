@@ -39,7 +39,7 @@ fn files_and_shell_state_survive_a_reload() {
         ),
         (
             &["export CLOUDHSM_PIN=nobody:Kiyomizu7", "echo $CLOUDHSM_PIN"],
-            "nobody:Kiyomizu7",
+            "nobody:********",
         ),
         (
             &[
@@ -51,9 +51,12 @@ fn files_and_shell_state_survive_a_reload() {
         ),
         (
             &["true --password Kiyomizu7", "history"],
-            "    1  true --password Kiyomizu7",
+            "    1  true --password ********",
         ),
-        (&["read -s word", "Kiyomizu7", "echo $word"], "Kiyomizu7"),
+        (
+            &["read -s word", "Kiyomizu7", "echo ${#word} $word"],
+            "9 ********",
+        ),
         (
             &["cat <<EOF", "******** Kiyomizu7", "EOF"],
             "******** Kiyomizu7",

@@ -3,7 +3,7 @@
 //! Whatever the input, the lab must not panic or hang. Saving and reloading the lab after every
 //! input must not change how it behaves.
 
-use dojo_base::{console::Effect, program::FileFailure};
+use dojo_base::{console::Effect, passwords::PasswordMemory, program::FileFailure};
 use dojo_lab::{Driver, FIRST_TERMINAL, Input, Lab, Start};
 use dojo_machine::Flavour;
 use dojo_world::Preset;
@@ -410,8 +410,14 @@ fn enter(lab: &mut Lab, line: &str, mut after_input: impl FnMut(&mut Lab)) -> Ve
 fn check_reloads(flavour: Flavour, lines: Vec<String>) -> Result<(), TestCaseError> {
     let mut original = Terminal::new(Start::sandbox(Preset::ThreeHsms, flavour, 1)).lab;
     let mut reloaded = original.clone();
+    // The text of a password is the one thing that isn't saved.
+    let passwords = PasswordMemory::default();
+    reloaded.set_password_memory(passwords.clone());
     for line in lines {
-        let reload = |lab: &mut Lab| *lab = load_lab(&lab.save()).unwrap();
+        let reload = |lab: &mut Lab| {
+            *lab = load_lab(&lab.save()).unwrap();
+            lab.set_password_memory(passwords.clone());
+        };
         prop_assert_eq!(
             enter(&mut original, &line, |_| {}),
             enter(&mut reloaded, &line, reload),

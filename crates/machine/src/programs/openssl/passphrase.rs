@@ -59,6 +59,12 @@ impl Call<'_, '_> {
         Err(self.fail(&format!("{error}\nError getting {noun}")))
     }
 
+    /// Returns `true` if `line` repeats `first`, which is text if version 0.1.2 saved the command.
+    fn is_repeat(&self, first: &str, line: &str) -> bool {
+        let passwords = self.context.world.passwords();
+        first == line || passwords.is_some_and(|passwords| passwords.recall(line) == first)
+    }
+
     /// Asks for a passphrase that was entered before a reload. The lab remembers the answer, so the
     /// job that needed it can be repeated.
     pub(super) fn ask_for_forgotten_passphrase(&mut self) -> Result<(), Stop> {
@@ -88,7 +94,7 @@ impl Call<'_, '_> {
         }
 
         'retry: loop {
-            let mut passphrase = None;
+            let mut passphrase: Option<String> = None;
             for prompt in &prompts {
                 let line = match self.read_line(Need::Passphrase(prompt.clone()))? {
                     Ok(line) => line,
@@ -105,7 +111,10 @@ impl Call<'_, '_> {
                     self.print_stderr(&length_error(MAX_LENGTH));
                     continue 'retry;
                 }
-                if passphrase.as_ref().is_some_and(|first| *first != line) {
+                if passphrase
+                    .as_ref()
+                    .is_some_and(|first| !self.is_repeat(first, &line))
+                {
                     self.print_stderr("Verify failure\nUser interface error");
                     return Ok(None);
                 }
@@ -127,7 +136,7 @@ impl Call<'_, '_> {
             error_lines(&[messages::PROMPT_FAILED])
         };
 
-        let mut passphrase = None;
+        let mut passphrase: Option<String> = None;
         for prompt in [prompt, &format!("Verifying - {prompt}")] {
             let Ok(line) = self.read_line(Need::Passphrase(prompt.to_owned()))? else {
                 return Ok(Err(failure));
@@ -140,7 +149,10 @@ impl Call<'_, '_> {
                 };
                 return Ok(Err(format!("{error}\n{failure}")));
             }
-            if passphrase.as_ref().is_some_and(|first| *first != line) {
+            if passphrase
+                .as_ref()
+                .is_some_and(|first| !self.is_repeat(first, &line))
+            {
                 self.print_stderr("Verify failure");
                 return Ok(Err(failure));
             }
