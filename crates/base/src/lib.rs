@@ -23,6 +23,7 @@ pub mod copying;
 pub mod crypto;
 pub mod diagnosis;
 pub mod event;
+pub mod iter;
 pub mod passwords;
 pub mod program;
 pub mod reason;

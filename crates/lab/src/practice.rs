@@ -1,6 +1,7 @@
 //! What's different in a runbook's practice lab, where the learner judges their own work.
 
 use dojo_base::console::{Console, Effect};
+use dojo_base::iter::Gather;
 use dojo_cluster::{
     cloud::ClusterState,
     service::{Account, ClusterRecord},
@@ -71,7 +72,7 @@ impl Lab {
             .flat_map(|lesson| &lesson.final_checks)
             .filter(|check| self.production_meets(&check.goal))
             .map(|check| check.id.clone())
-            .collect();
+            .gather();
         if let Some(progress) = &mut self.state.progress {
             progress.ending = Some(met);
         }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use dojo_base::iter::Gather;
 use dojo_cluster::{
     cloud::{Cluster, ClusterState, Node},
     hsm::{Hsm, Key, User, UserType},
@@ -95,7 +96,7 @@ fn users_in(cluster: &Cluster) -> Vec<ResourceKind> {
     let identify = |user: &User| (user.name().to_lowercase(), user.user_type() == UserType::Cu);
     let absent: BTreeMap<_, _> = hsms(cluster)
         .map(|hsm| (hsm.id().to_owned(), None))
-        .collect();
+        .gather();
 
     let mut users = BTreeMap::new();
     for hsm in hsms(cluster) {

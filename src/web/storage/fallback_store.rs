@@ -165,7 +165,7 @@ pub(super) fn keys(prefix: &str) -> Vec<String> {
         .unwrap_or_default();
     keys.extend(in_memory().into_iter().map(|(key, _)| key));
     keys.retain(|key| key.starts_with(prefix));
-    keys.sort();
+    keys.sort_unstable();
     keys.dedup();
     keys
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_base::event::ToolEvent;
+use dojo_base::iter::Gather;
 use dojo_lesson::{
     Checkpoint, EventPattern, Goal, Inline, Lesson, Note, ReviewCheck, ReviewStatus, Step,
 };
@@ -520,7 +521,7 @@ impl Progress {
                 .iter()
                 .filter(|(_, status)| *status == Some(wanted))
                 .map(|(check, _)| *check)
-                .collect();
+                .gather();
             match tracked.replace(now.clone()) {
                 Some(before) => now.difference(&before).map(ToString::to_string).collect(),
                 None => Vec::new(),

@@ -3,6 +3,8 @@
 //! The operating system's default variables are computed on demand. Only the variables that were
 //! set explicitly are stored, and those take precedence.
 
+use dojo_base::iter::Gather;
+
 use super::context::{ProgramContext, Variables};
 use crate::system::flavour::Flavour;
 
@@ -73,7 +75,7 @@ impl ProgramContext<'_> {
             .into_iter()
             .map(|(name, value)| (name.to_owned(), value))
             .chain(self.variables.clone())
-            .collect();
+            .gather();
         variables.retain(|_, value| value != UNSET);
         variables
     }

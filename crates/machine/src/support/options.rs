@@ -272,7 +272,9 @@ fn find_long<'a>(
         .collect();
 
     // Move an exact match to the front.
-    candidates.sort_by_key(|(name, _)| *name != prefix);
+    if let Some(exact) = candidates.iter().position(|(name, _)| *name == prefix) {
+        candidates.swap(0, exact);
+    }
     let Some(&(name, option)) = candidates.first() else {
         return Err(OptionError::Usage(format!(
             "unrecognized option '--{prefix}'"

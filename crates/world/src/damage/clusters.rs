@@ -2,6 +2,7 @@
 
 use std::{borrow::Cow, collections::BTreeSet};
 
+use dojo_base::iter::Gather;
 use dojo_base::text::pluralize;
 use dojo_cluster::{
     cloud::{Cluster, ClusterState, Node},
@@ -26,7 +27,7 @@ pub(crate) struct ClusterPair<'a> {
 /// Lists the clusters that existed at first or that a goal needs. In an account that started out
 /// empty, that includes the one being built.
 pub(super) fn pairs(worlds: Comparison<'_>) -> Vec<ClusterPair<'_>> {
-    let mut ids: BTreeSet<_> = clusters(worlds.before).map(Cluster::id).collect();
+    let mut ids: BTreeSet<_> = clusters(worlds.before).map(Cluster::id).gather();
     ids.extend(worlds.needs.iter().map(|need| need.cluster.as_str()));
     if ids.is_empty() {
         let current = worlds.after.cluster.current().id();
@@ -181,7 +182,7 @@ impl<'a> ClusterPair<'a> {
             NeededItem::Hsms(count) => most.max(*count),
             _ => most,
         });
-        let zone_count = |zones: &[&str]| zones.iter().copied().collect::<BTreeSet<_>>().len();
+        let zone_count = |zones: &[&str]| zones.iter().copied().gather::<BTreeSet<_>>().len();
 
         let id = cluster.id();
         if after.is_empty() && expected > 0 {

@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeSet, net::Ipv4Addr, ops::Range};
 
+use dojo_base::iter::Gather;
 use dojo_cluster::{
     client::{CMU_PORT, SDK_PORT},
     service::{Account, Backup, ClusterRecord, network::Rule},
@@ -28,7 +29,7 @@ pub(super) fn is_true(fact: &AwsFact, account: &Account, default_id: &str) -> bo
             count.contains(hsms.count())
         }),
         AwsFact::Zones(count) => find_cluster(None).is_some_and(|record| {
-            let zones: BTreeSet<_> = record.active_hsms().map(|(_, zone)| zone).collect();
+            let zones: BTreeSet<_> = record.active_hsms().map(|(_, zone)| zone).gather();
             count.contains(zones.len())
         }),
         AwsFact::HsmExists(id) => account

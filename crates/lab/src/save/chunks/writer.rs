@@ -6,6 +6,7 @@ use std::{
     rc::Rc,
 };
 
+use dojo_base::iter::Gather;
 use dojo_base::saved::{self, Lazy};
 use dojo_cluster::{
     cloud::Cluster,
@@ -59,7 +60,7 @@ impl ChunkWriter {
 
     /// Evicts all cached chunks except those in `keys`.
     pub fn retain(&mut self, keys: &[ChunkKey]) {
-        let live: BTreeSet<&ChunkKey> = keys.iter().collect();
+        let live: BTreeSet<&ChunkKey> = keys.iter().gather();
         self.logs.retain(|key, _| live.contains(key));
         self.logs_by_address
             .retain(|_, (key, _)| live.contains(key));

@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, fmt};
 
+use dojo_base::iter::Gather;
 use serde::{Deserialize, Serialize};
 
 use super::Version;
@@ -37,7 +38,7 @@ impl fmt::Display for Key {
 impl Array {
     /// Creates an indexed array with no gaps.
     pub(crate) fn from_values(values: impl IntoIterator<Item = String>) -> Self {
-        Self::Indexed((0..).zip(values).collect())
+        Self::Indexed((0..).zip(values).gather())
     }
 
     pub(crate) fn is_associative(&self) -> bool {

@@ -44,7 +44,7 @@ impl Expander<'_, '_> {
 
     pub(super) fn sort_paths(&mut self, paths: &mut [String]) {
         if self.uses_byte_order() {
-            paths.sort();
+            paths.sort_unstable();
             return;
         }
         paths.sort_by_cached_key(|path| collation_key(path));

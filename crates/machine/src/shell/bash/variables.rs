@@ -3,6 +3,7 @@
 
 use std::{borrow::Cow, ops::Not};
 
+use dojo_base::iter::Gather;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -134,7 +135,7 @@ impl Bash {
             .filter_map(|(name, variable)| {
                 Some((name.clone(), variable.environment_value(name)?.to_owned()))
             })
-            .collect()
+            .gather()
     }
 
     /// Returns `true` if `name` currently has the value from `name=value command`.

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use dojo_base::iter::Gather;
+
 use crate::{
     kernel::context::ProgramContext,
     shell::{
@@ -82,7 +84,7 @@ pub(super) fn assignments(shell: &Shell, context: &mut ProgramContext) {
 }
 
 fn variable_names(shell: &Shell, context: &ProgramContext) -> BTreeSet<String> {
-    let mut names: BTreeSet<_> = context.all_variables().into_keys().collect();
+    let mut names: BTreeSet<_> = context.all_variables().into_keys().gather();
     names.extend(shell.bash.variables.keys().cloned());
     names.insert("OLDPWD".to_owned());
     names
