@@ -412,8 +412,9 @@ async fn leaving_the_file_does_not_drop_its_draft() {
     edit_file(&page, "cloudhsm_mgmt_util.cfg").await;
     set_field(&page, "#file-text", BROKEN_CONFIG);
     wait_for_render().await;
-    for control in ["All files", "Local computer"] {
-        page.click(control).await;
-        assert_eq!(editor(&page).value(), BROKEN_CONFIG, "{control}");
-    }
+    page.click("All files").await;
+    assert_eq!(editor(&page).value(), BROKEN_CONFIG);
+    page.click_element("[name=files-machine][value=laptop]")
+        .await;
+    assert_eq!(editor(&page).value(), BROKEN_CONFIG);
 }
