@@ -6,7 +6,7 @@ use super::asset::Asset;
 use crate::{
     document::Document,
     files::Files,
-    tools::{LOADER, Tools},
+    tools::{Effort, LOADER, Tools},
 };
 
 const TIMEOUT_MS: u32 = 30_000;
@@ -30,8 +30,13 @@ pub(super) fn add(app: &mut Files, split: &Files, tools: &impl Tools) -> Result<
     )?;
 
     for file in split.names_ending_with(".wasm") {
-        let prefix = format!("hsm-dojo-later-{}", label(&needed_by(file, &loader)?)?);
-        let module = tools.optimize(split.get(file)?)?;
+        let label = label(&needed_by(file, &loader)?)?;
+        let effort = match label {
+            "shell" | "linux" | "tools" => Effort::Thorough,
+            _ => Effort::Normal,
+        };
+        let prefix = format!("hsm-dojo-later-{label}");
+        let module = tools.optimize(split.get(file)?, effort)?;
         let Asset { name, integrity } = Asset::add(app, &prefix, ".wasm", module);
         loader.replace_all(
             &format!("new URL(\"./{file}\", import.meta.url)"),

@@ -6,7 +6,7 @@ use super::{asset::Asset, chunks};
 use crate::{
     document::Document,
     files::Files,
-    tools::{ALLOW_DUPLICATE_KEYS, LOADER, MAIN_MODULE, MAIN_SCRIPT, Tools},
+    tools::{ALLOW_DUPLICATE_KEYS, Effort, LOADER, MAIN_MODULE, MAIN_SCRIPT, Tools},
 };
 
 /// Replaces Trunk's copy of the app with one that's split into chunks. Splitting has to happen
@@ -27,7 +27,7 @@ pub(super) fn rebuild(
     let loader = chunks::add(app, &split, tools)?;
     let bindings = tools.bind("main", &main, &["--target=web", "--keep-lld-exports"])?;
 
-    let main = tools.optimize(&bindings.module)?;
+    let main = tools.optimize(&bindings.module, Effort::Thorough)?;
     let Asset { name, integrity } = Asset::add(app, "hsm-dojo", "_bg.wasm", main);
     page.replace(
         &trunk_module,

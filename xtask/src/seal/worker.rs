@@ -6,7 +6,7 @@ use super::asset::Asset;
 use crate::{
     document::Document,
     files::Files,
-    tools::{MAIN_SCRIPT, Tools},
+    tools::{Effort, MAIN_SCRIPT, Tools},
 };
 
 const STEM: &str = "hsm-dojo-crypto";
@@ -22,7 +22,7 @@ pub(super) fn rebuild(
     app.remove_if(|name| name.starts_with(STEM));
 
     let bindings = tools.bind(STEM, module, &["--target=no-modules"])?;
-    let module = tools.optimize(&bindings.module)?;
+    let module = tools.optimize(&bindings.module, Effort::Normal)?;
     let Asset { name, integrity } = Asset::add(app, STEM, ".wasm", module);
 
     // Unlike a rejected promise, `reportError` tells the page that the worker failed.

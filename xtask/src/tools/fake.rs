@@ -3,7 +3,7 @@
 
 use anyhow::Result;
 
-use super::{Bindings, LOADER, MAIN_MODULE, Tools};
+use super::{Bindings, Effort, LOADER, MAIN_MODULE, Tools};
 use crate::{compressed::Encoding, files::Files};
 
 /// The parts of wasm-split's loader that get patched.
@@ -38,7 +38,7 @@ impl Tools for Fake {
         })
     }
 
-    fn optimize(&self, module: &[u8]) -> Result<Vec<u8>> {
+    fn optimize(&self, module: &[u8], _: Effort) -> Result<Vec<u8>> {
         Ok(label("optimized", module).into())
     }
 

@@ -4,7 +4,7 @@ use std::{path::PathBuf, process::Command};
 
 use anyhow::{Context, Result, ensure};
 
-use super::{Bindings, MAIN_SCRIPT, Tools};
+use super::{Bindings, Effort, MAIN_SCRIPT, Tools};
 use crate::{compressed::Encoding, files::Files};
 
 /// wasm-opt warns that it skips label names, but its output has no names anyway.
@@ -33,10 +33,15 @@ impl Tools for Installed {
         })
     }
 
-    fn optimize(&self, module: &[u8]) -> Result<Vec<u8>> {
+    fn optimize(&self, module: &[u8], effort: Effort) -> Result<Vec<u8>> {
+        let more_passes: &[&str] = match effort {
+            Effort::Normal => &[],
+            Effort::Thorough => &["--flatten", "--rereloop", "-Oz", "-Oz"],
+        };
         let mut command = Command::new("wasm-opt");
         command
             .args(["--low-memory-unused", "--zero-filled-memory", "-Oz"])
+            .args(more_passes)
             .args(["--strip-producers", "--strip-target-features"])
             // Browsers compile a whole function on its first call, so inlining large, rarely used
             // code delays startup.

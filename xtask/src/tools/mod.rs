@@ -24,6 +24,14 @@ pub(crate) struct Bindings {
     pub module: Vec<u8>,
 }
 
+/// How hard to try to shrink a module.
+#[derive(Clone, Copy)]
+pub(crate) enum Effort {
+    Normal,
+    /// Takes three times as long, and saves about 0.7%. It's for what the first command waits for.
+    Thorough,
+}
+
 /// The build tools, behind a trait so that tests can run without them.
 pub(crate) trait Tools {
     /// Splits a module into [`MAIN_MODULE`], [`LOADER`], and the chunks.
@@ -33,7 +41,7 @@ pub(crate) trait Tools {
     fn bind(&self, stem: &str, module: &[u8], flags: &[&str]) -> Result<Bindings>;
 
     /// Optimizes a module for size.
-    fn optimize(&self, module: &[u8]) -> Result<Vec<u8>>;
+    fn optimize(&self, module: &[u8], effort: Effort) -> Result<Vec<u8>>;
 
     /// Runs esbuild on [`MAIN_SCRIPT`], which can import the other `sources`.
     fn minify(&self, sources: &Files, flags: &[&str]) -> Result<String>;
