@@ -5,6 +5,7 @@
 //! named `cloudhsm-cli` behaves like CloudHSM CLI.
 //!
 //! - `args` parses the command line and the environment variables, and builds the help.
+//! - `aws_link` decides which calls the installed `aws` passes to the real AWS CLI.
 //! - `commands` has the subcommands that run once and exit.
 //! - `interactive` has the input loops for the shell and the standalone tools.
 //! - `serve` is the HTTP endpoint for real AWS clients.
@@ -23,6 +24,7 @@
 )]
 
 mod args;
+mod aws_link;
 mod commands;
 mod failure;
 mod interactive;
@@ -53,8 +55,9 @@ use crate::{
         options::{Action, CommandArgs, Subcommand, TOOLS},
     },
     commands::{
-        audit, certificate, check, explain, fault, init, lesson, list, rehearse, review, status,
-        users, verify,
+        audit, certificate, check, explain, fault, init, lesson, list, rehearse, review,
+        run::{mounts, sudo},
+        status, users, verify,
     },
     failure::Failure,
     interactive::{configure, daemon, shell, tool},
@@ -84,13 +87,25 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
     match Invocation::from_name(name) {
         Invocation::Dojo => {}
         Invocation::Tool(tool) => {
-            return run_tool(tool, link_settings(name)?, &args.collect::<Vec<_>>());
+            let settings = link_settings(name)?;
+            let mut args = args.collect();
+            if let (Tool::Aws, Some(installation)) = (tool, &settings.installation) {
+                args = aws_link::forward(installation.aws, args)?;
+            }
+            return run_tool(tool, settings, &args);
+        }
+        Invocation::MountHelper => return mounts::run_helper(args),
+        Invocation::Sudo => {
+            let installation = Installation::find(Path::new(name))?;
+            let outcome = sudo::run(installation.as_ref(), &args.collect::<Vec<_>>());
+            if let Err(Failure::NotSimulated(message)) = &outcome {
+                record_unsupported(name, message);
+            }
+            return outcome;
         }
         Invocation::Daemon => return daemon::run(link_settings(name)?, &args.collect::<Vec<_>>()),
         Invocation::Unsupported(tool) => {
-            if let Err(failure) = record_unsupported_link(name, &tool) {
-                screen::print_notice(&failure.to_string());
-            }
+            record_unsupported(name, &format!("HSM Dojo doesn't simulate {tool}."));
             return Err(Failure::NotSimulated(format!(
                 "{tool} is a link to hsm-dojo, but HSM Dojo doesn't simulate that tool, so nothing \
                  was run. Simulated tools: {}.",
@@ -130,12 +145,16 @@ fn link_settings(path: &OsStr) -> Result<Settings, Failure> {
     Ok(Settings::new(WorldOptions::default(), installation)?)
 }
 
-/// Records in the state file that an unsupported tool was run through the link at `path`, so that
+/// Records in the state file that a call through the link at `path` wasn't simulated, so that
 /// `hsm-dojo check` can report it.
-fn record_unsupported_link(path: &OsStr, tool: &str) -> Result<(), Failure> {
-    let settings = link_settings(path)?;
-    let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
-    Ok(handle.record_unsupported(&mut lab, &format!("HSM Dojo doesn't simulate {tool}."))?)
+fn record_unsupported(path: &OsStr, message: &str) {
+    let record = || -> Result<(), Failure> {
+        let (mut handle, mut lab) = WorldHandle::open(link_settings(path)?, Flavour::default())?;
+        Ok(handle.record_unsupported(&mut lab, message)?)
+    };
+    if let Err(failure) = record() {
+        screen::print_notice(&failure.to_string());
+    }
 }
 
 fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Failure> {
@@ -170,6 +189,7 @@ fn run_command(command: Subcommand, command_args: CommandArgs) -> Result<i32, Fa
         Subcommand::Users => users::run(command_args),
         Subcommand::Init => init::init(command_args),
         Subcommand::Install => init::install(command_args),
+        Subcommand::Run => commands::run::run(command_args),
         Subcommand::Serve => serve::run(command_args),
         Subcommand::Check => check::run(command_args),
         Subcommand::Certificate => certificate::run(command_args),
@@ -191,6 +211,10 @@ enum Invocation {
     Tool(Tool),
     /// The program was invoked through a link named after the client daemon.
     Daemon,
+    /// The program was invoked through the `sudo` link that `hsm-dojo run` creates.
+    Sudo,
+    /// The program was started by `hsm-dojo run` to set up its mounts.
+    MountHelper,
     /// The program was invoked through a link with an unrecognized name, such as `pkpspeed`. Holds
     /// that name.
     Unsupported(String),
@@ -207,8 +231,11 @@ impl Invocation {
         if let Some(entry) = TOOLS.into_iter().find(|entry| entry.program == stem) {
             return Self::Tool(entry.tool);
         }
-        if stem == daemon::PROGRAM {
-            return Self::Daemon;
+        match stem {
+            daemon::PROGRAM => return Self::Daemon,
+            sudo::PROGRAM => return Self::Sudo,
+            mounts::HELPER => return Self::MountHelper,
+            _ => {}
         }
 
         // An unknown name usually means we were run through a link to an unsupported tool. But if

@@ -57,12 +57,29 @@ pub struct Installation {
     /// The clock speed, in the same format as `HSM_DOJO_SPEED`. If absent, delays are skipped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub speed: Option<String>,
+    /// Which calls the `aws` link passes to the next `aws` on the `PATH`.
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    pub aws: AwsLink,
     /// The directory that stands in for `/opt/cloudhsm/etc`, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) etc: Option<EtcManifest>,
     /// The settings file's own path.
     #[serde(skip)]
     pub file: PathBuf,
+}
+
+/// What an installation's `aws` link does with a call whose service has an endpoint set. Calls
+/// without one always stay in the simulator.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum AwsLink {
+    /// Ignores the endpoint (`install --aws`).
+    #[default]
+    Simulates,
+    /// Passes the call on (`install`).
+    Forwards,
+    /// Passes the call on unless it's for CloudHSM (`run`).
+    ForwardsOtherServices,
 }
 
 /// Records where an installation's configuration directory is and which files `install` created.
@@ -228,8 +245,8 @@ impl Installation {
 
 /// Fails if one of `links` or the settings `file` exists but wasn't created by `install`.
 ///
-/// If there's a valid settings file, any symbolic link can be replaced regardless of its target,
-/// because the executable may have had a different name when it was installed.
+/// If there's a valid settings file, a link that has the same target as another of `links` can be
+/// replaced too, because the executable may have had a different name when it was installed.
 fn check_can_overwrite(
     links: &[PathBuf],
     file: &Path,
@@ -239,9 +256,12 @@ fn check_can_overwrite(
         Install into a different directory";
 
     let is_installed = Installation::read(file).is_ok();
+    let targets: Vec<_> = links.iter().flat_map(fs::read_link).collect();
+    let is_shared = |target: &PathBuf| targets.iter().filter(|other| *other == target).count() > 1;
     for link in links {
-        let is_ours = fs::read_link(link)
-            .is_ok_and(|target| is_installed || target.file_name() == executable.file_name());
+        let is_ours = fs::read_link(link).is_ok_and(|target| {
+            target.file_name() == executable.file_name() || (is_installed && is_shared(&target))
+        });
         if fs::symlink_metadata(link).is_ok() && !is_ours {
             return Err(path_error(link, REASON));
         }

@@ -575,9 +575,9 @@ fn file_url_expands_a_tilde() {
 }
 
 #[test]
-fn aws_link_is_installed_on_request_and_never_saves_secrets() {
+fn aws_link_is_always_installed_and_never_saves_secrets() {
     let native = NativeEnv::installed("--preset empty-account");
-    assert!(!native.path("bin/aws").exists());
+    assert!(native.path("bin/aws").exists());
     native.bash_ok("hsm-dojo install bin --state w.json --aws; bin/aws configure set output text");
     for name in [
         "aws_secret_access_key",

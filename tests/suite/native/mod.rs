@@ -5,6 +5,7 @@
 //! keep it alive while any process is using the directory.
 
 mod audit;
+mod aws_link;
 mod check;
 mod cli_log;
 mod client_directory;
@@ -32,9 +33,11 @@ mod pty;
 mod real_time;
 mod rehearse;
 mod review;
+mod run;
 mod shared_state;
 mod shell;
 mod state_files;
 mod state_writes;
 mod status;
 mod strict_mode;
+mod stub_aws;

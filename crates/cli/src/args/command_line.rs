@@ -46,7 +46,8 @@ fn definition(to_arg: fn(&Flag) -> Arg) -> clap::Command {
     let subcommands = Subcommand::ALL.map(|subcommand| {
         command(subcommand.name(), &|flag| flag.applies_to(Some(subcommand)))
             .about(subcommand.summary())
-            .arg(operands())
+            // Requiring `--` keeps the command's options from being taken for ours.
+            .arg(operands().last(subcommand == Subcommand::Run))
     });
     // The first argument that isn't an `hsm-dojo` option goes to the tool, as do all later ones.
     let tools = TOOLS.map(|entry| {
@@ -72,7 +73,10 @@ fn clap_arg(flag: &Flag) -> Arg {
         .long(flag.name)
         .short(flag.short())
         .help(flag.summary());
-    let arg = if matches!(flag.name, "subnets" | "allow-host" | "set" | "exam") {
+    let arg = if matches!(
+        flag.name,
+        "subnets" | "allow-host" | "set" | "exam" | "check"
+    ) {
         arg.action(ArgAction::Append)
     } else {
         arg
@@ -234,6 +238,8 @@ fn parse_subcommand(
             .collect::<Result<_, _>>()?,
         fail_on: parse_value(matches, "fail-on", lookup::failing_status)?,
         aws: is_set(matches, "aws"),
+        allow_unsimulated: is_set(matches, "allow-unsimulated"),
+        conditions: raw_values(matches, "check").cloned().collect(),
         init,
         serve: parse_serve_options(matches)?,
         rehearse: RehearseOptions {

@@ -111,13 +111,11 @@ pub(crate) fn tool_summary(tool: Tool) -> &'static str {
     }
 }
 
-/// Returns the names of the links that `install` must be able to create. The `aws` link is opt-in
-/// because it can shadow the real AWS CLI. `configure-pkcs11` is left out because `install` skips
-/// that link instead of failing if the real program is in the way.
-pub(crate) fn link_names(with_aws: bool) -> Vec<&'static str> {
+/// Returns the names of the links that `install` must be able to create. `configure-pkcs11` is left
+/// out because `install` skips that link instead of failing if the real program is in the way.
+pub(crate) fn link_names() -> Vec<&'static str> {
     TOOLS
         .into_iter()
-        .filter(|entry| with_aws || entry.tool != Tool::Aws)
         .filter(|entry| entry.tool != Tool::ConfigurePkcs11)
         .map(|entry| entry.program)
         .collect()
@@ -179,6 +177,7 @@ const fn flag(name: &'static str, value: Value, scope: Scope, description: &'sta
 const TOP_LEVEL: Scope = Scope::Only(&[None]);
 const ALL_EXCEPT_TOOLS: Scope = Scope::Only(&[
     None,
+    Some(Subcommand::Run),
     Some(Subcommand::Init),
     Some(Subcommand::Install),
     Some(Subcommand::Serve),
@@ -218,7 +217,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 39] = [
+pub(crate) const FLAGS: [Flag; 41] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -252,7 +251,7 @@ pub(crate) const FLAGS: [Flag; 39] = [
         "preset",
         Value::Choice("PRESET", lookup::preset_ids),
         Scope::Simulation,
-        "Start from a preset (default: activation)",
+        "Start from a preset (default: activation). For 'run', the default is active-cluster",
     ),
     flag(
         "sandbox",
@@ -335,8 +334,21 @@ pub(crate) const FLAGS: [Flag; 39] = [
         "aws",
         Value::None,
         Scope::Only(&[Some(Subcommand::Install)]),
-        "Also create a link named 'aws'. This link overrides the real AWS CLI if it comes first in \
-         your PATH",
+        "Never pass a call to the real AWS CLI, even if you've set an endpoint for its service",
+    ),
+    flag(
+        "check",
+        Value::Text("CONDITION"),
+        Scope::Only(&[Some(Subcommand::Run)]),
+        "After the command succeeds, check this condition (see 'hsm-dojo help check'). You can \
+         repeat the option",
+    ),
+    flag(
+        "allow-unsimulated",
+        Value::None,
+        Scope::Only(&[Some(Subcommand::Check), Some(Subcommand::Run)]),
+        "Succeed even if HSM Dojo skipped a call that it doesn't simulate. Without this option, \
+         the exit status is 3",
     ),
     flag(
         "port",
@@ -465,6 +477,7 @@ pub(crate) enum Subcommand {
     Users,
     Init,
     Install,
+    Run,
     Serve,
     Status,
     Check,
@@ -490,8 +503,12 @@ pub(crate) struct CommandArgs {
     /// The least serious finding that makes `review` fail.
     pub fail_on: Option<ReviewStatus>,
     pub cluster_id: Option<String>,
-    /// Whether `install` also creates a link named `aws`.
+    /// Whether the `aws` link from `install` keeps every call in the simulator.
     pub aws: bool,
+    /// Whether `check` and `run` can succeed after a call that wasn't simulated.
+    pub allow_unsimulated: bool,
+    /// The values of `--check`.
+    pub conditions: Vec<OsString>,
     pub init: InitOptions,
     pub serve: ServeOptions,
     pub rehearse: RehearseOptions,
@@ -582,8 +599,9 @@ impl Flag {
 
 impl Subcommand {
     /// All subcommands, in the order they appear in the help.
-    pub(crate) const ALL: [Self; 14] = [
+    pub(crate) const ALL: [Self; 15] = [
         Self::Explain,
+        Self::Run,
         Self::Init,
         Self::Install,
         Self::Serve,
@@ -610,6 +628,7 @@ impl Subcommand {
             Self::Users => "users",
             Self::Init => "init",
             Self::Install => "install",
+            Self::Run => "run",
             Self::Serve => "serve",
             Self::Status => "status",
             Self::Check => "check",
@@ -628,6 +647,7 @@ impl Subcommand {
             Self::Fault => "hsm-dojo fault FILE [ADDRESS CHANGE | api CHANGE | add] [--json]",
             Self::Users => "hsm-dojo users FILE [ADDRESS] [--json]",
             Self::Init => "hsm-dojo init FILE [OPTIONS]",
+            Self::Run => "hsm-dojo run [--check CONDITION]... [OPTIONS] -- COMMAND",
             Self::Serve => "hsm-dojo serve FILE [--port NUMBER] [OPTIONS]",
             Self::Status => "hsm-dojo status FILE [--json]",
             Self::Check => "hsm-dojo check FILE CONDITION...",
@@ -653,6 +673,7 @@ impl Subcommand {
             Self::Users => "List the users on each HSM",
             Self::Init => "Create a state file with a new simulated environment",
             Self::Install => "Install the simulated tools under their real names",
+            Self::Run => "Run a script or test suite in a temporary lab",
             Self::Serve => "Serve the CloudHSM API to AWS SDKs and Terraform",
             Self::Status => "Summarize the clusters and other resources in a state file",
             Self::Check => "Check that a state file meets the specified conditions",

@@ -161,6 +161,9 @@ const SERVICES: [&str; 2] = ["3", "4"];
 /// Exit status if any condition isn't met.
 const EXIT_FAILED: i32 = 1;
 
+/// Exit status if every condition is met, but a call wasn't simulated.
+const EXIT_INCONCLUSIVE: i32 = 3;
+
 /// A fact's field names and values, as [`Fact::parse`] expects them.
 type Fields = Vec<(String, String)>;
 
@@ -176,11 +179,16 @@ struct Condition {
 
 /// Runs `hsm-dojo check`, printing a line for each condition that isn't met.
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
+    let allow_unsimulated = command_args.allow_unsimulated;
     let target = Target::new(Subcommand::Check, command_args)?;
     if target.operands.is_empty() {
         return Err(Subcommand::Check.usage_error("missing a condition to check"));
     }
+    evaluate(&target, allow_unsimulated)
+}
 
+/// Checks the conditions in `target`'s operands, which may be empty, and returns the exit status.
+pub(crate) fn evaluate(target: &Target, mut allow_unsimulated: bool) -> Result<i32, Failure> {
     let (world, directory) = target.world_and_directory()?;
     let cluster = target.cluster(&world)?;
     screen::print_notice(&describe_unsupported(&world.unsupported));
@@ -189,6 +197,8 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     for text in &target.operands {
         let condition = Condition::parse(text, cluster)
             .map_err(|reason| Failure::Usage(format!("{text:?}: {reason}")))?;
+        // An explicit condition decides whether skipped calls are acceptable.
+        allow_unsimulated |= matches!(condition.facts.as_slice(), [Fact::AllSimulated]);
         let world = match condition.facts.as_slice() {
             [Fact::ProductionReady] => &with_real_files(&world, directory.as_ref()),
             _ => &world,
@@ -212,7 +222,16 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
             screen::print_notice(&format!("Found {}.", escape_control(found)));
         }
     }
-    Ok(if failures.is_empty() { 0 } else { EXIT_FAILED })
+    if !failures.is_empty() {
+        return Ok(EXIT_FAILED);
+    }
+    if world.unsupported.is_empty() || allow_unsimulated {
+        return Ok(0);
+    }
+    screen::print_notice(
+        "The result is inconclusive. If the skipped calls don't affect it, add --allow-unsimulated.",
+    );
+    Ok(EXIT_INCONCLUSIVE)
 }
 
 /// Lists the recorded calls to features that aren't simulated. Returns an empty string if there

@@ -9,7 +9,7 @@ use dojo_machine::Flavour;
 use dojo_store::{
     Origin, SharedWorld, State, StateError, StateFile,
     client_directory::{ClientDirectory, TRUST_ANCHOR, etc_files},
-    installation::Installation,
+    installation::{AwsLink, Installation},
     paths::absolute,
     settings::{Settings, describe_state},
 };
@@ -133,6 +133,13 @@ pub(crate) const UNSIMULATED_PROGRAMS: &[&str] = &[
     "pkpspeed",
 ];
 
+const OPTIONAL_TOOLS: [&str; 2] = [daemon::PROGRAM, "configure-pkcs11"];
+
+/// Returns the names of the links that are skipped if another file is in the way.
+pub(super) fn optional_links() -> Vec<&'static str> {
+    [&OPTIONAL_TOOLS, UNSIMULATED_PROGRAMS].concat()
+}
+
 /// Runs `hsm-dojo install`. The state file doesn't have to exist yet.
 pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
     let CommandArgs {
@@ -159,14 +166,14 @@ pub(crate) fn install(command_args: CommandArgs) -> Result<i32, Failure> {
     }
 
     let path = absolute(path);
-    let mut names = link_names(aws);
-    let optional_tools = [daemon::PROGRAM, "configure-pkcs11"];
-    let optional = [&optional_tools, UNSIMULATED_PROGRAMS].concat();
-    let (installation, skipped) = settings
-        .to_installation(path.clone())
-        .link(&directory, &names, &optional)?;
+    let mut names = link_names();
+    let mut installation = settings.to_installation(path.clone());
+    if !aws {
+        installation.aws = AwsLink::Forwards;
+    }
+    let (installation, skipped) = installation.link(&directory, &names, &optional_links())?;
     names.extend(
-        optional_tools
+        OPTIONAL_TOOLS
             .into_iter()
             .filter(|name| !skipped.contains(name)),
     );

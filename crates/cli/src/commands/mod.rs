@@ -19,6 +19,7 @@ mod library_copy;
 pub(crate) mod list;
 pub(crate) mod rehearse;
 pub(crate) mod review;
+pub(crate) mod run;
 pub(crate) mod status;
 pub(crate) mod target;
 pub(crate) mod users;

@@ -118,7 +118,9 @@ async fn respond(request: Request<Incoming>, server: &Server) -> Response<Full<B
     if backend.is_strict() && error.is_some_and(Error::is_not_simulated) {
         server.exit_status.send_replace(Some(NOT_SIMULATED.into()));
     }
-    log(&destination.to_string(), error);
+    if server.logs_every_request || error.is_some_and(|error| error.explanation.is_some()) {
+        log(&destination.to_string(), error);
+    }
     reply::encode(protocol, result)
 }
 

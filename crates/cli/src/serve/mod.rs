@@ -5,6 +5,7 @@
 //! call at a time anyway. A slow client doesn't hold up the others.
 
 mod backend;
+mod background;
 mod connection;
 pub(crate) mod ec2;
 mod error;
@@ -35,6 +36,7 @@ use tokio::{
     time,
 };
 
+pub(crate) use self::background::BackgroundServer;
 use self::{
     backend::{Backend, Subnets},
     ec2::Emulator,
@@ -69,6 +71,8 @@ struct Server {
     guard: Guard,
     /// The exit status, once the server has been told to stop.
     exit_status: watch::Sender<Option<i32>>,
+    /// If `false`, only the errors that have an explanation are logged.
+    logs_every_request: bool,
 }
 
 impl Server {
@@ -132,6 +136,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         queue: RefCell::default(),
         guard: Guard::new(address.ip(), options.allowed_hosts),
         exit_status: watch::Sender::new(None),
+        logs_every_request: true,
     });
     stop_on_signal(server.exit_status.clone()).map_err(failure)?;
 

@@ -22,7 +22,7 @@ pub(super) fn subcommand(command: Subcommand) -> Page {
     // creating a world. Show them only in the help for the commands that usually do.
     let creates_world = matches!(
         command,
-        Subcommand::Init | Subcommand::Install | Subcommand::Rehearse
+        Subcommand::Init | Subcommand::Install | Subcommand::Rehearse | Subcommand::Run
     );
     let is_shown = |flag: &Flag| {
         let has_no_effect =
@@ -66,8 +66,13 @@ fn install_description() -> Page {
             "Create links to hsm-dojo in DIR so that scripts can run the simulated tools by \
              their real names: {}. The options you specify are saved in DIR/hsm-dojo.json, so \
              the tools work without environment variables, even under 'env -i' or sudo.",
-            link_names(false).join(", ")
+            link_names().join(", ")
         )),
+        Block::text(
+            "The 'aws' link passes a call to the next aws on your PATH only if you've set an \
+             endpoint outside AWS for that service, with --endpoint-url, AWS_ENDPOINT_URL, or the \
+             service's own variable. It simulates or rejects every other call.",
+        ),
         Block::text(format!(
             "You also get links for configure-pkcs11 and the client daemon, cloudhsm_client, and \
              links that report that these programs aren't simulated: {}. If DIR already has its \
@@ -101,6 +106,7 @@ pub(super) fn description(command: Subcommand) -> Page {
                  values that the file was created with.",
             ),
         ],
+        Subcommand::Run => run_description(),
         Subcommand::Serve => serve_description(),
         Subcommand::Rehearse => rehearse_description(),
         Subcommand::Install => install_description(),
@@ -114,8 +120,8 @@ pub(super) fn description(command: Subcommand) -> Page {
                 "Check whether the environment saved in the state file FILE meets one or more \
                  conditions. If any conditions are false, the command prints them and exits with \
                  status 1. If you previously ran commands in this environment that HSM Dojo \
-                 couldn't simulate, they're listed on standard error, whether or not the check \
-                 passes.",
+                 couldn't simulate, they're listed on standard error, and the exit status is 3 \
+                 even if every condition is true. To accept them, add --allow-unsimulated.",
             ),
             Block::text(
                 "Pass each condition as a single argument, and quote any value that contains \
@@ -215,11 +221,46 @@ fn rehearse_description() -> Page {
         Block::text(
             "A Bash script runs as Bash would run the file, with the ARGUMENTS after --. Each --set \
              also sets an environment variable. To test a script in another language, use \
-             hsm-dojo install.",
+             hsm-dojo run.",
         ),
         Block::text(
             "The exit status is 0 if every selected command succeeded, 1 if one failed, 2 if values \
              are missing or FILE can't be read, and 3 if the result is inconclusive or nothing ran.",
+        ),
+    ]
+}
+
+fn run_description() -> Page {
+    vec![
+        Block::text(
+            "Run COMMAND in a temporary lab, check the result, and delete the lab. The lab starts \
+             from the 'active-cluster' preset unless you choose another. With --state, it uses \
+             that state file and saves its changes there.",
+        ),
+        Block::text(
+            "The simulated tools, aws, and sudo come first on the command's PATH. AWS SDKs get a \
+             local endpoint, and your AWS credentials, profiles, and configuration are replaced \
+             with made-up ones. HSM_DOJO_STATE names the state file, and PKCS11_MODULE names the \
+             PKCS #11 library if it was installed with hsm-dojo. The lab's sudo resets the \
+             environment and runs its command as you.",
+        ),
+        Block::text(
+            "CloudHSM is always simulated. To send other services to an emulator such as moto, set \
+             AWS_ENDPOINT_URL or a service's own variable. The aws command then passes those calls \
+             to the next aws on your PATH, but it goes on simulating ec2, kms, logs, and sts unless \
+             you set their own variables.",
+        ),
+        Block::text(
+            "Where Linux allows a private mount namespace, the command also finds the lab at \
+             /opt/cloudhsm, and ~/.aws is hidden. Elsewhere, nothing runs if a real client is \
+             installed at that path. The lab guards against mistakes, but it isn't a sandbox: the \
+             command can still use your files and the network.",
+        ),
+        Block::text(
+            "If the command fails, its exit status is returned. Otherwise, the status is 1 if a \
+             condition is false, 3 if a call wasn't simulated, and 0 if neither happened. Signals \
+             are passed on to the command. On Linux, any processes that it leaves running are \
+             stopped.",
         ),
     ]
 }
@@ -244,6 +285,7 @@ pub(super) fn example(command: Subcommand) -> &'static str {
     match command {
         Subcommand::Init => "hsm-dojo init state.json --preset new-client --trust-anchor ourCA.crt",
         Subcommand::Install => "hsm-dojo install bin --state state.json --strict",
+        Subcommand::Run => "hsm-dojo run --preset empty-account --check 'hsms 2' -- ./provision.sh",
         Subcommand::Serve => "hsm-dojo serve state.json --port 4590",
         Subcommand::Certificate => "hsm-dojo certificate state.json > etc/customerCA.crt",
         Subcommand::Check => {

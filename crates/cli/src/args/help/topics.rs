@@ -66,9 +66,11 @@ pub(super) fn options() -> Page {
         ),
     ];
     for (heading, command) in [
+        ("Options for run", Subcommand::Run),
         ("Options for init", Subcommand::Init),
         ("Options for install", Subcommand::Install),
         ("Options for serve", Subcommand::Serve),
+        ("Options for check", Subcommand::Check),
         ("Options for rehearse", Subcommand::Rehearse),
         ("Options for review", Subcommand::Review),
         ("Options for verify", Subcommand::Verify),
@@ -110,6 +112,14 @@ pub(super) fn environment() -> Page {
                 "The text editor that opens when you edit a file in the simulated shell (default: \
                  vi)",
             ),
+        ]),
+        Block::Heading("Variables that 'run' sets"),
+        Block::table([
+            (
+                "HSM_DOJO_ENDPOINT",
+                "URL of the lab's endpoint for AWS SDKs",
+            ),
+            ("PKCS11_MODULE", "Path to the lab's PKCS #11 library"),
         ]),
         Block::Heading("Tool variables"),
         Block::table([
@@ -157,12 +167,17 @@ pub(super) fn exit_status() -> Page {
                 "3",
                 "The 'verify' command found no problems, but it couldn't fully check one of the \
                  result files because this version of HSM Dojo can't replay it. For 'rehearse', \
-                 the result is inconclusive",
+                 the result is inconclusive. For 'check' and 'run', HSM Dojo skipped a call that \
+                 it doesn't simulate",
             ),
             (
                 "69",
                 "You used --strict and ran a command that HSM Dojo doesn't simulate, or you ran \
                  hsm-dojo through a link named after a tool that it doesn't simulate",
+            ),
+            (
+                "126, 127",
+                "'run' couldn't start its command (126) or find it (127)",
             ),
             (
                 "128+N",

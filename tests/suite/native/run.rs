@@ -1,0 +1,210 @@
+//! Tests `hsm-dojo run`: its lab, its exit status, and its isolation from real accounts.
+
+use std::{fs, path::Path};
+
+use rustix::process::{Pid, Signal, kill_process};
+use serde_json::json;
+
+use super::{
+    helpers::assert_status,
+    stub_aws::{Computer, EMULATOR, REAL},
+};
+use crate::support::{
+    assert_contains, assert_not_contains, http,
+    native::{PipedProcess, RunOutput},
+};
+
+/// Runs `script` in a lab. `prefix` is the command line up to `--`.
+fn run_script(computer: &Computer, prefix: &str, script: &str) -> RunOutput {
+    computer.0.write_file("script", script);
+    computer.bash(&format!("{prefix} -- bash -e script"))
+}
+
+#[track_caller]
+fn output_of(computer: &Computer, prefix: &str, script: &str) -> String {
+    let result = run_script(computer, prefix, script);
+    assert_status(&result, 0);
+    result.stdout
+}
+
+#[test]
+fn ordinary_mistakes_reach_neither_the_real_aws_nor_its_credentials() {
+    let computer = Computer::new();
+    let result = run_script(
+        &computer,
+        "hsm-dojo run",
+        r#"delete='cloudhsmv2 delete-cluster --cluster-id cluster-abcdefghijk'
+        for aws in aws 'sudo aws' 'sudo -E aws' 'sudo -iu root aws' 'sudo PATH=path aws' \
+            "env -i PATH=$PATH aws" 'aws --profile prod' 'aws --region eu-west-1' \
+            'env -u AWS_ENDPOINT_URL -u AWS_ENDPOINT_URL_CLOUDHSM_V2 aws' \
+            'aws --endpoint-url http://127.0.0.1:9' 'hsm-dojo run -- aws'
+        do
+            $aws $delete 2>&1 || true
+            $aws s3 rm s3://backups --recursive || true
+        done
+        env; sudo env; sudo -E env
+        cat "$AWS_CONFIG_FILE" "$AWS_SHARED_CREDENTIALS_FILE" || true"#,
+    );
+    assert_status(&result, 3);
+    assert_eq!(result.stdout.matches("DeleteCluster").count(), 11);
+    assert_not_contains(&(result.stdout + &result.stderr), REAL);
+    // Only the call that named its own endpoint left the lab.
+    assert_eq!(
+        computer.reached(),
+        format!("practice --endpoint-url {EMULATOR} s3 rm s3://backups --recursive\n")
+    );
+    computer.assert_no_lab_is_left();
+}
+
+#[test]
+fn the_callers_endpoint_gets_only_other_services() {
+    let computer = Computer::new();
+    let output = output_of(
+        &computer,
+        &format!(
+            "AWS_ENDPOINT_URL={EMULATOR} AWS_ENDPOINT_URL_CLOUDHSM_V2={EMULATOR} \
+             AWS_ENDPOINT_URL_STS={EMULATOR} hsm-dojo run"
+        ),
+        r#"test "$AWS_ENDPOINT_URL_CLOUDHSM_V2" = "$HSM_DOJO_ENDPOINT"
+        aws cloudhsmv2 describe-clusters; aws ec2 describe-instances
+        aws ssm get-parameter; aws sts get-caller-identity"#,
+    );
+    assert_contains(&output, "ClusterId");
+    assert_contains(&output, "InstanceId");
+    let option = format!("practice --endpoint-url {EMULATOR}");
+    assert_eq!(
+        computer.reached(),
+        format!("{option} ssm get-parameter\n{option} sts get-caller-identity\n")
+    );
+}
+
+#[test]
+fn the_status_is_the_commands_and_then_the_checks() {
+    let computer = Computer::new();
+    for (line, status) in [
+        ("-- cloudhsm-cli user list", 0),
+        ("--check 'state ACTIVE' --check 'user admin' -- sh -c :", 0),
+        ("--check 'user nobody' --check 'state ACTIVE' -- sh -c :", 1),
+        ("--preset empty-account --check 'clusters 0' -- sh -c :", 0),
+        ("--check 'user nobody' -- sh -c 'exit 42'", 42),
+        ("-- sh -c 'kill $$'", 143),
+        ("-- sh -c 'aws s3 ls; :'", 3),
+        ("--check 'state ACTIVE' -- sh -c 'aws s3 ls; :'", 3),
+        ("--allow-unsimulated -- sh -c 'aws s3 ls; :'", 0),
+        ("-- sh -c 'sudo --chroot / ls; :'", 3),
+        ("-- no-such-command", 127),
+        ("--state mistyped -- sh -c :", 1),
+        ("--check 'usr admin' -- sh -c 'exit 42'", 2),
+        ("--", 2),
+        ("ls", 2),
+    ] {
+        let result = computer.bash(&format!("hsm-dojo run {line}"));
+        assert_eq!(result.status, Some(status), "{line}: {}", result.stderr);
+    }
+    assert!(!computer.0.path("mistyped").exists());
+    computer.assert_no_lab_is_left();
+}
+
+#[test]
+fn sudo_resets_the_environment_and_keeps_the_user() {
+    let output = output_of(
+        &Computer::new(),
+        "hsm-dojo run",
+        r#"export A=a B=b; show='echo "$A,$B,$AWS_DEFAULT_REGION"'
+        test "$(sudo -u somebody "$(command -v id)" -u)" = "$(id -u)"
+        sudo sh -c 'test "$SUDO_USER"'
+        sudo -v; sudo sh -c "$show"; sudo -n B=c sh -c "$show"
+        sudo --preserve-env=A -- sh -c "$show"; sudo -E sh -c "$show""#,
+    );
+    assert_eq!(output, ",,\n,c,\na,,\na,b,us-west-2\n");
+}
+
+#[test]
+fn the_endpoint_serves_the_lab_until_a_signal_ends_the_command() {
+    let computer = Computer::new();
+    computer.0.write_file(
+        "script",
+        r#"trap 'exit 7' TERM; echo ready; read; echo "$AWS_ENDPOINT_URL"
+        while :; do sleep 0.1; done"#,
+    );
+    let command = computer.command("exec hsm-dojo run -- bash script");
+    let mut process = PipedProcess::start_with_prompt(command, "ready\n");
+    let url = process.send("", "\n");
+    let response = http::call(&url, "DescribeClusters", &json!({}));
+    assert_eq!(response["Clusters"][0]["State"], "ACTIVE");
+
+    kill_process(Pid::from_child(&process.child), Signal::TERM).unwrap();
+    assert_eq!(process.child.wait().unwrap().code(), Some(7));
+    computer.assert_no_lab_is_left();
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn background_processes_are_stopped() {
+    let script = "sleep 600 > /dev/null 2>&1 & echo $!";
+    let pid = output_of(&Computer::new(), "hsm-dojo run", script);
+    assert!(!Path::new("/proc").join(pid.trim()).exists());
+}
+
+#[test]
+fn a_nested_run_has_its_own_lab() {
+    output_of(
+        &Computer::new(),
+        "hsm-dojo run --check 'clusters 1'",
+        r#"export OUTER=$AWS_ENDPOINT_URL
+        hsm-dojo run --preset empty-account --check 'clusters 0' -- sh -ec '
+            test "$AWS_ENDPOINT_URL" != "$OUTER"
+            test "$(aws cloudhsmv2 describe-clusters --query "length(Clusters)")" = 0'"#,
+    );
+}
+
+#[test]
+fn a_state_file_keeps_its_changes_and_its_installation() {
+    let computer = Computer::new();
+    computer.ok("hsm-dojo init w --preset new-client; hsm-dojo certificate w > ca.crt");
+    output_of(
+        &computer,
+        "hsm-dojo run --state w",
+        r#"configure-cli -a 10.0.1.12; cp ca.crt "${PATH%%:*}/../etc/customerCA.crt""#,
+    );
+    computer.ok("hsm-dojo check w cli-configured; hsm-dojo install bin --state w");
+
+    output_of(
+        &computer,
+        "hsm-dojo run --state w",
+        "configure-cli -a 10.0.9.9",
+    );
+    assert_contains(&computer.ok("cat etc/cloudhsm-cli.cfg"), "10.0.9.9");
+    computer.assert_no_lab_is_left();
+}
+
+#[test]
+fn the_lab_is_at_the_real_clients_path_or_a_notice_says_why_not() {
+    let names = || {
+        let entries = fs::read_dir("/opt").into_iter().flatten();
+        let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+        names.collect::<Vec<_>>()
+    };
+    let before = names();
+    let result = run_script(
+        &Computer::new(),
+        "hsm-dojo run --preset new-client --check cli-configured",
+        r#"test /opt/cloudhsm/bin -ef "${PATH%%:*}"
+        test ! -e ~/.aws/credentials
+        hsm-dojo certificate --state "$HSM_DOJO_STATE" > ca.crt
+        sudo cp ca.crt /opt/cloudhsm/etc/customerCA.crt
+        sudo /opt/cloudhsm/bin/configure-cli -a 10.0.1.12
+        /opt/cloudhsm/bin/cloudhsm-cli user list
+        ls -A /opt"#,
+    );
+    assert_eq!(names(), before);
+    if result.stderr.contains("private mount namespace") {
+        assert_status(&result, 1);
+        assert_contains(&result.stderr, "hsm-dojo install /opt/cloudhsm/bin");
+    } else {
+        assert_status(&result, 0);
+        for name in before {
+            assert_contains(&result.stdout, &format!("\n{name}\n"));
+        }
+    }
+}
