@@ -67,6 +67,8 @@ pub struct ProgramCode {
 #[derive(Clone, Copy)]
 enum CodeKind {
     Shell(Interpreter),
+    /// Not a program, but a table that loads like one.
+    Lookup(fn(&str) -> &'static str),
     Other {
         new: fn() -> Box<dyn State>,
         open: Option<Open>,
@@ -105,6 +107,22 @@ impl ProgramCode {
         Self {
             id: flavour.id(),
             kind: CodeKind::Shell(interpreter),
+        }
+    }
+
+    /// Registers a table, so that a program can use it without including it in its own download.
+    pub(crate) const fn lookup(id: &'static str, table: fn(&str) -> &'static str) -> Self {
+        Self {
+            id,
+            kind: CodeKind::Lookup(table),
+        }
+    }
+
+    /// Returns the table's entry for `key`, or `None` if this is a program's code.
+    pub(crate) fn look_up(&self, key: &str) -> Option<&'static str> {
+        match self.kind {
+            CodeKind::Lookup(table) => Some(table(key)),
+            _ => None,
         }
     }
 

@@ -38,7 +38,7 @@ impl Filter for Base64 {
             flag('i', "ignore-garbage"),
             value('w', "wrap"),
         ];
-        let options = parse(Self::NAME, arguments, &supported, "", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.decodes = options.has('d');
         self.ignores_garbage = options.has('i');
 

@@ -16,7 +16,7 @@ pub(crate) struct Basename;
 impl SimpleProgram for Basename {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let supported = [flag('a', "multiple"), value('s', "suffix")];
-        let options = match parse("basename", arguments, &supported, "z zero", context) {
+        let options = match parse("basename", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };
@@ -57,7 +57,7 @@ pub(crate) struct Dirname;
 
 impl SimpleProgram for Dirname {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let options = match parse("dirname", arguments, &[], "z zero", context) {
+        let options = match parse("dirname", arguments, &[], context) {
             Ok(options) => options,
             Err(status) => return status,
         };

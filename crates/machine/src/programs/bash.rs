@@ -56,9 +56,14 @@ const IGNORED_OPTIONS: &[&str] = &["--norc", "--noprofile"];
 
 const UNSIMULATED_LETTERS: &str = "bhkmnprtvBCDHOPT";
 const UNSIMULATED_OPTIONS: &[&str] = &[
+    "--debug",
+    "--debugger",
+    "--dump-po-strings",
+    "--dump-strings",
     "--help",
     "--init-file",
     "--noediting",
+    "--pretty-print",
     "--rcfile",
     "--restricted",
     "--verbose",

@@ -55,7 +55,7 @@ impl Filter for Cat {
             flag('u', ""),
             flag('v', "show-nonprinting"),
         ];
-        let options = parse(Self::NAME, arguments, &supported, "", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
 
         let has_any = |letters: &str| letters.chars().any(|letter| options.has(letter));
         self.numbers_nonblank = has_any("b");

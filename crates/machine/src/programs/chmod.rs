@@ -39,7 +39,7 @@ impl FileOperation for Chmod {
             flag('c', "changes"),
             flag('f', "silent"),
         ];
-        let options = parse(Self::NAME, &arguments, &supported, "", context)?;
+        let options = parse(Self::NAME, &arguments, &supported, context)?;
         self.verbose = options.has('v');
         self.reports_changes = options.has('v') || options.has('c');
 

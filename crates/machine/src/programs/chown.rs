@@ -33,7 +33,7 @@ impl FileOperation for Chown {
             flag('c', "changes"),
             flag('f', "silent"),
         ];
-        let options = parse(Self::NAME, arguments, &supported, "hHLP", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.verbose = options.has('v') || options.has('c');
 
         let mut files = options.operands.clone();

@@ -44,7 +44,7 @@ impl Filter for Cmp {
             value('n', "bytes"),
         ];
         let mut options =
-            parse(Self::NAME, arguments, &supported, "bi", context).map_err(|_| EXIT_ERROR)?;
+            parse(Self::NAME, arguments, &supported, context).map_err(|_| EXIT_ERROR)?;
         self.is_silent = options.has('s');
         self.lists_all = options.has('l');
         self.limit = options.get('n').and_then(|limit| limit.parse().ok());

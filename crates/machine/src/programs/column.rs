@@ -10,9 +10,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "cox columns fillrows output-separator";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Column {
     /// The characters that separate cells in the input (`-s`).
@@ -31,13 +28,7 @@ impl Filter for Column {
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
         let supported = [flag('t', "table"), value('s', "separator")];
-        let options = parse(
-            Self::NAME,
-            arguments,
-            &supported,
-            UNSUPPORTED_OPTIONS,
-            context,
-        )?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         if !options.has('t') {
             return Err(context.report_unsupported("column without -t"));
         }

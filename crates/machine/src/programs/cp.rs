@@ -14,12 +14,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "\
-    bdHlLPsSTuxZ attributes-only backup context dereference link no-dereference no-preserve \
-    no-target-directory one-file-system parents reflink remove-destination sparse \
-    strip-trailing-slashes suffix symbolic-link update";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Cp {
     target: Target,
@@ -76,13 +70,7 @@ impl FileOperation for Cp {
             flag('v', "verbose"),
             value('t', "target-directory"),
         ];
-        let options = parse(
-            Self::NAME,
-            arguments,
-            &supported,
-            UNSUPPORTED_OPTIONS,
-            context,
-        )?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.recursive = ['r', 'R', 'a'].iter().any(|letter| options.has(*letter));
         self.preserves = options.has('p') || options.has('a');
         self.force = options.has('f');

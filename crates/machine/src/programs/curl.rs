@@ -13,12 +13,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "\
-    aAbBcCdDeEFgGiIjJkKlmMnNpPqQrRtTuUvwxyYzZ# cacert cert compressed connect-timeout cookie data \
-    data-binary data-raw form get head include insecure key max-time noproxy proxy retry tlsv1.2 \
-    upload-file user user-agent verbose write-out";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Curl;
 
@@ -54,7 +48,7 @@ impl SimpleProgram for Curl {
             value('X', "request"),
             value('H', "header"),
         ];
-        let Ok(options) = parse("curl", arguments, &supported, UNSUPPORTED_OPTIONS, context) else {
+        let Ok(options) = parse("curl", arguments, &supported, context) else {
             return EXIT_USAGE;
         };
         let Some(url) = options.operands.first() else {

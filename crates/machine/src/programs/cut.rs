@@ -43,7 +43,7 @@ impl Filter for Cut {
             flag('C', "complement").long_only(),
             value('O', "output-delimiter").long_only(),
         ];
-        let options = parse(Self::NAME, arguments, &supported, "z", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         if let Err(message) = self.configure(&options) {
             context.print_error_line(&format!(
                 "cut: {message}\nTry 'cut --help' for more information."

@@ -32,13 +32,7 @@ impl SimpleProgram for Date {
             flag('u', "universal"),
             value('3', "rfc-3339").long_only(),
         ];
-        let options = match parse(
-            "date",
-            arguments,
-            &supported,
-            "frs file reference set",
-            context,
-        ) {
+        let options = match parse("date", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

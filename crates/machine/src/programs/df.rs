@@ -12,10 +12,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str =
-    "aBilmPtx all block-size exclude-type inodes local output portability total type";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Df;
 
@@ -27,7 +23,7 @@ impl SimpleProgram for Df {
             flag('k', ""),
             flag('T', "print-type"),
         ];
-        let options = match parse("df", arguments, &supported, UNSUPPORTED_OPTIONS, context) {
+        let options = match parse("df", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

@@ -22,12 +22,6 @@ const EXIT_ERROR: i32 = 2;
 
 const DEFAULT_CONTEXT_LINES: usize = 3;
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "\
-    BcdeEFlnNprStTxXyZ context ed exclude exclude-from expand-tabs ignore-blank-lines \
-    ignore-matching-lines label minimal new-file normal recursive show-c-function side-by-side \
-    strip-trailing-cr suppress-common-lines width";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Diff {
     /// The number of unchanged lines to show around each change in the unified format. `None`
@@ -65,14 +59,7 @@ impl Filter for Diff {
             flag('a', "text"),
             optional_value('C', "color").long_only(),
         ];
-        let options = parse(
-            Self::NAME,
-            arguments,
-            &supported,
-            UNSUPPORTED_OPTIONS,
-            context,
-        )
-        .map_err(|_| EXIT_ERROR)?;
+        let options = parse(Self::NAME, arguments, &supported, context).map_err(|_| EXIT_ERROR)?;
         self.context_lines = match options.get('U') {
             Some(lines) => Some(lines.parse().unwrap_or(DEFAULT_CONTEXT_LINES)),
             None => options.has('u').then_some(DEFAULT_CONTEXT_LINES),

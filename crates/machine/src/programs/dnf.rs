@@ -23,9 +23,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "cCdeRvx allowerasing disablerepo enablerepo nogpgcheck";
-
 /// A `dnf` transaction that's waiting for the user's confirmation.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Dnf {
@@ -127,7 +124,7 @@ impl Dnf {
     /// confirm it, or `Err` with the exit status (possibly 0) if the command has finished.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
         let supported = [flag('y', "assumeyes"), flag('q', "quiet")];
-        let options = parse("dnf", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
+        let options = parse("dnf", arguments, &supported, context)?;
         let (command, names) = match options.operands.split_first() {
             Some((command, names)) => (command.as_str(), names),
             None => ("", &[][..]),

@@ -19,7 +19,7 @@ pub(crate) struct Env;
 impl SimpleProgram for Env {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let supported = [flag('i', "ignore-environment"), value('u', "unset")];
-        let options = match parse_before_command("env", arguments, &supported, "0 null", context) {
+        let options = match parse_before_command("env", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

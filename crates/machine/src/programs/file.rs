@@ -11,9 +11,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "cCeFfhiklLmnNprsvzZ0 mime";
-
 const USAGE: &str = "\
 Usage: file [-bchikLlNnprsvz0] [--apple] [--mime-encoding] [--mime-type]
             [-e testname] [-F separator] [-f namefile] [-m magicfiles] file ...
@@ -41,7 +38,7 @@ pub(crate) struct File;
 impl SimpleProgram for File {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let supported = [flag('b', "brief")];
-        let options = match parse("file", arguments, &supported, UNSUPPORTED_OPTIONS, context) {
+        let options = match parse("file", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

@@ -60,7 +60,9 @@ const UNSUPPORTED_NAMES: &str = "\
     amin anewer atime cmin cnewer ctime daystart delete depth executable false fls follow fprint \
     fprint0 fprintf fstype gid group ilname inum ipath iregex links lname ls mmin mount mtime \
     newer nogroup noleaf nouser ok okdir perm printf prune quit readable regex regextype samefile \
-    size true uid used wholename writable xdev xtype execdir L P H O";
+    size true uid used wholename writable xdev xtype execdir L P H O \
+    D context d files0-from help -help ignore_readdir_race iwholename noignore_readdir_race nowarn \
+    version -version warn";
 
 /// A node in a `find` expression: a test, an action, or an operator.
 enum Predicate {
@@ -536,8 +538,13 @@ impl<'a> Parser<'a> {
 
 fn is_unsupported(word: &str) -> bool {
     word.strip_prefix('-').is_some_and(|name| {
-        UNSUPPORTED_NAMES
-            .split_whitespace()
-            .any(|unsupported| unsupported == name)
+        // `-newerXY` compares two kinds of timestamp, as in `-newermt`.
+        let is_comparison = name.strip_prefix("newer").is_some_and(|kinds| {
+            kinds.len() == 2 && kinds.chars().all(|kind| "aBcmt".contains(kind))
+        });
+        is_comparison
+            || UNSUPPORTED_NAMES
+                .split_whitespace()
+                .any(|unsupported| unsupported == name)
     })
 }

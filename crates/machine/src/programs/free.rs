@@ -7,9 +7,6 @@ use crate::{
     support::options::{flag, parse},
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "clsw count seconds si wide";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Free;
 
@@ -27,7 +24,7 @@ impl SimpleProgram for Free {
             flag('h', "human"),
             flag('t', "total"),
         ];
-        let options = match parse("free", arguments, &supported, UNSUPPORTED_OPTIONS, context) {
+        let options = match parse("free", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

@@ -365,9 +365,6 @@ fn report_error(message: &str, context: &mut ProgramContext) -> i32 {
 }
 
 fn parse_options(arguments: &[String], context: &mut ProgramContext) -> Result<Options, i32> {
-    const UNSUPPORTED: &str = "\
-        bdDfIPTuUVzZ0123456789 binary binary-files byte-offset devices directories exclude-from \
-        file initial-tab label null null-data perl-regexp unix-byte-offsets";
     let supported = [
         flag('E', "extended-regexp"),
         flag('F', "fixed-strings"),
@@ -404,7 +401,7 @@ fn parse_options(arguments: &[String], context: &mut ProgramContext) -> Result<O
         value(EXCLUDE, "exclude").long_only(),
         value(EXCLUDE_DIR, "exclude-dir").long_only(),
     ];
-    parse(Grep::NAME, arguments, &supported, UNSUPPORTED, context)
+    parse(Grep::NAME, arguments, &supported, context)
         .map_err(|status| if status == 1 { EXIT_ERROR } else { status })
 }
 

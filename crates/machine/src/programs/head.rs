@@ -41,7 +41,7 @@ impl Filter for Head {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let (range, options) = HeadTailRange::parse(Self::NAME, arguments, &[], "z", context)?;
+        let (range, options) = HeadTailRange::parse(Self::NAME, arguments, &[], context)?;
         self.range = range;
         let reads_only_stdin = options.operands.is_empty() || options.operands == ["-"];
         // With nothing to print, `head` doesn't wait for input.

@@ -18,7 +18,7 @@ impl SimpleProgram for Hostname {
             flag('i', "ip-address"),
             flag('I', "all-ip-addresses"),
         ];
-        let options = match parse("hostname", arguments, &supported, "aAbdFyv", context) {
+        let options = match parse("hostname", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

@@ -23,7 +23,7 @@ impl SimpleProgram for Id {
             flag('n', "name"),
             flag('r', "real"),
         ];
-        let options = match parse("id", arguments, &supported, "aZz context zero", context) {
+        let options = match parse("id", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

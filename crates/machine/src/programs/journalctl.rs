@@ -13,11 +13,6 @@ use crate::{
     support::options::{flag, parse, value},
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "\
-    abcDFgkmMNopqStU all boot disk-usage dmesg list-boots output priority since until user utc \
-    vacuum-size vacuum-time";
-
 const HEADER_TIME_FORMAT: &str = "%a %F %T UTC";
 
 /// The `journalctl` program. With `-f`, it runs until it's interrupted but prints no new entries.
@@ -53,13 +48,7 @@ fn print_log(arguments: &[String], context: &mut ProgramContext) -> Result<bool,
         value('u', "unit"),
         value('n', "lines"),
     ];
-    let options = parse(
-        "journalctl",
-        arguments,
-        &supported,
-        UNSUPPORTED_OPTIONS,
-        context,
-    )?;
+    let options = parse("journalctl", arguments, &supported, context)?;
     let unit = options
         .get('u')
         .map(|unit| unit.strip_suffix(".service").unwrap_or(unit));

@@ -20,13 +20,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "\
-    bBcDfgGHiIkLmnNopqQsTuUvwxXZ author block-size context dereference escape file-type format \
-    full-time group-directories-first hide ignore ignore-backups indicator-style inode literal \
-    no-group numeric-uid-gid quote-name quoting-style show-control-chars si size sort tabsize time \
-    time-style width";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Ls;
 
@@ -60,7 +53,7 @@ impl SimpleProgram for Ls {
             .filter(|argument| *argument != "--color")
             .cloned()
             .collect();
-        let options = match parse("ls", &arguments, &supported, UNSUPPORTED_OPTIONS, context) {
+        let options = match parse("ls", &arguments, &supported, context) {
             Ok(options) => options,
             Err(1) => return EXIT_ERROR,
             Err(status) => return status,

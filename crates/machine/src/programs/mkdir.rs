@@ -35,7 +35,7 @@ impl FileOperation for Mkdir {
             flag('v', "verbose"),
             value('m', "mode"),
         ];
-        let options = parse(Self::NAME, arguments, &supported, "Z", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.with_parents = options.has('p');
         self.verbose = options.has('v');
         if let Some(mode) = options.get('m') {

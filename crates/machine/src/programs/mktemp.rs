@@ -24,7 +24,7 @@ impl SimpleProgram for Mktemp {
             optional_value('p', "tmpdir"),
             value('S', "suffix").long_only(),
         ];
-        let options = match parse("mktemp", arguments, &supported, "V", context) {
+        let options = match parse("mktemp", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

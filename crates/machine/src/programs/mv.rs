@@ -14,10 +14,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str =
-    "bSTuZ backup context no-target-directory strip-trailing-slashes suffix update";
-
 const WRITE_PERMISSION: u16 = 0o2;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -42,13 +38,7 @@ impl FileOperation for Mv {
             flag('v', "verbose"),
             value('t', "target-directory"),
         ];
-        let options = parse(
-            Self::NAME,
-            arguments,
-            &supported,
-            UNSUPPORTED_OPTIONS,
-            context,
-        )?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.force = options.has('f');
         self.verbose = options.has('v');
         self.target.start(Self::NAME, options, context)

@@ -20,11 +20,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "\
-    6UCceGgmhdoxipslktuV listen udp ssl exec sh-exec keep-open idle-timeout source send-only \
-    recv-only proxy help version";
-
 const DEFAULT_TIMEOUT_MICROS: u64 = 10_000_000;
 
 const SSH_PORT: u16 = 22;
@@ -73,7 +68,7 @@ impl Nc {
             flag('4', ""),
             value('w', "wait"),
         ];
-        let options = parse("nc", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
+        let options = parse("nc", arguments, &supported, context)?;
         if !options.has('z') {
             return Err(context.report_unsupported("nc without -z"));
         }

@@ -10,10 +10,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str =
-    "dfhlp footer-numbering header-numbering join-blank-lines no-renumber section-delimiter";
-
 /// The widest line number field (`-w`) that the simulator supports.
 const MAX_WIDTH: usize = 1000;
 
@@ -46,13 +42,7 @@ impl Filter for Nl {
             value('v', "starting-line-number"),
             value('w', "number-width"),
         ];
-        let options = parse(
-            Self::NAME,
-            arguments,
-            &supported,
-            UNSUPPORTED_OPTIONS,
-            context,
-        )?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         let width = parse_number(&options, 'w', 6);
         if width.is_some_and(|width| width > MAX_WIDTH as i64) {
             return Err(context.report_unsupported(&format!("nl -w with a width over {MAX_WIDTH}")));

@@ -10,9 +10,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "aDefFhHiIlLOsSwX strings traditional width";
-
 const BYTES_PER_LINE: usize = 16;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -70,13 +67,7 @@ impl Filter for Od {
             flag('o', ""),
             flag('x', ""),
         ];
-        let options = parse(
-            Self::NAME,
-            arguments,
-            &supported,
-            UNSUPPORTED_OPTIONS,
-            context,
-        )?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.radix = options
             .get('A')
             .and_then(|radix| radix.chars().next())

@@ -25,9 +25,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "abBcCdDfgGhjJkKLoOpPstTuUVwWxyz";
-
 const SCREEN_ROWS: usize = 24;
 const SCREEN_COLUMNS: usize = 80;
 
@@ -112,13 +109,7 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
         if !IS_MORE {
             supported.extend([flag('N', "LINE-NUMBERS"), flag('F', "quit-if-one-screen")]);
         }
-        let options = parse(
-            Self::NAME,
-            arguments,
-            &supported,
-            UNSUPPORTED_OPTIONS,
-            context,
-        )?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.shows_line_numbers = options.has('N');
         self.quits_if_one_screen = IS_MORE || options.has('F');
         if options.operands.is_empty() && context.streams.input == Source::Terminal {

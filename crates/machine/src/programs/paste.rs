@@ -35,13 +35,7 @@ impl Filter for Paste {
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
         let supported = [value('d', "delimiters"), flag('s', "serial")];
-        let options = parse(
-            Self::NAME,
-            arguments,
-            &supported,
-            "z zero-terminated",
-            context,
-        )?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         let (delimiters, _) = unescape(options.get('d').unwrap_or("\t"), EscapeDialect::Format);
         self.delimiters = String::from_utf8_lossy(&delimiters).into_owned();
         self.is_serial = options.has('s');

@@ -13,9 +13,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "LPvz relative-to relative-base verbose zero";
-
 /// The `realpath` program if `IS_REALPATH` is true, and `readlink` otherwise. If a path can't be
 /// resolved, `realpath` prints an error, while `readlink` fails silently.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -32,7 +29,7 @@ impl<const IS_REALPATH: bool> SimpleProgram for Readlink<IS_REALPATH> {
             flag('s', "no-symlinks"),
             flag('n', "no-newline"),
         ];
-        let options = match parse(name, arguments, &supported, UNSUPPORTED_OPTIONS, context) {
+        let options = match parse(name, arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

@@ -9,11 +9,11 @@ use super::*;
 use crate::{
     InstalledProgram, ProgramCode,
     shell::{BASH, CMD},
-    support::{each_file::EachFile, filter::FilterProgram},
+    support::{each_file::EachFile, filter::FilterProgram, real_options},
 };
 
 macro_rules! registry {
-    ($($(#[$doc:meta])* $list:ident($($shell:ident)?) {
+    ($($(#[$doc:meta])* $list:ident($($extra:path)?) {
         $($id:literal => $type:ty, $constructor:ident($names:expr)$(.$modifier:ident())*;)+
     })+) => {
         /// Every program in this crate, including those whose code hasn't been downloaded yet.
@@ -21,7 +21,7 @@ macro_rules! registry {
             $($(InstalledProgram::$constructor($id, $names)$(.$modifier())*,)+)+
         ];
 
-        $($(#[$doc])* pub static $list: &[ProgramCode] = &[$($shell,)? $(ProgramCode::of::<$type>($id)),+];)+
+        $($(#[$doc])* pub static $list: &[ProgramCode] = &[$($extra,)? $(ProgramCode::of::<$type>($id)),+];)+
     };
 }
 
@@ -45,7 +45,7 @@ registry! {
         "type" => windows::r#type::Type, cmd(&["type"]);
     }
     /// The code for the remaining programs, which aren't in [`LINUX_CODE`] or [`WINDOWS_CODE`].
-    OTHER_CODE() {
+    OTHER_CODE(real_options::CODE) {
         "awk" => FilterProgram<awk::Awk>, linux(&["awk", "gawk"]);
         "base64" => FilterProgram<base64::Base64>, linux(&["base64"]);
         "basename" => basename::Basename, linux(&["basename"]);

@@ -24,7 +24,7 @@ impl Filter for Rev {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        Ok(parse(Self::NAME, arguments, &[], "hV", context)?.operands)
+        Ok(parse(Self::NAME, arguments, &[], context)?.operands)
     }
 
     fn decodes_input(&self) -> bool {

@@ -45,7 +45,7 @@ impl FileOperation for Rm {
             flag('v', "verbose"),
             flag('d', "dir"),
         ];
-        let options = parse(Self::NAME, arguments, &supported, "I", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.recursive = options.has('r') || options.has('R');
         self.verbose = options.has('v');
         self.empty_directories = options.has('d');

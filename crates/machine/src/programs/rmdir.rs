@@ -27,7 +27,7 @@ impl FileOperation for Rmdir {
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
         let supported = [flag('p', "parents"), flag('v', "verbose")];
-        let options = parse(Self::NAME, arguments, &supported, "", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.with_parents = options.has('p');
         self.verbose = options.has('v');
         if options.operands.is_empty() {

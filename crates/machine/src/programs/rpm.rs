@@ -14,7 +14,7 @@ pub(crate) struct Rpm;
 impl SimpleProgram for Rpm {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let supported = [flag('q', "query"), flag('a', "all"), flag('l', "list")];
-        let options = match parse("rpm", arguments, &supported, "ceFhiKpRUvV", context) {
+        let options = match parse("rpm", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

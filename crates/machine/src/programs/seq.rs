@@ -81,7 +81,7 @@ impl Seq {
             .position(is_negative_number)
             .unwrap_or(arguments.len());
         let (leading, trailing) = arguments.split_at(options_end);
-        let options = parse("seq", leading, &supported, "", context)?;
+        let options = parse("seq", leading, &supported, context)?;
         let numbers: Vec<&str> = options
             .operands
             .iter()

@@ -50,7 +50,7 @@ impl Run for Sleep {
 /// Returns the sum of the duration arguments in microseconds. If a duration is missing or invalid,
 /// prints an error and returns the exit status as `Err`.
 fn total_micros(arguments: &[String], context: &mut ProgramContext) -> Result<u64, i32> {
-    let durations = parse("sleep", arguments, &[], "", context)?.operands;
+    let durations = parse("sleep", arguments, &[], context)?.operands;
     if durations.is_empty() {
         return Err(usage_error("missing operand", context));
     }

@@ -43,11 +43,6 @@ const OPTIONS: &[Opt] = &[
     value('t', "field-separator"),
 ];
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "\
-    gimMRSTz batch-size buffer-size debug files0-from general-numeric-sort ignore-nonprinting \
-    month-sort parallel random-sort random-source sort temporary-directory zero-terminated";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Sort {
     keys: Vec<Key>,
@@ -111,8 +106,7 @@ impl Filter for Sort {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let options = parse(Self::NAME, arguments, OPTIONS, UNSUPPORTED_OPTIONS, context)
-            .map_err(|_| EXIT_ERROR)?;
+        let options = parse(Self::NAME, arguments, OPTIONS, context).map_err(|_| EXIT_ERROR)?;
         if let Err(message) = self.configure(&options) {
             context.print_error_line(&format!("sort: {message}"));
             return Err(EXIT_ERROR);

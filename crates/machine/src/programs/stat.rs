@@ -14,16 +14,13 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "fLt dereference file-system terse";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Stat;
 
 impl SimpleProgram for Stat {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let supported = [value('c', "format"), value('p', "printf").long_only()];
-        let options = match parse("stat", arguments, &supported, UNSUPPORTED_OPTIONS, context) {
+        let options = match parse("stat", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

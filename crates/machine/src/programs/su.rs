@@ -51,7 +51,7 @@ fn start(arguments: &[String], context: &mut ProgramContext) -> Outcome {
         flag('m', "preserve-environment"),
         flag('p', ""),
     ];
-    let options = match parse("su", arguments, &supported, "fgGs", context) {
+    let options = match parse("su", arguments, &supported, context) {
         Ok(options) => options,
         Err(status) => return Outcome::Exited(status),
     };

@@ -15,9 +15,6 @@ use crate::{
     support::options::{Options, flag, parse_before_command, value},
 };
 
-/// The real program's options that aren't simulated. See [`parse_before_command`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "AbCeghKlpPrtTUV group list";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Sudo;
 
@@ -44,12 +41,10 @@ impl SimpleProgram for Sudo {
             flag('v', "validate"),
             value('u', "user"),
         ];
-        let mut options =
-            match parse_before_command("sudo", arguments, &supported, UNSUPPORTED_OPTIONS, context)
-            {
-                Ok(options) => options,
-                Err(status) => return status,
-            };
+        let mut options = match parse_before_command("sudo", arguments, &supported, context) {
+            Ok(options) => options,
+            Err(status) => return status,
+        };
         let mut variables = take_assignments(&mut options.operands);
         let user = options.get('u').unwrap_or("root").to_owned();
         if context.uid_of(&user).is_none() {

@@ -56,7 +56,7 @@ impl<const BITS: usize> Filter for Sum<BITS> {
             flag('q', "quiet").long_only(),
             flag('s', "status").long_only(),
         ];
-        let options = parse(Self::NAME, arguments, &supported, "w strict warn", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.checks = options.has('c');
         self.is_quiet = options.has('q');
         self.is_silent = options.has('s');

@@ -11,9 +11,6 @@ use crate::{
     system::services::Service,
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "HMnoprs state failed";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Systemctl;
 
@@ -36,13 +33,7 @@ impl SimpleProgram for Systemctl {
             value('t', "type"),
             flag('a', "all"),
         ];
-        let options = match parse(
-            "systemctl",
-            arguments,
-            &supported,
-            UNSUPPORTED_OPTIONS,
-            context,
-        ) {
+        let options = match parse("systemctl", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

@@ -12,9 +12,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "brs before regex separator";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Tac {
     #[serde(rename = "kept")]
@@ -30,7 +27,7 @@ impl Filter for Tac {
         arguments: &[String],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let options = parse(Self::NAME, arguments, &[], UNSUPPORTED_OPTIONS, context)?;
+        let options = parse(Self::NAME, arguments, &[], context)?;
         Ok(options.operands)
     }
 

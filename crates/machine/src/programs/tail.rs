@@ -102,7 +102,7 @@ impl Filter for TailFilter {
             value('s', "sleep-interval"),
         ];
         let (range, options) =
-            HeadTailRange::parse(Self::NAME, arguments, &extra_options, "z", context)?;
+            HeadTailRange::parse(Self::NAME, arguments, &extra_options, context)?;
         self.range = range;
         self.should_follow = (options.has('f') || options.has('F')) && !options.operands.is_empty();
         Ok(options.operands)

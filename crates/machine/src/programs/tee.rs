@@ -30,7 +30,7 @@ impl Filter for Tee {
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
         let supported = [flag('a', "append"), flag('i', "ignore-interrupts")];
-        let options = parse(Self::NAME, arguments, &supported, "p", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         if options.has('i') {
             context
                 .console

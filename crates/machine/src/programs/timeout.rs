@@ -18,9 +18,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse_before_command`] for the format.
-const UNSUPPORTED_OPTIONS: &str = " foreground preserve-status";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Timeout {
     until: LabTime,
@@ -66,13 +63,7 @@ impl Timeout {
     /// command couldn't be started.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let supported = [value('k', "kill-after"), value('s', "signal")];
-        let Ok(options) = parse_before_command(
-            "timeout",
-            arguments,
-            &supported,
-            UNSUPPORTED_OPTIONS,
-            context,
-        ) else {
+        let Ok(options) = parse_before_command("timeout", arguments, &supported, context) else {
             return EXIT_ERROR;
         };
         if options.operands.len() < 2 {

@@ -12,9 +12,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "dhrt date no-dereference reference time";
-
 const WRITE_PERMISSION: u16 = 0o2;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -32,13 +29,7 @@ impl FileOperation for Touch {
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
         let supported = [flag('c', "no-create"), flag('a', ""), flag('m', "")];
-        let options = parse(
-            Self::NAME,
-            arguments,
-            &supported,
-            UNSUPPORTED_OPTIONS,
-            context,
-        )?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.no_create = options.has('c');
         if options.operands.is_empty() {
             return Err(report_missing_operand(Self::NAME, "file operand", context));

@@ -44,7 +44,7 @@ impl Filter for Tr {
             flag('t', "truncate-set1"),
         ];
         // Options end at the first set, so the second one can start with a hyphen.
-        let options = parse_before_command(Self::NAME, arguments, &supported, "", context)?;
+        let options = parse_before_command(Self::NAME, arguments, &supported, context)?;
         if let Err(message) = self.configure(&options) {
             context.print_error_line(&format!("tr: {message}"));
             return Err(1);

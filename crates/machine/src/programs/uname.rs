@@ -24,7 +24,7 @@ impl SimpleProgram for Uname {
             flag('i', "hardware-platform"),
             flag('o', "operating-system"),
         ];
-        let options = match parse("uname", arguments, &supported, "", context) {
+        let options = match parse("uname", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

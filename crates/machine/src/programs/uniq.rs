@@ -13,9 +13,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "Dz all-repeated zero-terminated";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Uniq {
     #[serde(rename = "counts")]
@@ -54,13 +51,7 @@ impl Filter for Uniq {
             value('s', "skip-chars"),
             value('w', "check-chars"),
         ];
-        let options = parse(
-            Self::NAME,
-            arguments,
-            &supported,
-            UNSUPPORTED_OPTIONS,
-            context,
-        )?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         if let Err(message) = self.configure(&options) {
             context.print_error_line(&format!("uniq: {message}"));
             return Err(1);

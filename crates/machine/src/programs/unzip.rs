@@ -22,7 +22,7 @@ pub(crate) struct Unzip;
 impl SimpleProgram for Unzip {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let supported = [flag('o', ""), flag('q', ""), flag('j', ""), value('d', "")];
-        let options = match parse("unzip", arguments, &supported, "aCfLlnPptuvxZz", context) {
+        let options = match parse("unzip", arguments, &supported, context) {
             Ok(options) => options,
             Err(status) => return status,
         };

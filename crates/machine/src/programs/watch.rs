@@ -19,9 +19,6 @@ use crate::{
     },
 };
 
-/// The real program's options that aren't simulated. See [`parse_before_command`] for the format.
-const UNSUPPORTED_OPTIONS: &str = "bcegptx chgexit errexit exec no-title";
-
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Watch {
     command: String,
@@ -66,8 +63,7 @@ impl Run for Watch {
 impl Watch {
     fn configure(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
         let supported = [value('n', "interval"), flag('d', "differences")];
-        let options =
-            parse_before_command("watch", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
+        let options = parse_before_command("watch", arguments, &supported, context)?;
         let interval = options.get('n').unwrap_or("2");
         let Some(micros) = parse_micros(interval) else {
             context.print_error_line(&format!("watch: failed to parse argument: '{interval}'"));

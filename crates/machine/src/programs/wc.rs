@@ -54,7 +54,7 @@ impl Filter for Wc {
             flag('c', "bytes"),
             flag('L', "max-line-length"),
         ];
-        let options = parse(Self::NAME, arguments, &supported, "", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         self.selected = COUNT_OPTIONS.map(|letter| options.has(letter));
         if self.selected == [false; 5] {
             self.selected = COUNT_OPTIONS.map(|letter| matches!(letter, 'l' | 'w' | 'c'));

@@ -13,12 +13,6 @@ use crate::{
     },
 };
 
-/// The `wget` options that aren't simulated. The first word lists the short option letters, and the
-/// remaining words are long option names.
-const UNSUPPORTED_OPTIONS: &str = "\
-    aABbdDeFiIklLmnNoprRStTUwxX ca-certificate header input-file no-check-certificate no-clobber \
-    post-data recursive spider timeout timestamping tries user user-agent";
-
 const EXIT_USAGE: i32 = 2;
 const EXIT_IO_ERROR: i32 = 3;
 const EXIT_SERVER_ERROR: i32 = 8;
@@ -35,7 +29,7 @@ impl SimpleProgram for Wget {
             value('O', "output-document"),
             value('P', "directory-prefix"),
         ];
-        let Ok(options) = parse("wget", arguments, &supported, UNSUPPORTED_OPTIONS, context) else {
+        let Ok(options) = parse("wget", arguments, &supported, context) else {
             return EXIT_USAGE;
         };
         let Some(url) = options.operands.first() else {

@@ -131,13 +131,7 @@ impl Xargs {
             flag('r', "no-run-if-empty"),
             flag('t', "verbose"),
         ];
-        let options = parse_before_command(
-            "xargs",
-            arguments,
-            &supported,
-            "aeElopPsx arg-file eof exit interactive max-chars max-procs show-limits",
-            context,
-        )?;
+        let options = parse_before_command("xargs", arguments, &supported, context)?;
 
         self.command = if options.operands.is_empty() {
             vec!["echo".to_owned()]

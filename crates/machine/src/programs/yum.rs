@@ -24,11 +24,6 @@ use crate::{
     },
 };
 
-/// The `yum` options that aren't simulated. The first word lists the short option letters, and the
-/// remaining words are long option names.
-const UNSUPPORTED_OPTIONS: &str =
-    "cCdeRtvx disablerepo enablerepo exclude nogpgcheck releasever skip-broken";
-
 /// A `yum` transaction that's waiting for the user's confirmation.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Yum {
@@ -108,7 +103,7 @@ impl Yum {
     /// user's confirmation, or `Err` with the exit status (possibly 0) if it has already finished.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
         let supported = [flag('y', "assumeyes"), flag('q', "quiet")];
-        let options = parse("yum", arguments, &supported, UNSUPPORTED_OPTIONS, context)?;
+        let options = parse("yum", arguments, &supported, context)?;
         let Some((command, names)) = options.operands.split_first() else {
             context.print_error_line(&format!("{PLUGINS}\nYou need to give some command"));
             return Err(1);

@@ -23,8 +23,7 @@ pub(crate) struct HeadTailRange {
 
 impl HeadTailRange {
     /// Parses the options common to `head` and `tail`, plus the program-specific options in
-    /// `extra`. Returns the range of input to print and all the parsed arguments. See [`parse`] for
-    /// the format of `unsupported`.
+    /// `extra`. Returns the range of input to print and all the parsed arguments.
     ///
     /// # Errors
     /// Prints a message and returns the exit status if the arguments are invalid.
@@ -32,7 +31,6 @@ impl HeadTailRange {
         program: &str,
         arguments: &[String],
         extra: &[Opt],
-        unsupported: &str,
         context: &mut ProgramContext,
     ) -> Result<(Self, Options), i32> {
         let shared = [
@@ -52,7 +50,7 @@ impl HeadTailRange {
             Some(digits) => (digits, &arguments[1..]),
             None => ("10", arguments),
         };
-        let options = parse(program, arguments, &supported, unsupported, context)?;
+        let options = parse(program, arguments, &supported, context)?;
 
         let (unit_option, count_text) = options.last_of("nc").unwrap_or(('n', default_count));
         let is_bytes = unit_option == 'c';

@@ -20,6 +20,7 @@ pub(crate) mod integer;
 pub mod options;
 pub(crate) mod pair;
 pub(crate) mod permissions;
+pub(crate) mod real_options;
 pub(crate) mod regex_tokens;
 pub(crate) mod sizes;
 pub(crate) mod target;

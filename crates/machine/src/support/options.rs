@@ -7,6 +7,7 @@ use std::slice::Iter;
 
 use dojo_base::reason::Reason;
 
+use super::real_options;
 use crate::kernel::context::ProgramContext;
 
 /// The definition of a command-line option: its short and long names, and whether it takes a value.
@@ -100,23 +101,24 @@ impl Options {
     }
 }
 
-/// Parses a program's arguments.
-///
-/// `unsupported` lists the real program's options that aren't simulated, separated by spaces. The
-/// first word has all the short options, and each remaining word is a long option. For example,
-/// `"xy color"` stands for `-x`, `-y`, and `--color`.
+/// Returns the real program's options with their dashes, separated by whitespace. It's called only
+/// for an argument that isn't exactly a supported option, because the list may need a download.
+type RealOptions<'a> = &'a dyn Fn() -> &'static str;
+
+/// Parses a program's arguments. An option that isn't `supported` gets a notice if
+/// `real_options.txt` lists it for `program`.
 ///
 /// # Errors
 /// Reports the problem and returns the exit status, which is 1 for a usage error and 127 for an
 /// option that isn't simulated.
-pub fn parse(
+pub(crate) fn parse(
     program: &str,
     arguments: &[String],
     supported: &[Opt],
-    unsupported: &str,
     context: &mut ProgramContext,
 ) -> Result<Options, i32> {
-    parse_arguments(arguments, supported, unsupported, false)
+    let real = || real_options::of(program, context.world.extension());
+    parse_arguments(arguments, supported, &real, false)
         .map_err(|error| error.report(program, context))
 }
 
@@ -126,17 +128,34 @@ pub(crate) fn parse_before_command(
     program: &str,
     arguments: &[String],
     supported: &[Opt],
-    unsupported: &str,
     context: &mut ProgramContext,
 ) -> Result<Options, i32> {
-    parse_arguments(arguments, supported, unsupported, true)
+    let real = || real_options::of(program, context.world.extension());
+    parse_arguments(arguments, supported, &real, true)
+        .map_err(|error| error.report(program, context))
+}
+
+/// Parses the arguments of a program that an extension adds. `unsupported` lists the real program's
+/// other options, as in `"-x -y --color"`.
+///
+/// # Errors
+/// Reports the problem and returns the exit status, which is 1 for a usage error and 127 for an
+/// option that isn't simulated.
+pub fn parse_for_extension(
+    program: &str,
+    arguments: &[String],
+    supported: &[Opt],
+    unsupported: &'static str,
+    context: &mut ProgramContext,
+) -> Result<Options, i32> {
+    parse_arguments(arguments, supported, &|| unsupported, false)
         .map_err(|error| error.report(program, context))
 }
 
 fn parse_arguments(
     arguments: &[String],
     supported: &[Opt],
-    unsupported: &str,
+    real: RealOptions,
     stop_at_operand: bool,
 ) -> Result<Options, OptionError> {
     let mut options = Options::default();
@@ -147,9 +166,9 @@ fn parse_arguments(
         }
 
         if let Some(long) = argument.strip_prefix("--") {
-            options.parse_long(long, supported, unsupported, &mut rest)?;
+            options.parse_long(long, supported, real, &mut rest)?;
         } else if argument.starts_with('-') && argument != "-" {
-            options.parse_short(&argument[1..], supported, unsupported, &mut rest)?;
+            options.parse_short(&argument[1..], supported, real, &mut rest)?;
         } else {
             options.operands.push(argument.clone());
             if stop_at_operand {
@@ -190,7 +209,7 @@ impl Options {
         &mut self,
         group: &str,
         supported: &[Opt],
-        unsupported: &str,
+        real: RealOptions,
         rest: &mut Iter<String>,
     ) -> Result<(), OptionError> {
         let mut letters = group.chars();
@@ -199,9 +218,9 @@ impl Options {
                 .iter()
                 .find(|option| option.letter == letter && !option.is_long_only);
             let Some(option) = option else {
-                let unsupported_letters = unsupported.split(' ').next().unwrap_or_default();
-                if unsupported_letters.contains(letter) {
-                    return Err(OptionError::Unsupported(format!("-{letter}")));
+                let typed = format!("-{letter}");
+                if real().split_ascii_whitespace().any(|word| word == typed) {
+                    return Err(OptionError::Unsupported(typed));
                 }
                 return Err(OptionError::Usage(format!("invalid option -- '{letter}'")));
             };
@@ -231,14 +250,14 @@ impl Options {
         &mut self,
         argument: &str,
         supported: &[Opt],
-        unsupported: &str,
+        real: RealOptions,
         rest: &mut Iter<String>,
     ) -> Result<(), OptionError> {
         let (prefix, attached) = match argument.split_once('=') {
             Some((prefix, value)) => (prefix, Some(value)),
             None => (argument, None),
         };
-        let option = find_long(prefix, supported, unsupported)?;
+        let option = find_long(prefix, supported, real)?;
         let name = option.name;
 
         let value = match (option.arity, attached) {
@@ -261,9 +280,18 @@ impl Options {
 fn find_long<'a>(
     prefix: &str,
     supported: &'a [Opt],
-    unsupported: &str,
+    real: RealOptions,
 ) -> Result<&'a Opt, OptionError> {
-    let unsupported_names = unsupported.split(' ').skip(1).chain(["help", "version"]);
+    let named = |name: &str| supported.iter().find(|option| option.name == name);
+    if let Some(option) = named(prefix) {
+        return Ok(option);
+    }
+
+    let unsupported_names = real()
+        .split_ascii_whitespace()
+        .filter_map(|word| word.strip_prefix("--"))
+        .filter(|name| named(name).is_none())
+        .chain(["help", "version"]);
     let mut candidates: Vec<(&str, Option<&Opt>)> = supported
         .iter()
         .map(|option| (option.name, Some(option)))

@@ -12,6 +12,7 @@ mod notices;
 mod patterns;
 mod pipes;
 mod prompt;
+mod real_options;
 mod real_shell;
 mod scripting;
 mod syntax;

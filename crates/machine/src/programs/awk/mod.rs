@@ -85,7 +85,7 @@ impl Filter for Awk {
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
         let supported = [value('F', "field-separator"), value('v', "assign")];
-        let options = parse(Self::NAME, arguments, &supported, "befW", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
         let mut operands = options.operands;
         if operands.is_empty() {
             context.print_error_line(

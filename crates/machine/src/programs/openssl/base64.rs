@@ -14,10 +14,9 @@ pub(super) const LINE_WIDTH: usize = 64;
 const MAX_INPUT_LINE: usize = 1_023;
 
 pub(super) const BASE64: OptionSpec = OptionSpec {
+    command: "enc",
     with_value: "in out",
     flags: "A a base64 d e",
-    unsupported: "K S aes-128-cbc aes-192-cbc aes-256-cbc aes128 aes192 aes256 bufsize debug des \
-                  des3 engine iv k kfile md nopad nosalt none p P pass rc4 salt v",
     operands_are_files: false,
     options_after_operands: true,
     unknown_message: "unknown option '{}'",

@@ -26,13 +26,10 @@ use crate::{
     files::FileError,
     kernel::{context::ProgramContext, streams::Sink},
     migrate,
-    support::filter::BufferedInput,
+    support::{filter::BufferedInput, real_options},
 };
 
 const MICROS_PER_SECOND: u64 = 1_000_000;
-
-/// The options that nearly every OpenSSL 3 command has.
-const PROVIDER_OPTIONS: [&str; 3] = ["-propquery", "-provider", "-provider-path"];
 
 /// Why a command returned early: it's waiting for a [`Need`], or it exited with a status.
 pub(super) type Stop = replay::Stop<i32, Need>;
@@ -143,11 +140,9 @@ impl<'a, 'b> Call<'a, 'b> {
     /// Parses the command's arguments. If they're invalid, prints an error and stops the command.
     pub(super) fn options(&mut self, spec: &OptionSpec) -> Result<Options, Stop> {
         let options = Options::parse(self.arguments, spec).map_err(|error| match error {
-            ParseError::Unsupported(option) => self.report_unsupported(&option),
-            ParseError::Unknown(option)
-                if self.is_v3() && PROVIDER_OPTIONS.contains(&option.as_str()) =>
-            {
-                self.report_unsupported(&option)
+            ParseError::Unknown(option) if self.is_real_option(spec, &option) => {
+                // The value might be a passphrase.
+                self.report_unsupported(option.split_inclusive('=').next().unwrap_or_default())
             }
             ParseError::Unknown(argument) => self.unknown_argument(spec, &argument),
             ParseError::MissingValue if self.is_v3() => {
@@ -161,6 +156,19 @@ impl<'a, 'b> Call<'a, 'b> {
             return Err(self.unknown_argument(spec, &format!("-{name}")));
         }
         Ok(options)
+    }
+
+    fn is_real_option(&self, spec: &OptionSpec, argument: &str) -> bool {
+        let mut option = argument;
+        // OpenSSL 3 also accepts `--name` and `-name=value`.
+        if self.is_v3() {
+            option = option.split_once('=').map_or(option, |(name, _)| name);
+            if option.starts_with("--") {
+                option = &option[1..];
+            }
+        }
+        let version = self.context.machine().era.versions().openssl;
+        real_options::openssl_has(spec.command, option, version)
     }
 
     /// Returns `true` if the machine has OpenSSL 3, and `false` if it has 1.0.2.

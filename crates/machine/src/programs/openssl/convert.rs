@@ -15,15 +15,10 @@ use super::{
 };
 use crate::support::wording;
 
-/// The `rsa` and `pkey` options that aren't simulated. Many of them select a cipher.
-const UNSUPPORTED_OPTIONS: &str = "\
-    aes128 aes192 aes-128-cbc aes-192-cbc camellia128 camellia192 camellia256 des des3 engine idea \
-    pvk-none pvk-strong pvk-weak RSAPublicKey_in RSAPublicKey_out seed sgckey text text_pub";
-
 pub(super) const RSA: OptionSpec = OptionSpec {
+    command: "rsa",
     with_value: "in out inform outform passin passout",
     flags: "aes256 aes-256-cbc check modulus noout pubin pubout",
-    unsupported: UNSUPPORTED_OPTIONS,
     operands_are_files: false,
     options_after_operands: true,
     unknown_message: "unknown option {}",
@@ -31,9 +26,9 @@ pub(super) const RSA: OptionSpec = OptionSpec {
 };
 
 pub(super) const PKEY: OptionSpec = OptionSpec {
+    command: "pkey",
     with_value: "in out inform outform passin passout",
     flags: "aes256 aes-256-cbc noout pubin pubout",
-    unsupported: UNSUPPORTED_OPTIONS,
     operands_are_files: false,
     options_after_operands: false,
     unknown_message: "Unknown cipher {name}",

@@ -28,9 +28,9 @@ const P384_PARAMETERS: &str =
     "-----BEGIN EC PARAMETERS-----\nBgUrgQQAIg==\n-----END EC PARAMETERS-----\n";
 
 pub(super) const GENRSA: OptionSpec = OptionSpec {
+    command: "genrsa",
     with_value: "out passout rand",
     flags: "aes256 F4 f4",
-    unsupported: "3 aes128 aes192 camellia128 camellia192 camellia256 des des3 engine idea seed",
     operands_are_files: false,
     options_after_operands: false,
     unknown_message: "",
@@ -38,9 +38,9 @@ pub(super) const GENRSA: OptionSpec = OptionSpec {
 };
 
 pub(super) const GENPKEY: OptionSpec = OptionSpec {
+    command: "genpkey",
     with_value: "algorithm out outform pass pkeyopt",
     flags: "aes256 aes-256-cbc",
-    unsupported: "aes128 aes192 aes-128-cbc aes-192-cbc des des3 engine genparam paramfile text",
     operands_are_files: false,
     options_after_operands: false,
     unknown_message: "Unknown cipher {name}",
@@ -48,10 +48,9 @@ pub(super) const GENPKEY: OptionSpec = OptionSpec {
 };
 
 pub(super) const ECPARAM: OptionSpec = OptionSpec {
+    command: "ecparam",
     with_value: "name out",
     flags: "genkey noout",
-    unsupported: "C check conv_form engine in inform list_curves no_seed outform param_enc rand \
-                  text",
     operands_are_files: false,
     options_after_operands: true,
     unknown_message: "unknown option {}",

@@ -17,9 +17,9 @@ const DEFAULT_PROVIDER: &str = "default";
 pub(super) const CONFIG_VARIABLE: &str = "OPENSSL_CONF";
 
 pub(super) const ENGINE: OptionSpec = OptionSpec {
+    command: "engine",
     with_value: "",
     flags: "c t",
-    unsupported: "post pre tt v vv vvv vvvv",
     operands_are_files: false,
     options_after_operands: true,
     unknown_message: "",
@@ -27,6 +27,7 @@ pub(super) const ENGINE: OptionSpec = OptionSpec {
 };
 
 pub(super) const LIST: OptionSpec = OptionSpec {
+    command: "list",
     with_value: "provider provider-path",
     flags: "providers",
     ..ENGINE
@@ -154,9 +155,7 @@ pub(super) fn engine(call: &mut Call) -> Result<(), Stop> {
 pub(super) fn list(call: &mut Call) -> Result<(), Stop> {
     let options = match Options::parse(call.arguments, &LIST) {
         Ok(options) if options.has("providers") && options.operands.is_empty() => options,
-        Err(ParseError::Unknown(option) | ParseError::Unsupported(option))
-            if call.arguments.iter().any(|it| it == "-providers") =>
-        {
+        Err(ParseError::Unknown(option)) if call.arguments.iter().any(|it| it == "-providers") => {
             return Err(call.report_unsupported(&option));
         }
         _ => return Err(call.report_unsupported("for anything but -providers")),

@@ -4,10 +4,10 @@
 /// The options that a command accepts. Each list is a space-separated string of names without
 /// their hyphens.
 pub(super) struct OptionSpec {
+    /// The command's name in `real_options.txt`, which its aliases share.
+    pub command: &'static str,
     pub with_value: &'static str,
     pub flags: &'static str,
-    /// Options that the real command has but the simulator doesn't.
-    pub unsupported: &'static str,
     pub operands_are_files: bool,
     /// Whether options can follow operands. If not, every argument after the first operand is
     /// treated as an operand.
@@ -30,8 +30,6 @@ pub(super) enum ParseError {
     MissingValue,
     /// An option isn't in any of the `OptionSpec` lists. Holds the option as typed.
     Unknown(String),
-    /// An option exists in the real command but isn't simulated. Holds the option as typed.
-    Unsupported(String),
 }
 
 impl OptionSpec {
@@ -71,13 +69,10 @@ impl Options {
                 continue;
             };
 
-            let is_in = |list: &str| list.split_ascii_whitespace().any(|option| option == name);
             let value = if spec.takes_value(name) {
                 rest.next().ok_or(ParseError::MissingValue)?.clone()
-            } else if is_in(spec.flags) {
+            } else if spec.names().any(|option| option == name) {
                 String::new()
-            } else if is_in(spec.unsupported) {
-                return Err(ParseError::Unsupported(argument.clone()));
             } else {
                 return Err(ParseError::Unknown(argument.clone()));
             };

@@ -17,9 +17,9 @@ const MAX_BYTES: usize = 1 << 20;
 const BLOCK_SIZE: usize = 32;
 
 pub(super) const RAND: OptionSpec = OptionSpec {
+    command: "rand",
     with_value: "out rand",
     flags: "base64 hex",
-    unsupported: "engine",
     operands_are_files: false,
     options_after_operands: true,
     unknown_message: "",

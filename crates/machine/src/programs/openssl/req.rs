@@ -24,12 +24,11 @@ use super::{
 };
 
 pub(super) const REQ: OptionSpec = OptionSpec {
+    command: "req",
     with_value: "addext config days engine extensions in inform key keyform keyout newkey out \
                  outform passin passout pkeyopt provider provider-path set_serial subj",
     flags: "batch modulus new nodes noenc noout pubkey sha256 sha384 sha512 subject text utf8 \
             verify x509",
-    unsupported: "CA CAkey md5 multivalue-rdn nameopt newhdr rand reqexts reqopt \
-                  sha1 sha224 sigopt verbose",
     operands_are_files: false,
     options_after_operands: true,
     unknown_message: "unknown option {}",

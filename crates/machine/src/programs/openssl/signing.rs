@@ -33,10 +33,9 @@ const UNSUPPORTED_DIGESTS: [&str; 8] = [
 ];
 
 pub(super) const DGST: OptionSpec = OptionSpec {
+    command: "dgst",
     with_value: "engine keyform out passin provider provider-path prverify rand sign signature verify",
     flags: "binary c hex md5 r sha224 sha256 sha384 sha512",
-    unsupported: "d dss1 engine_impl fips-fingerprint hmac mac macopt md4 mdc2 \
-                  non-fips-allow ripemd160 rmd160 sha sha1 sigopt whirlpool",
     operands_are_files: true,
     options_after_operands: false,
     unknown_message: "unknown option '{}'",
@@ -44,10 +43,9 @@ pub(super) const DGST: OptionSpec = OptionSpec {
 };
 
 pub(super) const PKEYUTL: OptionSpec = OptionSpec {
+    command: "pkeyutl",
     with_value: "in inkey keyform out passin pkeyopt sigfile",
     flags: "pubin sign verify",
-    unsupported: "asn1parse certin decrypt derive encrypt engine engine_impl hexdump peerform \
-                  peerkey rev verifyrecover",
     operands_are_files: false,
     options_after_operands: true,
     unknown_message: "",

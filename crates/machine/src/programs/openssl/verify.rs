@@ -15,10 +15,9 @@ use super::{
 };
 
 pub(super) const VERIFY: OptionSpec = OptionSpec {
+    command: "verify",
     with_value: "CAfile attime purpose untrusted",
     flags: "verbose",
-    unsupported: "CApath CAstore CRLfile crl_check no-CAfile no-CApath partial_chain \
-                  show_chain trusted x509_strict",
     operands_are_files: true,
     options_after_operands: false,
     unknown_message: "",

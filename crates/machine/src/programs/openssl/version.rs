@@ -8,9 +8,9 @@ use super::{
 };
 
 pub(super) const VERSION: OptionSpec = OptionSpec {
+    command: "version",
     with_value: "",
     flags: "v",
-    unsupported: "a b d f o p",
     operands_are_files: false,
     options_after_operands: true,
     unknown_message: "",

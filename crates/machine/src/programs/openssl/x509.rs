@@ -20,14 +20,12 @@ use super::{
 };
 
 pub(super) const X509: OptionSpec = OptionSpec {
+    command: "x509",
     with_value: "CA CAkey CAkeyform CAserial checkend copy_extensions days engine ext extensions \
                  extfile in inform key out outform passin provider provider-path \
                  set_serial signkey",
     flags: "CAcreateserial dates enddate fingerprint hash issuer issuer_hash md5 modulus noout \
             pubkey req serial sha1 sha256 sha384 sha512 startdate subject subject_hash text",
-    unsupported: "CAform addtrust alias certopt clrext email \
-                  force_pubkey keyform nameopt new ocsp_uri ocspid purpose sha224 subj trustout \
-                  x509toreq",
     operands_are_files: false,
     options_after_operands: true,
     unknown_message: "unknown option {}",

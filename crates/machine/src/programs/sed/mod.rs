@@ -119,7 +119,7 @@ impl Filter for Sed {
             flag('s', "separate"),
             flag('u', "unbuffered"),
         ];
-        let options = parse(Self::NAME, arguments, &supported, "flz", context)?;
+        let options = parse(Self::NAME, arguments, &supported, context)?;
 
         let mut operands = options.operands.clone();
         let mut scripts: Vec<String> = options

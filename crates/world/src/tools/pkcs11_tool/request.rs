@@ -46,12 +46,14 @@ pub(super) const SUPPORTED: &[Opt] = &[
     flag('X', "extractable").long_only(),
 ];
 
-const UNSUPPORTED: &str = "cfhrtvwz allow-sw allowed-mechanisms always-auth application-id \
-    application-label attr-from change-pin decrypt derive derive-pass-der encrypt generate-random \
-    hash hash-algorithm init-pin init-token issuer iv list-interfaces login-type mgf moz-cert \
-    new-pin object-index puk read-object salt-len session-rw signature-format slot-description \
-    so-pin subject test test-ec test-fork test-hotplug test-threads undestroyable unlock-pin \
-    unwrap use-locking verbose wrap write-object";
+const UNSUPPORTED: &str = "\
+    -c -f -h -r -t -v -w -z --allow-sw --allowed-mechanisms --always-auth --application-id \
+    --application-label --attr-from --change-pin --decrypt --derive --derive-pass-der --encrypt \
+    --generate-random --hash --hash-algorithm --init-pin --init-token --issuer --iv \
+    --list-interfaces --login-type --mgf --moz-cert --new-pin --object-index --puk --read-object \
+    --salt-len --session-rw --signature-format --slot-description --so-pin --subject --test \
+    --test-ec --test-fork --test-hotplug --test-threads --undestroyable --unlock-pin --unwrap \
+    --use-locking --verbose --wrap --write-object";
 
 const PIN_OPTIONS: [&str; 4] = ["--pin", "--new-pin", "--so-pin", "--puk"];
 
@@ -169,8 +171,9 @@ pub(super) struct Request {
 impl Request {
     /// Returns the exit status as the error if the command line is invalid.
     pub(super) fn parse(arguments: &[String], context: &mut ProgramContext) -> Result<Self, i32> {
-        let options = options::parse(PROGRAM, arguments, SUPPORTED, UNSUPPORTED, context)
-            .map_err(|status| if status == 1 { USAGE } else { status })?;
+        let options =
+            options::parse_for_extension(PROGRAM, arguments, SUPPORTED, UNSUPPORTED, context)
+                .map_err(|status| if status == 1 { USAGE } else { status })?;
         Self::new(&options).map_err(|(message, status)| {
             context.print_error_line(&message);
             context.reject(PROGRAM, Reason::Usage);
