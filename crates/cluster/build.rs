@@ -15,7 +15,8 @@ use sha2::{Digest, Sha256};
 const ASSETS: &str = "../../static/assets.pem";
 
 /// The `static/assets.pem` entries that `src/assets.rs` compiles into every build.
-const INSTALLED: [&str; 4] = [
+const EMBEDDED: [&str; 5] = [
+    "cluster",
     "customerCA.crt",
     "client.crt",
     "client.key",
@@ -30,7 +31,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let digest: [u8; 32] = Sha256::digest(&bundle).into();
     fs::write(out_dir.join("digest.rs"), format!("{digest:?}"))?;
 
-    for name in INSTALLED {
+    for name in EMBEDDED {
         let pem = bundle
             .split('#')
             .find_map(|entry| {

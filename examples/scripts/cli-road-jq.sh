@@ -40,7 +40,8 @@ aws ec2 authorize-security-group-ingress --group-id "$(ask .SecurityGroup)" --pr
     --source-group "$own"
 
 cp ca.crt "${CLOUDHSM_ETC:-/opt/cloudhsm/etc}/customerCA.crt"
-"${CONFIGURE_CLI:-/opt/cloudhsm/bin/configure-cli}" --cluster-id "$cluster"
+region=$(ask '.SubnetMapping | keys[0] | .[:-1]')
+"${CONFIGURE_CLI:-/opt/cloudhsm/bin/configure-cli}" --cluster-id "$cluster" --region "$region"
 "$cli" cluster activate --password "$ADMIN_PASSWORD"
 wait_until '.State == "ACTIVE"'
 add_hsm "$(ask '.SubnetMapping | keys[1]')"

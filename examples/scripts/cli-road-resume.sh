@@ -31,7 +31,13 @@ activate() {
         --instance-id "$(aws ec2 describe-instances --query 'Reservations[0].Instances[0].InstanceId' --output text)"
     cp ca.crt "${CLOUDHSM_ETC:-/opt/cloudhsm/etc}/customerCA.crt"
     "${CONFIGURE_CLI:-/opt/cloudhsm/bin/configure-cli}" -a "$(ask 'Hsms[0].EniIp')"
-    "$cli" cluster activate --password "$ADMIN_PASSWORD"
+    # AWS still reports INITIALIZED for a minute or more after activation, so ask the HSM.
+    users=$("$cli" user list)
+    if jq -e 'any(.data.users[]; .role == "unactivated-admin")' <<<"$users"; then
+        "$cli" cluster activate --password "$ADMIN_PASSWORD"
+    else
+        sleep "${POLL:-10}"
+    fi
 }
 
 for _ in $(seq "${ROUNDS:-200}"); do

@@ -45,6 +45,9 @@ const INSTALLED: [(&str, &str); 4] = [
     ),
 ];
 
+/// The cluster certificate that the built-in CA issued, which `getCert` finds under `cluster`.
+pub(crate) const CLUSTER_CERTIFICATE: &str = include_str!(concat!(env!("OUT_DIR"), "/cluster"));
+
 /// The expected SHA-256 digest of `static/assets.pem`, computed at build time.
 pub const DIGEST: [u8; 32] = include!(concat!(env!("OUT_DIR"), "/digest.rs"));
 

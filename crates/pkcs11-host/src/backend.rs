@@ -24,7 +24,7 @@ use dojo_store::{
     StoreError,
     handle::WorldHandle,
     installation::Installation,
-    lab_clock::LabClock,
+    lab_clock::{LabClock, unix_now},
     local_file::{LocalFile, locate},
     notice::print_notice,
     paths::{absolute, directory_of},
@@ -221,7 +221,8 @@ impl Backend {
 fn run_in<T>(world: &mut World, client: Client, action: impl FnOnce(Context) -> T) -> (T, u64) {
     let start = world.clock;
     let result = action(Context {
-        network: Network::new(&mut world.cluster, &mut world.clock, client),
+        network: Network::new(&mut world.cluster, &mut world.clock, client)
+            .with_real_time(Some(unix_now())),
         salt: &world.salt,
         console: &mut Console::default(),
     });

@@ -3,7 +3,7 @@
 //! Each update locks the file, loads the world, changes it, saves it, and unlocks the file. The
 //! lock is never held while the process waits for input.
 
-use dojo_cluster::{hsm::Client, service::Account};
+use dojo_cluster::hsm::Client;
 use dojo_lab::{FIRST_TERMINAL, Lab, Start};
 use dojo_machine::Flavour;
 use dojo_world::Preset;
@@ -11,7 +11,8 @@ use dojo_world::Preset;
 use crate::{
     FileError, Origin, ProcessSlot, SharedWorld, State, StateError, StateFile, StoreError,
     client_directory::{ClientDirectory, synced_files},
-    lab_clock::{Pace, micros_since_change},
+    lab_clock::{Pace, time_after_pause},
+    notice::print_notice,
     settings::Settings,
 };
 
@@ -192,7 +193,7 @@ impl WorldHandle {
         };
 
         let lock = file.lock()?;
-        let (mut state, mut needs_save) = match lock.read()? {
+        let (mut state, is_new_file) = match lock.read()? {
             Some(state) => (state, false),
             None if is_first_update && self.is_new => {
                 let shared = SharedWorld::new(lab.world().clone(), self.origin.clone());
@@ -202,6 +203,7 @@ impl WorldHandle {
             // and whoever deleted the file wants a fresh start.
             None => return Err(file.error(StateError::Removed).into()),
         };
+        let mut needs_save = is_new_file;
         self.settings.check(file, &state)?;
         self.origin = state.origin();
 
@@ -222,15 +224,9 @@ impl WorldHandle {
             lab.clear_undo_history();
         }
 
-        // A script may sleep between commands to wait for a pending AWS operation. Advance the
-        // simulated clock by the real time since the last save so that the operation can finish.
-        // Stop there, because a file from an archive can have a timestamp that's decades old.
-        if is_first_update
-            && !self.has_fixed_clock()
-            && let Some(due) = world.account().and_then(Account::last_due_time)
-        {
-            let now = world.clock.plus_micros(micros_since_change(file.path()));
-            world.clock = due.clamp(world.clock, now);
+        let speed = (!self.has_fixed_clock()).then_some(1.0);
+        if is_first_update && let Some(now) = time_after_pause(&world, file.path(), speed) {
+            world.clock = now;
             world.settle();
         }
 
@@ -261,6 +257,15 @@ impl WorldHandle {
         if needs_save || state.world() != lab.world() {
             state.set_world(lab.world().clone());
             lock.save(&state)?;
+        }
+        // A mistyped path would otherwise look like a cluster that has lost its changes.
+        if is_new_file && let Some(origin) = &self.origin {
+            let path = file.path().canonicalize();
+            print_notice(&format!(
+                "Started a new state file, {}, from the {} preset.",
+                path.as_deref().unwrap_or(file.path()).display(),
+                origin.preset.id()
+            ));
         }
         self.is_saved = true;
         Ok(output)

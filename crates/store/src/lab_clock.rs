@@ -9,10 +9,15 @@ use std::{
 };
 
 use dojo_base::{clock::LabTime, console::Effect};
+use dojo_cluster::service::Account;
 use dojo_lab::{Input, Lab, TerminalId};
+use dojo_world::World;
 
 /// How many delays to skip at once, so that Ctrl-C can stop a loop that sleeps forever.
 const MAX_SKIPPED_DELAYS: usize = 200;
+
+/// The shortest pause between commands that a fixed clock takes for a deliberate wait.
+const DELIBERATE_PAUSE: Duration = Duration::from_secs(5);
 
 /// How simulated delays map to real time.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -49,16 +54,28 @@ pub fn unix_now() -> u64 {
     UNIX_EPOCH.elapsed().unwrap_or_default().as_secs()
 }
 
-/// Returns the real time since `file` was last modified, in microseconds, or 0 if it's unknown.
-pub fn micros_since_change(file: &Path) -> u64 {
-    let elapsed = file
-        .metadata()
-        .and_then(|metadata| metadata.modified())
-        .ok()
-        .and_then(|time| time.elapsed().ok());
-    elapsed.map_or(0, |elapsed| {
-        u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX)
-    })
+/// Returns the simulated time after the pause since `file` was saved, or `None` if the pause doesn't
+/// count. `speed` is a multiple of real time, or `None` for a fixed clock.
+///
+/// A script may sleep between commands to wait for a pending AWS operation. The clock stops when the
+/// last one finishes, because a file from an archive can have a timestamp that's decades old. A fixed
+/// clock counts only a deliberate pause after an activation, so that other runs stay identical.
+pub fn time_after_pause(world: &World, file: &Path, speed: Option<f64>) -> Option<LabTime> {
+    let account = world.account();
+    let (due, pause) = if let Some(speed) = speed {
+        let due = account.and_then(Account::last_due_time)?;
+        (due, time_since_change(file)?.as_secs_f64() * speed)
+    } else {
+        let due = account.and_then(Account::activation_due_time)?;
+        let pause = time_since_change(file).filter(|pause| *pause >= DELIBERATE_PAUSE)?;
+        (due, pause.as_secs() as f64)
+    };
+    Some(due.clamp(world.clock, world.clock.plus_micros((pause * 1e6) as u64)))
+}
+
+fn time_since_change(file: &Path) -> Option<Duration> {
+    let modified = file.metadata().ok()?.modified().ok()?;
+    Some(modified.elapsed().unwrap_or_default())
 }
 
 /// Supplies the simulated timestamp for each input, based on how much real time has passed.

@@ -1,5 +1,8 @@
 //! Tests certificates and CSRs in the emulated OpenSSL and the simulated CloudHSM API.
 
+use dojo_machine::Flavour;
+use dojo_world::Preset;
+
 use crate::support::{
     aws_shell::{CREATE_CA_AND_SIGN, INITIALIZE, Shell, both_eras},
     effort,
@@ -225,4 +228,20 @@ fn openssl_never_fails_silently_on_bad_option_values() {
             assert!(status == 0 || !printed.is_empty() || has_notice, "{line}");
         }
     }
+}
+
+#[test]
+fn preset_has_a_cluster_certificate_from_its_trust_anchor() {
+    let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
+    let describe = "aws cloudhsmv2 describe-clusters --region us-west-2 --output text --query";
+    shell.ok(&format!(
+        "{describe} Clusters[0].Certificates.ClusterCertificate > cluster.crt"
+    ));
+    assert_eq!(
+        shell.ok("openssl verify -CAfile /opt/cloudhsm/etc/customerCA.crt cluster.crt"),
+        "cluster.crt: OK\n"
+    );
+
+    let created = shell.ok(&format!("{describe} Clusters[0].CreateTimestamp"));
+    assert!(created.starts_with("2026-"), "{created}");
 }

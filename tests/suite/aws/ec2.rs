@@ -290,12 +290,12 @@ fn query_for_an_omitted_field_gets_a_notice_and_sends_no_request() {
     let rule = format!("{AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8");
     for (line, field) in [
         (
-            "aws ec2 describe-instances --query Reservations[].Instances[].ImageId",
-            "ImageId",
+            "aws ec2 describe-instances --query Reservations[].Instances[].PublicIpAddress",
+            "PublicIpAddress",
         ),
         (
-            "aws ec2 describe-security-groups --query 'SecurityGroups[?Description].GroupId'",
-            "Description",
+            "aws ec2 describe-network-interfaces --query 'NetworkInterfaces[?RequesterId].VpcId'",
+            "RequesterId",
         ),
         (
             &format!("{rule} --query SecurityGroupRules[0].SecurityGroupRuleArn"),
@@ -344,7 +344,9 @@ fn omitted_fields_are_missing_from_structures_that_exist() {
         }
         let response: Value = serde_json::from_str(&shell.ok(&line)).unwrap();
         let paths = operation.omitted_fields(Era::Y2026, true);
-        assert!(!paths.is_empty(), "{}", operation.name);
+        let is_complete = ["SecurityGroups", "Subnets", "VpcEndpointServices", "Vpcs"]
+            .contains(&operation.name.trim_start_matches("Describe"));
+        assert_eq!(paths.is_empty(), is_complete, "{}", operation.name);
         for path in paths {
             let (field, parents) = path.split_last().unwrap();
             let parent = parents.iter().fold(&response, |value, name| {
@@ -353,6 +355,34 @@ fn omitted_fields_are_missing_from_structures_that_exist() {
             assert!(parent.is_object(), "{path:?}");
             assert!(parent.get(field).is_none(), "{path:?}");
         }
+    }
+}
+
+#[test]
+fn fields_that_every_resource_has_are_not_null_in_jq() {
+    let mut shell = Shell::empty_account();
+    let instance = ".Reservations[0].Instances[0]";
+    for (resource, field, start) in [
+        ("instances", format!("{instance}.ImageId"), "ami-0"),
+        (
+            "instances",
+            format!("{instance}.MetadataOptions.HttpTokens"),
+            "required",
+        ),
+        (
+            "instances",
+            format!("{instance}.NetworkInterfaces[0].MacAddress"),
+            "02:",
+        ),
+        (
+            "security-groups",
+            ".SecurityGroups[0].Description".to_owned(),
+            "default VPC",
+        ),
+        ("vpcs", ".Vpcs[0].DhcpOptionsId".to_owned(), "dopt-0"),
+    ] {
+        let value = shell.ok(&format!("aws ec2 describe-{resource} | jq -r '{field}'"));
+        assert!(value.starts_with(start), "{field}: {value}");
     }
 }
 

@@ -401,3 +401,10 @@ fn renaming_a_connected_key_store_in_2023_is_recorded_as_not_simulated() {
     );
     assert_eq!(result.status, Some(69), "{}", result.stderr);
 }
+
+#[test]
+fn listing_keys_by_owner_gets_a_notice() {
+    let mut shell = Shell::empty_account();
+    let line = "aws kms list-keys --resource-owners OTHER_ACCOUNTS_VIA_RAM";
+    assert_eq!(shell.run_with_status(line), (String::new(), 127));
+}

@@ -189,7 +189,7 @@ fn backup_can_be_managed_and_restores_users_to_a_new_cluster() {
     shell.ok(&format!(
         "aws cloudhsmv2 delete-resource-policy --resource-arn {arn}"
     ));
-    assert_eq!(shell.ok(&get), "");
+    assert_eq!(shell.ok(&get), "{}\n");
 
     shell.ok(&format!(
         "aws cloudhsmv2 copy-backup-to-region --backup-id {id} --destination-region eu-west-1"

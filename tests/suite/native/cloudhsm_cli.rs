@@ -173,6 +173,7 @@ fn handles_ctrl_c_and_ctrl_d_at_every_prompt() {
 #[test]
 fn password_prompts_go_to_stderr() {
     let native = NativeEnv::new();
+    native.bash_ok("hsm-dojo init world");
     let activated = run_cli_with(
         &native,
         &[],
@@ -210,6 +211,7 @@ fn password_prompts_go_to_stderr() {
 #[test]
 fn usage_errors_go_to_stderr() {
     let native = NativeEnv::new();
+    native.bash_ok("hsm-dojo init world");
     for (line, message) in [
         ("nonsense", "error: unrecognized subcommand 'nonsense'"),
         ("user", "Usage: cloudhsm-cli user <COMMAND>"),
@@ -417,6 +419,7 @@ fn single_command_mode_requires_valid_login_variables() {
 #[test]
 fn explains_config_that_lists_no_existing_hsm() {
     let native = NativeEnv::new();
+    native.bash_ok("hsm-dojo init world");
     let configure = |args: &[&str]| {
         let mut command = native.command(native.path("configure-cli"), args);
         command.env("HSM_DOJO_STATE", "world");
@@ -454,6 +457,7 @@ fn explains_config_that_lists_no_existing_hsm() {
 #[test]
 fn unsimulated_command_exits_with_69_in_strict_mode() {
     let native = NativeEnv::new();
+    native.bash_ok("hsm-dojo init world");
     for (variables, status) in [(&[][..], 1), (&[("HSM_DOJO_STRICT", "1")], 69)] {
         let result = run_cli_with(
             &native,

@@ -16,6 +16,8 @@ use crate::support::{
 
 const CLI_PROMPT: &str = "aws-cloudhsm > ";
 
+const NEW_FILE_NOTICE: &str = r"(?s)hsm-dojo: Started a new state file.*?preset\.\r\n";
+
 #[test]
 fn links_find_their_state_file_however_they_are_started() {
     let native = three_hsm_installation();
@@ -241,6 +243,7 @@ fn installed_tools_print_output_and_prefixed_notices_on_a_terminal() {
         "bin/cloudhsm_mgmt_util",
         &[CMU_CONFIG_PATH],
     );
+    terminal.session.exp_regex(NEW_FILE_NOTICE).unwrap();
     terminal.expect(&format!("{CMU_BANNER}{MAIN_PROMPT}"));
     terminal.type_line("quit", QUIT_OUTPUT);
     terminal.expect_exit(0);
@@ -295,14 +298,12 @@ fn installed_cmu_processes_on_terminals_share_a_state_file() {
     let native = Rc::new(three_hsm_installation());
     fs::remove_file(native.path("world")).unwrap();
     let script = format!("exec env -i bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}");
-    let start = || {
-        let mut terminal =
-            PtyTerminal::in_directory(Rc::clone(&native), "/bin/sh", &["-c", &script]);
-        terminal.expect(&format!("{CMU_BANNER}{MAIN_PROMPT}"));
-        terminal
-    };
+    let start = || PtyTerminal::in_directory(Rc::clone(&native), "/bin/sh", &["-c", &script]);
     let mut first = start();
+    first.session.exp_regex(NEW_FILE_NOTICE).unwrap();
+    first.expect(&format!("{CMU_BANNER}{MAIN_PROMPT}"));
     let mut second = start();
+    second.expect(&format!("{CMU_BANNER}{MAIN_PROMPT}"));
 
     first.type_line(
         "loginHSM PRECO admin password",

@@ -198,7 +198,11 @@ fn review_uses_the_real_files_that_a_client_is_configured_with() {
     let native = NativeEnv::installed("--preset active-cluster");
     run(
         native.dojo(&["--preset", "active-cluster", "--state", "world"]),
-        CREATE_CERTIFICATES.join("\n") + "\n",
+        // The installed tools check these by the real clock.
+        CREATE_CERTIFICATES
+            .join("\n")
+            .replace("-days 365", "-days 9000")
+            + "\n",
     );
     for name in ["ca.crt", "me.crt", "me.key", "other.key"] {
         native.write_file(name, native.world().home_file(name).unwrap());

@@ -30,6 +30,7 @@ fn command_with_setup(
 #[cfg_attr(not(target_os = "linux"), ignore = "needs /dev/full")]
 fn reports_failure_to_write_stdout() {
     let native = NativeEnv::new();
+    native.bash_ok("hsm-dojo init world; hsm-dojo init lab");
     let message =
         "hsm-dojo: can't write to standard output: No space left on device (os error 28).\n";
     let redirect_to_full = "exec > /dev/full";

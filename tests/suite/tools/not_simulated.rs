@@ -146,7 +146,7 @@ fn unsupported_option_does_not_block_the_other_options() {
         ("configure --ssl --pkey k --cert c -a 10.7.7.7", "--ssl"),
     ] {
         let run = native.bash(line);
-        assert!(run.status == Some(0), "{}", run.stderr);
+        assert_eq!(run.status, Some(1), "{}", run.stderr);
         assert!(
             run.stderr
                 .contains(&format!("{option}. The other options still apply.")),
@@ -258,10 +258,20 @@ fn every_kind_of_unsupported_call_is_recorded() {
 }
 
 #[test]
-fn check_lists_unsupported_calls_even_when_it_passes() {
+fn check_is_inconclusive_after_unsupported_calls_unless_they_are_allowed() {
     let native = NativeEnv::installed("--preset single");
     native.bash_ok("hsm-dojo --state w.json <<<'man ls; man ls; man cat'");
-    let checked = native.bash("hsm-dojo check w.json 'state ACTIVE'");
+    for (arguments, status) in [
+        ("'state ACTIVE'", 3),
+        ("'state INITIALIZED'", 1),
+        ("--allow-unsimulated all-simulated", 1),
+        ("'not all-simulated'", 0),
+    ] {
+        let checked = native.bash(&format!("hsm-dojo check w.json {arguments}"));
+        assert_eq!(checked.status, Some(status), "{arguments}");
+    }
+
+    let checked = native.bash("hsm-dojo check w.json --allow-unsimulated 'state ACTIVE'");
     assert_eq!(checked.stdout.as_str(), "");
     assert_eq!(checked.status, Some(0));
     assert_eq!(
@@ -276,7 +286,9 @@ fn check_lists_unsupported_calls_even_when_it_passes() {
 fn check_counts_calls_that_it_does_not_list() {
     let native = NativeEnv::installed("--preset single");
     native.bash_ok("hsm-dojo --state w.json <<<'for n in $(seq 50); do date -d day$n; done; true'");
-    let report = native.bash("hsm-dojo check w.json healthy").stderr;
+    let report = native
+        .bash("hsm-dojo check w.json --allow-unsimulated healthy")
+        .stderr;
     assert!(report.starts_with("hsm-dojo: 50 calls"), "{report}");
     assert!(report.ends_with("and 30 more\n"), "{report}");
 }

@@ -6,12 +6,13 @@
 use std::thread;
 
 use dojo_base::console::Effect;
-use dojo_cluster::cloudhsm_cli::Environment;
+use dojo_cluster::{aws_cli, cloudhsm_cli::Environment};
 use dojo_lab::FIRST_TERMINAL;
 use dojo_machine::Flavour;
 use dojo_pkcs11::config as pkcs11_config;
 use dojo_store::{
     client_directory::TRUST_ANCHOR,
+    environment::variable,
     handle::WorldHandle,
     installation::path_error,
     lab_clock::{Pace, micros_elapsed, run_until_idle},
@@ -22,6 +23,7 @@ use dojo_world::{ClientPaths, Tool};
 
 use super::tool_errors::Explainer;
 use crate::{
+    args::environment,
     commands::certificate,
     failure::Failure,
     terminal::screen::{self, Screen, Waiting},
@@ -57,6 +59,11 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
     let is_help_or_version = args
         .iter()
         .any(|arg| ["-h", "--help", "help", "-V", "--version"].contains(&arg.as_str()));
+    let args = if tool == Tool::Configure || is_help_or_version {
+        args
+    } else {
+        &with_aws_variables(args)
+    };
 
     let (effects, elapsed) = handle.try_update(&mut lab, |lab| {
         if tool == Tool::ConfigurePkcs11 && !is_help_or_version {
@@ -109,4 +116,12 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
         );
     }
     Ok(status)
+}
+
+/// Adds the variables that decide which Region a Client SDK 5 tool looks for a cluster in.
+fn with_aws_variables(args: &[String]) -> Vec<String> {
+    let sudo_user = variable("SUDO_USER")
+        .map(|user| aws_cli::variable_argument("SUDO_USER", &user.to_string_lossy()));
+    let args = environment::aws_arguments(args.to_vec());
+    sudo_user.into_iter().chain(args).collect()
 }

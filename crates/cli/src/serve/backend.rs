@@ -3,13 +3,13 @@
 
 use std::path::PathBuf;
 
-use dojo_cluster::service::{self, Account, ApiFaultKind, Call, Stop};
+use dojo_cluster::service::{self, ApiFaultKind, Call, Stop};
 use dojo_lab::Lab;
 use dojo_machine::Flavour;
 use dojo_store::{
     StateError, StateFile, StoreError,
     handle::WorldHandle,
-    lab_clock::{Pace, micros_since_change, unix_now},
+    lab_clock::{Pace, time_after_pause, unix_now},
     settings::Settings,
 };
 use dojo_world::World;
@@ -93,16 +93,12 @@ impl Backend {
     /// Runs `requests` in order and saves the state once. If the save fails, they all fail.
     pub(crate) fn invoke_all(&mut self, requests: &[ApiRequest]) -> Vec<Result<Value, Error>> {
         let speed = match self.handle.pace() {
-            _ if self.handle.has_fixed_clock() => 0.0,
-            Pace::Skip => DEFAULT_SPEED,
-            Pace::Speed(speed) => speed,
+            _ if self.handle.has_fixed_clock() => None,
+            Pace::Skip => Some(DEFAULT_SPEED),
+            Pace::Speed(speed) => Some(speed),
         };
         let results = self.handle.update(&mut self.lab, |lab| {
-            let mut now = lab.world().clock;
-            if let Some(due) = lab.world().account().and_then(Account::last_due_time) {
-                let elapsed = micros_since_change(&self.path) as f64 * speed;
-                now = due.clamp(now, now.plus_micros(elapsed as u64));
-            }
+            let now = time_after_pause(lab.world(), &self.path, speed).unwrap_or_default();
             let results = requests.iter().map(|request| {
                 let mut world = lab.world().clone();
                 world.clock = world.clock.max(now);

@@ -43,7 +43,7 @@ pub struct Home {
 impl Home {
     /// Returns the Region that a command with no `--region` or `--profile` option uses.
     pub fn default_region(&self) -> Option<String> {
-        self.region(&self.profile(None))
+        self.setting(&self.profile(None), "region")
     }
 
     /// Returns the profile to use: the `--profile` option, then `AWS_PROFILE`, then `default`.

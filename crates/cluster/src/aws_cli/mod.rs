@@ -202,9 +202,9 @@ impl AwsCli {
 /// Returns `true` if a command line might read the contents of a backup. A front end can skip
 /// loading backups for any other command.
 pub fn may_read_backups(arguments: &[String]) -> bool {
-    arguments
-        .iter()
-        .any(|word| ["create-cluster", "update-custom-key-store"].contains(&word.as_str()))
+    arguments.iter().any(|word| {
+        ["create-cluster", "create-hsm", "update-custom-key-store"].contains(&word.as_str())
+    })
 }
 
 /// Returns `true` if a command line might need an HSM's whole audit log.
@@ -278,9 +278,7 @@ fn run_operation(
     let paginator = Paginator::new(operation, options, &request, line.has("no-paginate"))?;
     let mut client = Client::new(operation, region, home.has_key(profile))?;
     if let Some(query) = &query {
-        query.check_fields(
-            &operation.omitted_fields(context.version.era(), context.has_windows_instance),
-        )?;
+        query.check_fields(&omitted_fields(operation, context))?;
     }
     let max_items = paginator.as_ref().and_then(|paginator| paginator.max_items);
     if max_items.is_some_and(|count| count <= 0) && context.version != Version::V2_11 {
@@ -338,6 +336,17 @@ fn run_operation(
         output,
         is_paged,
     })
+}
+
+fn omitted_fields(operation: &Operation, context: &Context) -> Vec<Vec<&'static str>> {
+    let mut fields = operation.omitted_fields(context.version.era(), context.has_windows_instance);
+    let lacks_certificate = context.account.live_records().any(|record| {
+        record.cluster.state().is_claimed() && record.reported_certificate().is_none()
+    });
+    if operation.name == "DescribeClusters" && lacks_certificate {
+        fields.push(vec!["Clusters", "Certificates", "ClusterCertificate"]);
+    }
+    fields
 }
 
 fn check_profile(profile: &str, line: &CommandLine, context: &mut Context) -> Result<(), Failure> {

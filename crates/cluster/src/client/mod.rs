@@ -35,7 +35,7 @@ pub use keys::{FoundKey, KeySpec, assign_key_handles};
 pub(crate) use keys::{ServerResults, key_change_event, key_event};
 pub(crate) use mutual_tls::check_client_certificate;
 pub(crate) use mutual_tls::parse_certificates;
-pub use mutual_tls::{client_issuers, mutual_tls_anchors, passphrase_warning};
+pub use mutual_tls::{client_issuers, mutual_tls_anchors, passphrase_problem};
 pub use network::Network;
 pub use probe::{Probe, ProbeError};
 pub use quorum::Approvals;

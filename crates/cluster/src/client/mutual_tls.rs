@@ -27,12 +27,11 @@ pub fn mutual_tls_anchors(cluster: &Cluster) -> Vec<String> {
     anchors
 }
 
-/// Returns a warning if a client's mutual TLS `key` has a passphrase.
-pub fn passphrase_warning(key: &[u8]) -> Option<&'static str> {
+/// Explains why a client can't connect, if its mutual TLS `key` has a passphrase.
+pub fn passphrase_problem(key: &[u8]) -> Option<&'static str> {
     is_protected(key).then_some(
-        "The mutual TLS client key has a passphrase, so HSM Dojo ignored it. A real client would \
-         keep stopping to ask for the passphrase until its operations time out. Use a key without \
-         one.",
+        "The mutual TLS client key has a passphrase. A real client would keep stopping to ask for \
+         it until its operations time out. Use a key without one.",
     )
 }
 

@@ -15,6 +15,8 @@ pub struct Network<'a> {
     target: ClusterIndex,
     /// How many failures were scheduled when the tool started to handle its current event.
     scheduled_failures: u64,
+    /// The Unix time in seconds, if the tool runs on a real computer.
+    real_time: Option<u64>,
     /// The simulated clock, which advances as operations run.
     pub clock: &'a mut LabTime,
     /// Identifies the tool's process as the owner of any sessions it opens.
@@ -28,10 +30,23 @@ impl<'a> Network<'a> {
         Self {
             target: clusters.current_index(),
             scheduled_failures: clusters.scheduled_failures(),
+            real_time: None,
             clusters,
             clock,
             client,
         }
+    }
+
+    /// Sets the Unix time, in seconds, on the real computer that the tool runs on.
+    #[must_use]
+    pub fn with_real_time(self, real_time: Option<u64>) -> Self {
+        Self { real_time, ..self }
+    }
+
+    /// Returns the time at which the client's certificate has to be valid. A real computer dates
+    /// certificates by its own clock, which can be years ahead of the simulated one.
+    pub fn certificate_time(&self) -> LabTime {
+        LabTime::from_unix_seconds(self.real_time.unwrap_or(0)).max(*self.clock)
     }
 
     /// Returns a temporary `Network` that borrows from `self`. Use it to pass a `Network` by value
@@ -41,6 +56,7 @@ impl<'a> Network<'a> {
             clusters: self.clusters,
             target: self.target,
             scheduled_failures: self.scheduled_failures,
+            real_time: self.real_time,
             clock: self.clock,
             client: self.client,
         }

@@ -216,6 +216,13 @@ impl Cluster {
         })
     }
 
+    /// Replaces an empty cluster's users, keys, and stored certificates with those in `backup`.
+    pub(crate) fn resume_from(&mut self, backup: Self) {
+        self.backup = backup.backup;
+        self.deleted_keys = backup.deleted_keys;
+        self.certificate_store = backup.certificate_store;
+    }
+
     pub(crate) fn set_state(&mut self, state: ClusterState) {
         self.state = state;
     }

@@ -284,7 +284,7 @@ pub(super) fn issuers(
         certificate,
         key,
         &anchors,
-        *context.network.clock,
+        context.network.certificate_time(),
         replay,
     )?)
 }

@@ -9,7 +9,7 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    keys::attributes::TEMPLATES,
+    keys::attributes::template_in,
     record::CliCommand,
     reply::CommandError,
     table::{PASSWORD_OPTIONS, SOURCE_CLUSTER_ID},
@@ -94,7 +94,14 @@ impl Request {
         let Some((command, mechanism)) = CliCommand::find(&name) else {
             return Err(name);
         };
-        if let Some(template) = matches.get("name").filter(|name| TEMPLATES.contains(name)) {
+        let template = matches
+            .option_names()
+            .filter(|name| {
+                *name == "name" || name.ends_with("filter") || name.ends_with("attributes")
+            })
+            .flat_map(|name| matches.get_all(name))
+            .find_map(|text| template_in(text));
+        if let Some(template) = template {
             return Err(format!("the {template} attribute"));
         }
 

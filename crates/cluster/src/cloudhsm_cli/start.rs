@@ -24,7 +24,7 @@ use super::{
     table,
 };
 use crate::{
-    client::{ConnectError, Connections, passphrase_warning},
+    client::{ConnectError, Connections, passphrase_problem},
     hsm::CloseReason,
     inferred::fill,
 };
@@ -53,8 +53,8 @@ struct TlsCredentials<'a> {
     /// A notice explaining a format problem in the client's certificate or key file. Always `None`
     /// if a trust anchor validated the certificate.
     client_notice: Option<String>,
-    /// A notice to show even if the connection succeeds.
-    warning: Option<&'static str>,
+    /// Why the client key is unusable, even if the cluster doesn't require one.
+    key_problem: Option<&'static str>,
 }
 
 impl CloudhsmCli {
@@ -294,7 +294,7 @@ impl CloudhsmCli {
                 issuers: Vec::new(),
                 client_problem: None,
                 client_notice: None,
-                warning: None,
+                key_problem: None,
             });
         };
 
@@ -312,7 +312,7 @@ impl CloudhsmCli {
             client_problem: issuers.as_ref().err().copied(),
             issuers: issuers.unwrap_or_default(),
             client_notice,
-            warning: passphrase_warning(key),
+            key_problem: passphrase_problem(key),
         })
     }
 
@@ -326,10 +326,12 @@ impl CloudhsmCli {
             issuers,
             client_problem,
             client_notice,
-            warning,
+            key_problem,
         } = credentials;
-        if let Some(warning) = *warning {
-            context.console.notice(warning);
+        if let Some(problem) = *key_problem {
+            return Err(CommandError::new(Reason::NotMutual, NOT_ADMITTED)
+                .with_notice(Some(problem.to_owned()))
+                .with_clue(Clue::Underlying(Reason::ClientKeyMismatch)));
         }
         self.log_attempts(context);
         let tried = self

@@ -106,7 +106,8 @@ pub struct ClusterRecord {
     /// When the cluster's pending creation, initialization, or deletion will finish, or `None` if
     /// nothing is pending.
     pub due: Option<LabTime>,
-    pub(super) created: LabTime,
+    /// The cluster's `CreateTimestamp`.
+    pub created: LabTime,
     pub(super) mode: String,
     pub(super) network_type: String,
     pub(super) retention_days: u16,
@@ -117,8 +118,8 @@ pub struct ClusterRecord {
     pub(super) identity: Option<usize>,
     /// Whether the automatic backup that follows activation has been taken or isn't needed.
     pub is_backed_up: bool,
-    /// When AWS would start to report a newly activated cluster as `ACTIVE`. It's cleared once the
-    /// caller has checked the state.
+    /// When AWS starts to report a newly activated cluster as `ACTIVE`. It's cleared early if a
+    /// caller inside the lab sees that state.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(super) activating_until: Option<LabTime>,
     /// For each IP address whose HSM AWS has replaced, the network interface that it kept.

@@ -209,10 +209,8 @@ pub(super) fn put_policy(call: &mut Call) -> ApiResult {
 
 pub(super) fn get_policy(call: &mut Call) -> ApiResult {
     let index = call.backup("ResourceArn")?;
-    match &call.account.backups[index].policy {
-        Some(policy) => Ok(json!({ "Policy": policy })),
-        None => Ok(json!({})),
-    }
+    let policy = call.account.backups[index].policy.as_deref();
+    Ok(json!({ "Policy": policy.unwrap_or("{}") }))
 }
 
 pub(super) fn delete_policy(call: &mut Call) -> ApiResult {

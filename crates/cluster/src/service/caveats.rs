@@ -10,20 +10,9 @@ impl Call<'_> {
     pub fn caveat(&self, operation: &str) -> Option<String> {
         let real_time = self.real_time?;
         match operation {
-            "CreateHsm" => self.activation_caveat(),
             "FilterLogEvents" => self.clock_caveat(real_time.saturating_mul(1_000)),
             _ => None,
         }
-    }
-
-    /// See `docs/reference/lifecycle.md` §6.2.
-    fn activation_caveat(&self) -> Option<String> {
-        let until = self.account.clusters[self.cluster().ok()?].activating_until?;
-        (*self.clock < until).then(|| {
-            "Wait until the cluster is ACTIVE before you add an HSM. AWS rejects this request for a \
-             minute or more after activation, so poll describe-clusters first."
-                .to_owned()
-        })
     }
 
     fn clock_caveat(&self, real_millis: u64) -> Option<String> {

@@ -186,9 +186,11 @@ pub(super) fn describe(call: &mut Call) -> ApiResult {
     let next_change = call
         .clusters()
         .filter(|record| cluster_matches(call, record, awaited_state))
-        .filter_map(ClusterRecord::next_change)
-        .min()
-        .map(|change| change.due);
+        .flat_map(|record| {
+            let change = record.next_change().map(|change| change.due);
+            change.into_iter().chain(call.activation_poll_time(record))
+        })
+        .min();
     // A script may also poll until a deleted cluster is no longer listed.
     let next_removal = deleted_clusters(call)
         .filter(|record| cluster_matches(call, record, record.state_name()))
@@ -199,13 +201,13 @@ pub(super) fn describe(call: &mut Call) -> ApiResult {
     let clusters: Vec<Value> = call
         .clusters()
         .chain(deleted_clusters(call))
-        .filter(|record| cluster_matches(call, record, record.state_name()))
+        .filter(|record| cluster_matches(call, record, call.reported_state(record)))
         .map(|record| call.describe_cluster(record, true))
         .collect();
     for record in &mut call.account.clusters {
         if clusters
             .iter()
-            .any(|listed| listed["ClusterId"] == record.cluster.id())
+            .any(|it| it["ClusterId"] == record.cluster.id() && it["State"] != "INITIALIZED")
         {
             record.activating_until = None;
         }

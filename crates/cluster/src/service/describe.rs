@@ -5,7 +5,7 @@ use dojo_base::clock::{Era, LabTime};
 use serde_json::{Map, Value, json};
 
 use super::{Backup, Call, ClusterRecord, HsmPhase, account::Tags, network::ACCOUNT};
-use crate::cloud::ClusterState;
+use crate::{assets, cloud::ClusterState};
 
 /// Removes an object's null members, because AWS omits members that have no value.
 pub(super) fn without_nulls(mut object: Value) -> Value {
@@ -30,6 +30,16 @@ pub(super) fn tag_list(tags: &Tags) -> Value {
 }
 
 impl ClusterRecord {
+    /// Returns the `ClusterCertificate`. A preset's cluster has the built-in one, unless its trust
+    /// anchor was replaced, because only that CA could sign a new one.
+    pub(crate) fn reported_certificate(&self) -> Option<&str> {
+        let cluster = &self.cluster;
+        let is_built_in = cluster.state().is_claimed() && cluster.custom_trust_anchor().is_none();
+        cluster
+            .certificate()
+            .or(is_built_in.then_some(assets::CLUSTER_CERTIFICATE))
+    }
+
     /// Returns the cluster's `State` as the API reports it.
     pub fn state_name(&self) -> &'static str {
         match self.cluster.state() {
@@ -102,7 +112,7 @@ impl Call<'_> {
                 "ManufacturerHardwareCertificate": identity.manufacturer_hardware,
             }),
             (ClusterState::InitializeInProgress, _) => json!({}),
-            _ => without_nulls(json!({ "ClusterCertificate": cluster.certificate() })),
+            _ => without_nulls(json!({ "ClusterCertificate": record.reported_certificate() })),
         };
         let state_message =
             (state == ClusterState::DeleteInProgress).then_some("The cluster is being deleted.");
@@ -117,7 +127,7 @@ impl Call<'_> {
             "SecurityGroup": (state != ClusterState::CreateInProgress)
                 .then_some(&record.security_group),
             "SourceBackupId": record.source_backup,
-            "State": record.state_name(),
+            "State": self.reported_state(record),
             "StateMessage": state_message,
             "SubnetMapping": subnet_mapping,
             "VpcId": record.placement.vpc,

@@ -4,8 +4,11 @@ use dojo_base::reason::Reason;
 use serde_json::json;
 
 use super::{
-    Call, ClusterRecord, HsmPhase, PendingHsm,
-    call::{ApiResult, Stop, invalid_request, not_simulated, quota_message, resource_not_found},
+    Backup, Call, ClusterRecord, HsmPhase, PendingHsm,
+    call::{
+        ApiResult, Stop, invalid_request, invalid_request_with_notice, not_simulated,
+        quota_message, resource_not_found,
+    },
     network::{Subnet, VPC},
     progress::{CREATE_HSM, DELETE_HSM},
 };
@@ -13,6 +16,9 @@ use crate::{cloud::ClusterState, hsm::Card, inferred, inferred::fill};
 
 /// The maximum number of HSMs per Region (`docs/reference/lifecycle.md` §2.2).
 const HSMS_MAX: usize = 6;
+
+const TOO_SOON: &str = "The cluster has been activated, but AWS takes a minute or more to find out. \
+    Poll describe-clusters until the state is ACTIVE, and then add the HSM.";
 
 pub(super) fn create(call: &mut Call) -> ApiResult {
     let zone = call.get_str("AvailabilityZone").unwrap_or_default();
@@ -26,18 +32,29 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     ) {
         return Err(call.wrong_state(index));
     }
-    if state != ClusterState::Active && record.hsm_count() > 0 {
+    let is_activating = call.is_activating(record);
+    if (state != ClusterState::Active || is_activating) && record.hsm_count() > 0 {
         let message =
             format!("Cluster '{id}' already contains an HSM but has not yet been fully activated");
-        return Err(invalid_request(Reason::NotActivated, message));
+        if !is_activating {
+            return Err(invalid_request(Reason::NotActivated, message));
+        }
+        // A script may retry this request instead of polling.
+        call.advance_clock_toward(call.activation_poll_time(record));
+        return Err(invalid_request_with_notice(
+            Reason::NotActivated,
+            &message,
+            TOO_SOON.to_owned(),
+        ));
     }
 
-    if state == ClusterState::Active
-        && record.cluster.nodes().is_empty()
-        && !has_backup(call, record)
-    {
-        let message = fill(inferred::API_NO_BACKUP, &[("id", id)]);
-        return Err(invalid_request(Reason::WrongState, message));
+    let mut resumed = None;
+    if state == ClusterState::Active && is_paused(record) {
+        let Some(backup) = newest_backup(call, record) else {
+            let message = fill(inferred::API_NO_BACKUP, &[("id", id)]);
+            return Err(invalid_request(Reason::WrongState, message));
+        };
+        resumed = Some(backup.contents());
     }
 
     let Some(subnet) = call.account.network.subnet_in(record, zone) else {
@@ -53,10 +70,13 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
         ));
     }
 
+    let cluster = &mut call.account.clusters[index].cluster;
+    if let Some(backup) = resumed {
+        cluster.resume_from(backup);
+    }
     // The new HSM is restored from a snapshot taken now, so it misses changes that tools make while
     // it's being created.
-    let source = record
-        .cluster
+    let source = cluster
         .clone_source()
         .map(|hsm| hsm.restored(String::new(), Card::default(), *call.clock));
     let id = call.account.new_id("hsm", call.salt);
@@ -75,15 +95,22 @@ pub(super) fn create(call: &mut Call) -> ApiResult {
     Ok(json!({ "Hsm": description }))
 }
 
-/// Returns `true` if an empty cluster has a backup to restore an HSM from: one of its own, or the
-/// one that it was created from (`docs/reference/availability.md` §4).
-fn has_backup(call: &Call, record: &ClusterRecord) -> bool {
+/// Returns `true` if the cluster has no running HSMs, and AWS isn't replacing one.
+fn is_paused(record: &ClusterRecord) -> bool {
+    let is_replaced = |hsm: &PendingHsm| matches!(hsm.phase, HsmPhase::Replacing(_));
+    record.cluster.nodes().is_empty() && !record.pending_hsms.iter().any(is_replaced)
+}
+
+/// Returns the backup that a paused cluster resumes from: the newest of its own backups and the one
+/// that it was created from (`docs/reference/availability.md` §4).
+fn newest_backup<'a>(call: &'a Call, record: &ClusterRecord) -> Option<&'a Backup> {
     let backups = call.account.backups.iter();
     backups
         .filter(|it| it.deletion_time.is_none() && it.region == record.placement.region)
-        .any(|it| {
+        .filter(|it| {
             it.cluster_id() == record.cluster.id() || record.source_backup.as_ref() == Some(&it.id)
         })
+        .max_by_key(|it| it.created)
 }
 
 /// Chooses a new HSM's IP address: the requested `IpAddress`, or else the next free address in the

@@ -15,6 +15,7 @@
 //! account can be saved at any point during cluster setup.
 
 mod account;
+mod activation;
 mod api_fault;
 mod backup_list;
 mod backups;

@@ -173,6 +173,15 @@ const STORE_PASSWORD: Member = optional("KeyStorePassword", shapes::kms::PASSWOR
 const KEY_ID: Member = required("KeyId", string(1, 2_048));
 const LIMIT: Member = optional("Limit", integer(1, 1_000));
 const MARKER: Member = optional("Marker", shapes::kms::MARKER);
+const RESOURCE_OWNERS: Member = optional(
+    "ResourceOwners",
+    Shape::List {
+        item: &Shape::Enum(&["SELF", "OTHER_ACCOUNTS_VIA_RAM"]),
+        length: Bounds::between(1, 2),
+    },
+)
+.added_after_2023()
+.needs("listing KMS keys by owner");
 const XKS_ENDPOINT: Member = external("XksProxyUriEndpoint", shapes::kms::XKS_ENDPOINT);
 const XKS_PATH: Member = external("XksProxyUriPath", shapes::kms::XKS_PATH);
 const XKS_SERVICE_NAME: Member = external(
@@ -564,7 +573,12 @@ pub static OPERATIONS: &[Operation] = &[
         &[KEY_ID, optional("PolicyName", string(1, 128))],
         kms::keys::get_policy,
     ),
-    kms("ListKeys", &[LIMIT, MARKER], kms::keys::list).paginated("Keys", "/KeyId", Some(100)),
+    kms(
+        "ListKeys",
+        &[LIMIT, MARKER, RESOURCE_OWNERS],
+        kms::keys::list,
+    )
+    .paginated("Keys", "/KeyId", Some(100)),
     kms(
         "ListResourceTags",
         &[KEY_ID, LIMIT, MARKER],

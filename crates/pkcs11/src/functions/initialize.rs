@@ -1,7 +1,7 @@
 //! Connects to the configured clusters, and disconnects from them (§5).
 
 use dojo_cluster::{
-    client::{ConnectError, Connections, client_issuers, mutual_tls_anchors, passphrase_warning},
+    client::{ConnectError, Connections, client_issuers, mutual_tls_anchors, passphrase_problem},
     hsm::CloseReason,
 };
 
@@ -78,14 +78,15 @@ impl<H: Host> Library<H> {
         if let Some([certificate_path, key_path]) = &config.client_paths {
             let certificate = read(certificate_path)?;
             let key = read(key_path)?;
-            if let Some(warning) = passphrase_warning(&key) {
-                self.0.log(&[Entry::warning(warning)]);
+            if let Some(problem) = passphrase_problem(&key) {
+                self.0.log(&[Entry::warning(problem)]);
+                return Err(StartError::Connect(ConnectError::ClientCertificateRejected));
             }
             let (anchors, now) = self.0.with_cluster(Access::Read, |_, mut context| {
                 context.network.select(&connections);
                 Ok((
                     mutual_tls_anchors(context.network.cluster()),
-                    *context.network.clock,
+                    context.network.certificate_time(),
                 ))
             })?;
             issuers =

@@ -102,6 +102,7 @@ fn upgrade_to(kind: HsmType, world: &mut World) {
     let hsm_type = account.hsm_type();
     for record in &mut account.clusters {
         record.hsm_type = hsm_type.to_owned();
+        record.created = era.start_time();
         record.is_backed_up = false;
     }
     world.cluster = account.into();

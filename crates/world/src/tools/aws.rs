@@ -168,6 +168,10 @@ fn read_aws_file(name: &str, context: &ProgramContext) -> String {
 /// real AWS CLI gets from the instance metadata.
 fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) -> Home {
     let mut home = read_settings(context, caller_variables);
+    // When a script runs `aws` directly, default to the lab's Region.
+    if home.config.is_empty() && context.is_standalone() {
+        home.config = format!("[default]\nregion = {REGION}\n");
+    }
     if context.user != context.machine().user && home.default_region().is_none() {
         home.variables.push(("region", REGION.to_owned()));
     }
@@ -192,14 +196,8 @@ fn read_settings(context: &ProgramContext, caller_variables: &[(String, String)]
         .iter()
         .filter_map(|(variable, setting)| Some((*setting, value(variable)?)));
 
-    let mut config = read_aws_file("config", context);
-    // When a script runs `aws` directly, default to the lab's Region.
-    if config.is_empty() && context.is_standalone() {
-        config = format!("[default]\nregion = {REGION}\n");
-    }
-
     Home {
-        config,
+        config: read_aws_file("config", context),
         credentials: read_aws_file("credentials", context),
         variables: variables.collect(),
         has_role: has_role(context),
@@ -207,9 +205,17 @@ fn read_settings(context: &ProgramContext, caller_variables: &[(String, String)]
     }
 }
 
-/// Returns the Region from the environment or the user's profile in an emulated shell.
-pub(super) fn configured_region(context: &ProgramContext) -> Option<String> {
-    read_settings(context, &[]).default_region()
+/// Returns the Region from the environment or the user's profile.
+pub(super) fn configured_region(
+    context: &ProgramContext,
+    caller_variables: &[(String, String)],
+) -> Option<String> {
+    let mut home = read_settings(context, caller_variables);
+    // The profiles in the state file are the caller's, so they don't apply under a real `sudo`.
+    if caller_variables.iter().any(|(name, _)| name == "SUDO_USER") {
+        home.config.clear();
+    }
+    home.default_region()
 }
 
 /// Saves the files that `aws configure` changed. The credentials file is written only in an

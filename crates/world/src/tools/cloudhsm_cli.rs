@@ -61,7 +61,8 @@ impl Run for Cli {
             &mut world.cluster,
             &mut world.clock,
             Client(context.session),
-        );
+        )
+        .with_real_time(world.real_time);
         let environment = &super::decode_environment(&context.derived);
         let mut tool_context = cli::Context {
             network,

@@ -31,7 +31,8 @@ configure -h | --help
 impl SimpleProgram for Configure {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let mut words: Vec<&str> = arguments.iter().map(String::as_str).collect();
-        if words.contains(&"--ssl") {
+        let skips_option = words.contains(&"--ssl");
+        if skips_option {
             words = without_ssl(&words);
             let consequence = if words.is_empty() {
                 "Nothing was changed"
@@ -67,6 +68,10 @@ impl SimpleProgram for Configure {
             }
         };
         match outcome {
+            Ok(()) if skips_option => {
+                context.reject("configure", Reason::NotSimulated);
+                1
+            }
             Ok(()) => 0,
             Err(message) => {
                 context.print_error_line(&message);

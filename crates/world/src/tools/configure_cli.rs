@@ -14,7 +14,8 @@ use super::{
     configure_help::CLI_HELP,
     configure_sdk5::{
         ADD_CLUSTER, ADDRESSES, CLIENT_CERTIFICATE, CLIENT_KEY, CLUSTER_ID, Component, LOG_LEVEL,
-        LOG_TYPE, REMOVE_CLUSTER, RETRY_MODE, option, switch,
+        LOG_TYPE, REMOVE_CLUSTER, RETRY_MODE, SERVER_CLIENT_CERTIFICATE, SERVER_CLIENT_KEY, option,
+        switch,
     },
 };
 use crate::{ClientPaths, cli_release};
@@ -54,8 +55,8 @@ static TABLE: CommandSpec = CommandSpec {
         CLUSTER_ID,
         option("endpoint", "Endpoint"),
         option("region", "Region"),
-        option("server-client-cert-file", "Client/certificate/file"),
-        option("server-client-key-file", "Private/key/file"),
+        SERVER_CLIENT_CERTIFICATE,
+        SERVER_CLIENT_KEY,
         LOG_LEVEL,
         Opt {
             possible_values: &["weekly", "daily", "hourly", "never"],

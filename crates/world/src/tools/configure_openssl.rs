@@ -14,7 +14,7 @@ use super::{
     configure_help::{ENGINE_HELP, PROVIDER_HELP},
     configure_sdk5::{
         ADDRESSES, CLIENT_CERTIFICATE, CLIENT_KEY, CLUSTER_ID, Component, LOG_LEVEL, LOG_TYPE,
-        RETRY_MODE, option, switch,
+        RETRY_MODE, SERVER_CLIENT_CERTIFICATE, SERVER_CLIENT_KEY, option, switch,
     },
 };
 use crate::client::openssl::{ENGINE, PROVIDER};
@@ -50,6 +50,8 @@ const TABLE: CommandSpec = CommandSpec {
         RETRY_MODE,
         CLIENT_CERTIFICATE,
         CLIENT_KEY,
+        SERVER_CLIENT_CERTIFICATE,
+        SERVER_CLIENT_KEY,
     ],
     version: VERSION,
     ..CommandSpec::PLAIN
@@ -94,6 +96,8 @@ const SWITCHES: &[(&str, &str, bool)] = &[
 
 const NOT_SIMULATED: &[&str] = &[
     "endpoint",
+    "server-client-cert-file",
+    "server-client-key-file",
     "default-retry-mode",
     "disable-validate-key-at-init",
     "enable-validate-key-at-init",

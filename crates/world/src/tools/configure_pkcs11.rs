@@ -14,7 +14,8 @@ use super::{
     configure_help::PKCS11_HELP,
     configure_sdk5::{
         ADD_CLUSTER, ADDRESSES, CLIENT_CERTIFICATE, CLIENT_KEY, CLUSTER_ID, Component, LOG_LEVEL,
-        LOG_TYPE, REMOVE_CLUSTER, RETRY_MODE, option, switch,
+        LOG_TYPE, REMOVE_CLUSTER, RETRY_MODE, SERVER_CLIENT_CERTIFICATE, SERVER_CLIENT_KEY, option,
+        switch,
     },
 };
 
@@ -47,6 +48,8 @@ static TABLE: CommandSpec = CommandSpec {
         RETRY_MODE,
         CLIENT_CERTIFICATE,
         CLIENT_KEY,
+        SERVER_CLIENT_CERTIFICATE,
+        SERVER_CLIENT_KEY,
         switch("enable-ecdh-without-kdf"),
         switch("enable-ecdsa-with-weak-hash-function"),
         option("aes-key-wrap-mapping", "MAPPING"),
@@ -99,7 +102,13 @@ pub(super) static COMPONENT: Component = Component {
             true,
         ),
     ],
-    not_simulated: &["endpoint", "default-retry-mode", "aes-key-wrap-mapping"],
+    not_simulated: &[
+        "endpoint",
+        "server-client-cert-file",
+        "server-client-key-file",
+        "default-retry-mode",
+        "aes-key-wrap-mapping",
+    ],
 };
 
 impl SimpleProgram for ConfigurePkcs11 {

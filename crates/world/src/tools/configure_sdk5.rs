@@ -9,6 +9,7 @@ use dojo_base::{
     saved,
 };
 use dojo_cluster::{
+    aws_cli::take_variables,
     cloudhsm_cli::{
         ADDRESS_PLACEHOLDER, CLIENT_FILE_KEYS, Config, MULTIPLE_CLUSTERS_ERROR,
         unknown_cluster_notice,
@@ -71,6 +72,9 @@ pub(super) const CLIENT_CERTIFICATE: Opt = option(
     "CLIENT CERTIFICATE HSM TLS FILE",
 );
 pub(super) const CLIENT_KEY: Opt = option("client-key-hsm-tls-file", "CLIENT KEY HSM TLS FILE");
+pub(super) const SERVER_CLIENT_CERTIFICATE: Opt =
+    option("server-client-cert-file", "Client/certificate/file");
+pub(super) const SERVER_CLIENT_KEY: Opt = option("server-client-key-file", "Private/key/file");
 
 /// The subcommand that adds another cluster to the configuration
 /// (`docs/reference/cloudhsm-cli-keys.md` §8.2).
@@ -115,7 +119,9 @@ const LOOKUP_ATTEMPTS: usize = 3;
 impl Component {
     /// Runs the component's configure tool and returns its exit status.
     pub(super) fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let matches = match arguments::parse(self.table, arguments, BinName::Shown) {
+        let mut arguments = arguments.to_vec();
+        let caller_variables = take_variables(&mut arguments);
+        let matches = match arguments::parse(self.table, &arguments, BinName::Shown) {
             Ok(matches) => matches,
             Err(EarlyExit { text, status: 0 }) => {
                 context.print(&text);
@@ -127,7 +133,7 @@ impl Component {
                 return status;
             }
         };
-        let addresses = match self.resolve_addresses(&matches, context) {
+        let addresses = match self.resolve_addresses(&matches, &caller_variables, context) {
             Ok(addresses) => addresses,
             Err(status) => return status,
         };
@@ -165,7 +171,11 @@ impl Component {
         }
 
         match self.configure(&matches, &addresses, context) {
-            Ok(()) => 0,
+            Ok(()) if ignored.is_empty() => 0,
+            Ok(()) => {
+                context.reject(self.table.name, Reason::NotSimulated);
+                1
+            }
             Err(message) => {
                 context.print_error_line(&message);
                 1
@@ -187,6 +197,7 @@ impl Component {
     fn resolve_addresses(
         &self,
         matches: &Matches,
+        caller_variables: &[(String, String)],
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
         let id = match matches.get("cluster-id") {
@@ -204,12 +215,9 @@ impl Component {
             return Err(2);
         }
 
-        // A standalone tool can't see the caller's profiles, so it assumes that they're right.
-        let region = match matches.get("region") {
-            Some(region) => Some(region.to_owned()),
-            None if context.is_standalone() => None,
-            None => Some(configured_region(context).unwrap_or_else(|| FALLBACK_REGION.to_owned())),
-        };
+        let region = (matches.get("region").map(str::to_owned))
+            .or_else(|| configured_region(context, caller_variables))
+            .unwrap_or_else(|| FALLBACK_REGION.to_owned());
 
         self.retry_through_faults(context)?;
         let world = lab_world_mut(context.world);
@@ -242,11 +250,10 @@ impl Component {
         let actual = record
             .map_or(REGION, |record| &record.placement.region)
             .to_owned();
-        let wrong_region = region.filter(|region| *region != actual);
         let exists = world.cluster.current().id() == id;
-        if !exists || wrong_region.is_some() || addresses.is_empty() {
+        if !exists || region != actual || addresses.is_empty() {
             context.print_error_line(&fill(inferred::CONFIGURE_NO_ACTIVE_HSM, &[("id", id)]));
-            if exists && let Some(region) = wrong_region {
+            if exists && region != actual {
                 context.console.notice(format!(
                     "{} looked in {region}, but the cluster is in {actual}. Use --region {actual}. \
                      Under sudo, your own default Region doesn't apply.",

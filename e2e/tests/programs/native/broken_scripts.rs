@@ -276,13 +276,16 @@ fn second_hsm_requires_an_activated_cluster() {
                 test $(hsm-dojo aws --state w.json cloudhsmv2 describe-clusters \
                 --query 'length(Clusters[0].Hsms)') = 2";
     let add_hsm_early = ("ask .Certificates", "add_hsm us-west-2b; ask .Certificates");
-    assert_catches_setup_mistake(
-        "cli-road-jq.sh",
-        EMPTY_ACCOUNT,
-        call,
-        add_hsm_early,
-        "already contains an HSM but has not yet been fully activated",
-    );
+    let no_wait = ("wait_until '.State == \"ACTIVE\"'", "");
+    for mistake in [add_hsm_early, no_wait] {
+        assert_catches_setup_mistake(
+            "cli-road-jq.sh",
+            EMPTY_ACCOUNT,
+            call,
+            mistake,
+            "already contains an HSM but has not yet been fully activated",
+        );
+    }
 }
 
 #[test]

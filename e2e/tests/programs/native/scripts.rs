@@ -397,6 +397,9 @@ fn single_commands_activate_a_cluster_and_jq_parses_the_output() {
 #[test]
 fn here_documents_leave_out_of_sync_hsms_unchanged() {
     let world = SharedWorld::new("out-of-sync");
+    world
+        .native
+        .bash_ok("hsm-dojo init world --preset out-of-sync");
     let result = world.run(
         "create-users.sh",
         &["example_user"],

@@ -64,7 +64,7 @@ fn the_boto3_example_builds_a_cluster_that_can_be_activated() {
         &server,
     ));
     native.bash_ok(&format!(
-        "configure-cli --cluster-id {id}
+        "configure-cli --cluster-id {id} --region us-west-2
          cloudhsm-cli cluster activate --password Kiyomizu7
          hsm-dojo check world all-simulated 'state ACTIVE'"
     ));
@@ -130,10 +130,11 @@ const ACTIVATE: &str = r#"
         openssl x509 -req -days 3652 -CA customerCA.crt -CAkey customerCA.key -set_serial 1 -out signed.crt
     hsm initialize-cluster --cluster-id $id --signed-cert file://signed.crt --trust-anchor file://customerCA.crt
     for _ in 1 2; do hsm describe-clusters; done
-    configure-cli --cluster-id $id
+    configure-cli --cluster-id $id --region us-west-2
     cloudhsm-cli cluster activate --password Kiyomizu7
     CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:Kiyomizu7 \
         cloudhsm-cli user create --username kmsuser --role crypto-user --password Ginkakuji9
+    for _ in 1 2; do hsm describe-clusters; done
 "#;
 
 #[test]

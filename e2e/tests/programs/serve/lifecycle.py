@@ -111,7 +111,7 @@ def build_cluster():
     hsm.initialize_cluster(ClusterId=cluster, SignedCert=certificate, TrustAnchor=ca)
     assert settled_cluster()["State"] == "INITIALIZED"
 
-    shell(f"bin/configure-cli --cluster-id {cluster}")
+    shell(f"bin/configure-cli --cluster-id {cluster} --region us-west-2")
     shell(f"bin/cloudhsm-cli cluster activate --password {PASSWORD}")
     assert settled_cluster()["State"] == "ACTIVE"
     shell(

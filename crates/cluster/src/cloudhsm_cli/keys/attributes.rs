@@ -47,7 +47,25 @@ pub const ATTRIBUTES: [(&str, Attribute); 30] = [
 ];
 
 /// The key template attributes. The real tool accepts them, but HSM Dojo doesn't simulate them.
-pub(in crate::cloudhsm_cli) const TEMPLATES: [&str; 2] = ["wrap-template", "unwrap-template"];
+const TEMPLATES: [&str; 2] = ["wrap-template", "unwrap-template"];
+
+/// Returns the template attribute in `text`, which is a `NAME`, `NAME=VALUE`, or `attr.NAME=VALUE`.
+pub(in crate::cloudhsm_cli) fn template_in(text: &str) -> Option<&'static str> {
+    let name = text
+        .strip_prefix("attr.")
+        .unwrap_or(text)
+        .split('=')
+        .next()?;
+    TEMPLATES.into_iter().find(|template| *template == name)
+}
+
+/// Checks `text` with `parse`, but lets a template attribute through so that it gets a notice.
+pub(super) fn validate<T>(text: &str, parse: fn(&str) -> Result<T, String>) -> Result<(), String> {
+    match template_in(text) {
+        Some(_) => Ok(()),
+        None => parse(text).map(drop),
+    }
+}
 
 /// The curve names, in the same order as in the help. P-256 has two names, and the tool prints the
 /// second one (`secp256r1`).

@@ -3,7 +3,7 @@
 
 use dojo_base::arguments::{CommandSpec, HelpLayout, Opt, Value};
 
-use super::attributes::{Criterion, Setting, TEMPLATES, parse_attribute, parse_hex};
+use super::attributes::{Criterion, Setting, parse_attribute, parse_hex, validate};
 use crate::{
     cloudhsm_cli::{
         CloudhsmCli, help,
@@ -23,7 +23,7 @@ macro_rules! filter {
         Opt {
             value: Value::ZeroOrMore($value),
             required: true,
-            validator: Some(|text| Criterion::parse(text).map(drop)),
+            validator: Some(|text| validate(text, Criterion::parse)),
             ..with_help(
                 flag($name),
                 concat!(
@@ -382,13 +382,7 @@ const SET_ATTRIBUTE: CliCommand = CliCommand {
                 CLUSTER_ID,
                 filter!("filter", "FILTER", "a matching key to modify"),
                 Opt {
-                    validator: Some(|name| {
-                        if TEMPLATES.contains(&name) {
-                            Ok(())
-                        } else {
-                            parse_attribute(name).map(drop)
-                        }
-                    }),
+                    validator: Some(|name| validate(name, parse_attribute)),
                     ..with_help(
                         required("name", "KEY_ATTRIBUTE"),
                         "Name of attribute to be set",
@@ -834,7 +828,7 @@ const ML_DSA_DATA_TYPE: Opt = Opt {
 const fn attributes(name: &'static str, value: &'static str, help: &'static str) -> Opt {
     Opt {
         value: Value::ZeroOrMore(value),
-        validator: Some(|text| Setting::parse(text).map(drop)),
+        validator: Some(|text| validate(text, Setting::parse)),
         ..with_help(flag(name), help)
     }
 }

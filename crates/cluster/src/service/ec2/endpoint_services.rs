@@ -6,6 +6,7 @@ use crate::service::{
     Call,
     account::derived_id,
     call::{ApiResult, not_simulated, strings},
+    describe::without_nulls,
 };
 
 pub(crate) fn describe(call: &mut Call) -> ApiResult {
@@ -15,18 +16,30 @@ pub(crate) fn describe(call: &mut Call) -> ApiResult {
             "searching for VPC endpoint services. Use only --service-names {name}"
         )));
     }
+    let network = &call.account.network;
+    let zones = network.zones(call.region);
+    let zone_ids: Vec<_> = zones.iter().map(|zone| network.zone_id(zone)).collect();
+    let dns_name = format!("cloudhsmv2.{}.amazonaws.com", call.region);
     Ok(json!({
         "ServiceNames": [name],
-        "ServiceDetails": [{
+        "ServiceDetails": [without_nulls(json!({
             "ServiceName": name,
             "ServiceId": derived_id("vpce-svc", &name, call.salt),
             "ServiceType": [{ "ServiceType": "Interface" }],
-            "AvailabilityZones": call.account.network.zones(call.region),
+            "AvailabilityZones": zones,
+            "AvailabilityZoneIds": call.after_2023(zone_ids),
+            "ServiceRegion": call.after_2023(call.region),
+            "BaseEndpointDnsNames": [format!("cloudhsmv2.{}.vpce.amazonaws.com", call.region)],
+            "PrivateDnsName": dns_name,
+            "PrivateDnsNames": [{ "PrivateDnsName": dns_name }],
+            "PrivateDnsNameVerificationState": "verified",
+            "SupportedIpAddressTypes": ["ipv4"],
+            "VpcEndpointPolicySupported": true,
             "Owner": "amazon",
             "AcceptanceRequired": false,
             "ManagesVpcEndpoints": false,
             "Tags": [],
-        }],
+        }))],
     }))
 }
 

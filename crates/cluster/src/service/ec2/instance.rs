@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{interfaces, tags};
+use super::{interfaces, merged, private_dns_name_options, tags};
 use crate::service::{
     Call,
     account::derived_id,
@@ -20,28 +20,46 @@ pub(super) fn describe(call: &Call) -> Value {
         "Arn": format!("arn:aws:iam::{ACCOUNT}:instance-profile/cloudhsm-client"),
         "Id": "AIPAEXAMPLEPROFILE123",
     });
-    let interface = json!({
+    let launch_time = timestamp(account.era.start_time());
+    let interface_id = derived_id("eni", INSTANCE, call.salt);
+    let interface = without_nulls(json!({
+        "Attachment": {
+            "AttachTime": launch_time,
+            "AttachmentId": derived_id("eni-attach", INSTANCE, call.salt),
+            "DeleteOnTermination": true,
+            "DeviceIndex": 0,
+            "Status": "attached",
+            "NetworkCardIndex": 0,
+        },
         "Description": "",
         "Groups": groups,
         "Ipv6Addresses": [],
-        "NetworkInterfaceId": derived_id("eni", INSTANCE, call.salt),
+        "MacAddress": interfaces::mac_address(call, &interface_id),
+        "NetworkInterfaceId": interface_id,
         "OwnerId": ACCOUNT,
         "PrivateDnsName": dns_name,
         "PrivateIpAddress": address,
+        "PrivateIpAddresses": [{
+            "Primary": true,
+            "PrivateDnsName": dns_name,
+            "PrivateIpAddress": address,
+        }],
         "SourceDestCheck": true,
         "Status": "in-use",
         "SubnetId": subnet.id,
         "VpcId": VPC,
         "InterfaceType": "interface",
-    });
+        "Operator": call.after_2023(json!({ "Managed": false })),
+    }));
 
-    without_nulls(json!({
+    let instance = json!({
         "InstanceId": INSTANCE,
         "InstanceType": "t2.micro",
-        "LaunchTime": timestamp(account.era.start_time()),
+        "LaunchTime": launch_time,
         "Placement": without_nulls(json!({
             "AvailabilityZone": subnet.zone,
             "AvailabilityZoneId": call.after_2023(call.account.network.zone_id(subnet.zone)),
+            "GroupName": "",
             "Tenancy": "default",
         })),
         "PrivateDnsName": dns_name,
@@ -55,5 +73,44 @@ pub(super) fn describe(call: &Call) -> Value {
         "SecurityGroups": groups,
         "SourceDestCheck": true,
         "Tags": tags::describe(call, INSTANCE),
-    }))
+    });
+    without_nulls(merged(instance, launch_settings(call)))
+}
+
+/// Returns made-up values for the settings that don't affect the simulation.
+fn launch_settings(call: &Call) -> Value {
+    json!({
+        "AmiLaunchIndex": 0,
+        "ImageId": derived_id("ami", INSTANCE, call.salt),
+        "KeyName": "cloudhsm-client",
+        "Monitoring": { "State": "disabled" },
+        "ProductCodes": [],
+        "StateTransitionReason": "",
+        "ClientToken": "",
+        "EbsOptimized": false,
+        "EnaSupport": true,
+        "Hypervisor": "xen",
+        "RootDeviceType": "ebs",
+        "SriovNetSupport": "simple",
+        "VirtualizationType": "hvm",
+        "CpuOptions": { "CoreCount": 1, "ThreadsPerCore": 1 },
+        "CapacityReservationSpecification": { "CapacityReservationPreference": "open" },
+        "HibernationOptions": { "Configured": false },
+        "MetadataOptions": {
+            "State": "applied",
+            "HttpTokens": "required",
+            "HttpPutResponseHopLimit": 2,
+            "HttpEndpoint": "enabled",
+            "HttpProtocolIpv6": "disabled",
+            "InstanceMetadataTags": "disabled",
+        },
+        "EnclaveOptions": { "Enabled": false },
+        "BootMode": "legacy-bios",
+        "CurrentInstanceBootMode": "legacy-bios",
+        "UsageOperationUpdateTime": timestamp(call.account.era.start_time()),
+        "PrivateDnsNameOptions": private_dns_name_options(),
+        "MaintenanceOptions": { "AutoRecovery": "default" },
+        "NetworkPerformanceOptions": call.after_2023(json!({ "BandwidthWeighting": "default" })),
+        "Operator": call.after_2023(json!({ "Managed": false })),
+    })
 }

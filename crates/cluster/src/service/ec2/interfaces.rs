@@ -39,6 +39,7 @@ impl Interface<'_> {
             "Groups": describe_groups(call.account, self.groups),
             "InterfaceType": "interface",
             "Ipv6Addresses": [],
+            "MacAddress": mac_address(call, &id),
             "NetworkInterfaceId": id,
             "OwnerId": ACCOUNT,
             "PrivateDnsName": dns_name,
@@ -53,6 +54,7 @@ impl Interface<'_> {
             "SubnetId": self.subnet,
             "TagSet": tags::describe(call, &id).unwrap_or_else(|| json!([])),
             "VpcId": self.vpc,
+            "Operator": call.after_2023(json!({ "Managed": false })),
             "AvailabilityZoneId": call.after_2023(call.account.network.zone_id(self.zone)),
         }))
     }
@@ -91,6 +93,11 @@ pub(super) fn private_dns_name(address: &str, region: &str) -> String {
         "us-east-1" => format!("ip-{host}.ec2.internal"),
         _ => format!("ip-{host}.{region}.compute.internal"),
     }
+}
+
+pub(super) fn mac_address(call: &Call, interface_id: &str) -> String {
+    let [a, b, c, d, e, ..] = call.salt.random_bytes(&format!("MAC of {interface_id}"));
+    format!("02:{a:02x}:{b:02x}:{c:02x}:{d:02x}:{e:02x}")
 }
 
 pub(super) fn describe_groups(account: &Account, ids: &[String]) -> Value {

@@ -123,6 +123,28 @@ fn new_id(call: &mut Call, kind: &str) -> String {
     derived_id(kind, &call.account.new_id(kind, call.salt), call.salt)
 }
 
+/// Returns `object` with the members of `more` at its end.
+fn merged(mut object: Value, more: Value) -> Value {
+    if let (Some(members), Value::Object(more)) = (object.as_object_mut(), more) {
+        members.extend(more);
+    }
+    object
+}
+
+/// Returns a VPC's or subnet's `BlockPublicAccessStates`, which AWS added after 2023.
+fn public_access_states(call: &Call) -> Option<Value> {
+    call.after_2023(json!({ "InternetGatewayBlockMode": "off" }))
+}
+
+/// Returns the DNS settings of an instance, or of the instances that a subnet launches.
+fn private_dns_name_options() -> Value {
+    json!({
+        "HostnameType": "ip-name",
+        "EnableResourceNameDnsARecord": false,
+        "EnableResourceNameDnsAAAARecord": false,
+    })
+}
+
 fn different_networks() -> Stop {
     error("InvalidGroup.NotFound", inferred::EC2_NETWORKS.to_owned())
 }
@@ -149,6 +171,7 @@ pub(super) fn describe_zones(call: &mut Call) -> ApiResult {
             "RegionName": call.region,
             "ZoneName": zone,
             "ZoneId": call.account.network.zone_id(zone),
+            "GroupName": format!("{}-zg-1", call.region),
             "NetworkBorderGroup": call.region,
             "ZoneType": "availability-zone",
         })
@@ -169,10 +192,10 @@ fn describe_group(call: &Call, group: &SecurityGroup) -> Value {
         rules,
         placement,
     } = group;
-    let outbound = if name == "default" {
-        Rule::all_traffic("0.0.0.0/0")
+    let (outbound, description) = if name == "default" {
+        (Rule::all_traffic("0.0.0.0/0"), "default VPC security group")
     } else {
-        Rule::tcp(HSM_PORTS, id)
+        (Rule::tcp(HSM_PORTS, id), name.as_str())
     };
     let arn = format!(
         "arn:aws:ec2:{}:{ACCOUNT}:security-group/{id}",
@@ -186,6 +209,7 @@ fn describe_group(call: &Call, group: &SecurityGroup) -> Value {
         "SecurityGroupArn": call.after_2023(arn),
         "OwnerId": ACCOUNT,
         "GroupName": name,
+        "Description": description,
         "IpPermissions": rules.iter().map(describe_permission).collect::<Vec<_>>(),
     }))
 }

@@ -55,6 +55,9 @@ fn describe_subnet(call: &Call, subnet: &Subnet) -> Value {
         "SubnetArn": format!("arn:aws:ec2:{}:{ACCOUNT}:subnet/{}", call.region, subnet.id),
         "EnableDns64": false,
         "Ipv6Native": false,
+        "MapCustomerOwnedIpOnLaunch": false,
+        "PrivateDnsNameOptionsOnLaunch": super::private_dns_name_options(),
+        "BlockPublicAccessStates": super::public_access_states(call),
     }))
 }
 

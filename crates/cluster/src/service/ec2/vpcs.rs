@@ -68,6 +68,8 @@ fn describe_vpc(call: &Call, vpc: &Vpc) -> Value {
     let id = &vpc.placement.vpc;
     without_nulls(json!({
         "CidrBlock": vpc.cidr,
+        "DhcpOptionsId": derived_id("dopt", call.region, call.salt),
+        "BlockPublicAccessStates": super::public_access_states(call),
         "State": "available",
         "VpcId": id,
         "OwnerId": ACCOUNT,

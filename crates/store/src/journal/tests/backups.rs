@@ -402,7 +402,7 @@ proptest! {
             }
 
             // Like `hsm-dojo`, read backup contents only for a command that can restore a backup.
-            let restores = matches!(&step, Step::Shell(line) if line.contains("create-cluster"));
+            let restores = matches!(&step, Step::Shell(line) if line.contains("create-cluster") || line.contains("create-hsm"));
             let mut one_shot = directory.file().recent_records_only();
             if restores {
                 one_shot = one_shot.with_backup_contents();
