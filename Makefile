@@ -191,7 +191,7 @@ needs.test-web = browser wasm-bindgen-test-runner
 test-web: setup ## Test the web app's components in headless Chromium (filter with ONLY=NAME)
 	cargo test --locked --package hsm-dojo --target $(WASM) --test browser $(ONLY) $(SKIPPED_WEB_TESTS)
 
-needs.test-programs = curl openssl expect pexpect jq aws-clients $(if $(LINUX),opensc libp11 python-pkcs11)
+needs.test-programs = curl openssl expect pexpect jq aws-clients $(if $(LINUX),opensc libp11 python-pkcs11 pytest)
 test-programs: setup ## Test against real OpenSSL, jq, expect, boto3, and PKCS #11 clients (ONLY=NAME)
 	$(E2E) $(ONLY)
 

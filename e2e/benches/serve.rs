@@ -11,7 +11,11 @@
 use std::{path::Path, sync::LazyLock, thread, time::Instant};
 
 use dojo_e2e::moto;
-use dojo_test_support::{executable, http::call, server::Server};
+use dojo_test_support::{
+    executable,
+    http::call,
+    server::{Server, isolated},
+};
 use serde_json::{Value, json};
 
 const RUNS: usize = 7;
@@ -72,6 +76,16 @@ fn measure(start: fn(&Path) -> Server) -> [f64; 5] {
     [startup, read(1), write(1), read(CLIENTS), write(CLIENTS)]
 }
 
+/// Returns the seconds that `hsm-dojo run` takes to create a lab, run `true`, and clean up.
+fn time_run() -> f64 {
+    let directory = tempfile::tempdir().unwrap();
+    let mut command = isolated(executable(), directory.path());
+    let started = Instant::now();
+    let output = command.args(["run", "--", "true"]).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    started.elapsed().as_secs_f64()
+}
+
 fn median(runs: &[[f64; 5]], measure: usize) -> f64 {
     let mut values: Vec<f64> = runs.iter().map(|run| run[measure]).collect();
     values.sort_by(f64::total_cmp);
@@ -102,4 +116,15 @@ fn main() {
             seconds[1] / seconds[0]
         );
     }
+
+    let mut runs: Vec<f64> = (0..RUNS).map(|_| time_run()).collect();
+    runs.sort_by(f64::total_cmp);
+    let (ours, theirs) = (runs[RUNS / 2], median(&moto, 0));
+    println!(
+        "{:18}{:>9.1} ms{:>9.1} ms  {:.1}x",
+        "run -- true",
+        ours * 1e3,
+        theirs * 1e3,
+        theirs / ours
+    );
 }

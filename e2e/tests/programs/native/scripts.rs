@@ -176,7 +176,7 @@ fn examples_readme_commands_succeed() {
         .lines()
         .filter_map(|line| line.strip_prefix("    "))
         .collect();
-    assert!(commands.last().unwrap().contains("all-simulated"));
+    assert!(commands.last().unwrap().contains("--check"));
 
     let native = NativeEnv::new();
     std::os::unix::fs::symlink(root().join("examples/scripts"), native.path("scripts")).unwrap();

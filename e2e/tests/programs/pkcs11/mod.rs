@@ -5,6 +5,7 @@ mod java;
 mod known_problems;
 mod openssl;
 mod pkcs11_tool;
+mod pytest;
 mod python;
 
 use std::{env, fs, os::unix::fs::symlink, path::Path, sync::LazyLock};

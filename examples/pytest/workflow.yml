@@ -1,0 +1,27 @@
+# A GitHub Actions workflow that tests against a simulated cluster. Save it in .github/workflows/, and set the
+# HSM_DOJO_ARCHIVE variable to the URL of a Linux release archive and HSM_DOJO_SHA256 to its checksum.
+name: Test
+
+on: [push, pull_request]
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    env:
+      ARCHIVE: ${{ vars.HSM_DOJO_ARCHIVE }}
+      SHA256: ${{ vars.HSM_DOJO_SHA256 }}
+    steps:
+      - uses: actions/checkout@v6
+      - name: Install HSM Dojo
+        run: |
+          curl --fail --location --output hsm-dojo.tar.gz "$ARCHIVE"
+          echo "$SHA256  hsm-dojo.tar.gz" | sha256sum --check
+          sudo tar xzf hsm-dojo.tar.gz --strip-components 1 -C /usr/local
+      - name: Test
+        run: |
+          python3 -m venv venv
+          venv/bin/pip install boto3 python-pkcs11 pytest
+          hsm-dojo run -- venv/bin/pytest
