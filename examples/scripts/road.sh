@@ -18,7 +18,7 @@ wait_for() {
         state=$(ask "$1")
         case "$state" in
         "$2") break ;;
-        *_IN_PROGRESS) sleep "${POLL:-10}" ;;
+        *_IN_PROGRESS | INITIALIZED) sleep "${POLL:-10}" ;;
         *) echo "unexpected state $state" >&2 && exit 1 ;;
         esac
     done

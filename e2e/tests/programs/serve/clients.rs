@@ -64,7 +64,7 @@ fn the_boto3_example_builds_a_cluster_that_can_be_activated() {
         &server,
     ));
     native.bash_ok(&format!(
-        "configure-cli --cluster-id {id} --region us-west-2
+        "configure-cli --region us-west-2 --cluster-id {id}
          cloudhsm-cli cluster activate --password Kiyomizu7
          hsm-dojo check world all-simulated 'state ACTIVE'"
     ));
