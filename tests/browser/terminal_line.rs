@@ -75,7 +75,7 @@ async fn overflowing_input_is_shown_in_full_unless_it_is_a_password() {
 }
 
 #[wasm_bindgen_test]
-async fn reload_masks_only_passwords_entered_in_tool() {
+async fn reload_masks_only_what_is_in_a_password_position() {
     let page = TestPage::fresh("#/sandbox").await;
     let lines = [
         "y",
@@ -97,6 +97,7 @@ async fn reload_masks_only_passwords_entered_in_tool() {
     let before = page.output();
     let page = page.reload().await;
     let masked = before
+        .replace("In-the-shell", "********")
         .replace("pass-word", "********")
         .replace("admin password\n", "admin ********\n");
     assert_eq!(page.output(), masked);
