@@ -127,10 +127,10 @@ impl Rehearsal {
         Rc::make_mut(&mut document).select_distribution(setup.world.era());
         plan.actions.truncate(document.steps.len());
         let mut placeholders = Placeholders::new(&document, setup.world.instance.flavour);
-        for blank in launch.blanks() {
-            placeholders.require(blank);
+        for password in launch.removed_passwords() {
+            placeholders.require(password);
         }
-        let filled = Rc::new(launch.with_blanks_filled(&plan.values));
+        let filled = Rc::new(launch.with_passwords_restored(&plan.values));
         Self {
             plan,
             placeholders: Rc::new(placeholders),
@@ -417,7 +417,11 @@ impl Rehearsal {
         } else {
             self.plan.values.insert(key, value.to_owned());
         }
-        if self.launch.blanks().any(|it| it.name == placeholder.name) {
+        if self
+            .launch
+            .removed_passwords()
+            .any(|it| it.name == placeholder.name)
+        {
             *self = self.reopened(self.plan.clone(), Rc::clone(&self.launch))?;
         } else if let Some(old) = &self.inference {
             let new = Inference::new(
@@ -428,7 +432,7 @@ impl Rehearsal {
                 old.seed,
             )?;
             if new.setup != old.setup {
-                let launch = Rc::new(self.launch.with_blanks_filled(&self.plan.values));
+                let launch = Rc::new(self.launch.with_passwords_restored(&self.plan.values));
                 self.start = Rc::new(State::new(new.setup.clone(), &self.document, &launch));
                 self.finished.clear();
             }
@@ -526,7 +530,7 @@ impl Rehearsal {
             outcome_without_running(step, action)
         } else if self.missing_values([index]).is_empty() {
             let step = &mut step.clone();
-            step.fill_blanks(&self.plan.values);
+            step.restore_passwords(&self.plan.values);
             step.expected = step.expected.as_ref().map(|text| state.translate(text));
             StepRun::new(&mut state, runner, &self.placeholders, &self.plan.values)
                 .run(step, self.section_output(step))

@@ -34,7 +34,7 @@ pub(crate) use self::{
     unread::STRAY_OPTION,
     vocabulary::Target,
 };
-use crate::{irreversible, saving::blanks, syntax::Preview};
+use crate::{irreversible, saving::removed_passwords, syntax::Preview};
 
 const BYTES_MAX: usize = 1_000_000;
 const COMMANDS_MAX: usize = 5_000;
@@ -232,8 +232,11 @@ impl Document {
     /// # Errors
     /// Returns a message for the user if the runbook is too large or is in a format such as HTML.
     pub fn parse(source: &str, corrections: &BTreeMap<usize, Correction>) -> Result<Self, String> {
-        let corrected: usize = corrections.values().map(|it| blanks::size(&it.code)).sum();
-        if blanks::size(source).max(corrected) > BYTES_MAX {
+        let corrected: usize = corrections
+            .values()
+            .map(|it| removed_passwords::size(&it.code))
+            .sum();
+        if removed_passwords::size(source).max(corrected) > BYTES_MAX {
             return Err("the runbook is larger than the 1 MB limit".into());
         }
         if source.contains('\0') {

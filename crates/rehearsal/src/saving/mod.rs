@@ -1,7 +1,8 @@
-//! Prepares a rehearsal for storage by replacing each password with a [blank](blanks).
+//! Prepares a rehearsal for storage by replacing each password with a
+//! [placeholder](removed_passwords).
 
-pub(crate) mod blanks;
 mod passwords;
+pub(crate) mod removed_passwords;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -28,23 +29,25 @@ impl SavedRehearsal {
         let Self { plan, launch, .. } = self;
         let corrections = plan.corrections.values().map(|it| &it.code);
         let texts = corrections.chain(&launch.arguments).chain([&plan.source]);
-        let mut blanker = Blanker {
-            taken: texts.flat_map(|text| blanks::numbers(text)).collect(),
-            blanks: BTreeMap::new(),
+        let mut redactor = Redactor {
+            taken: texts
+                .flat_map(|text| removed_passwords::numbers(text))
+                .collect(),
+            placeholders: BTreeMap::new(),
         };
 
         let source = normalize(&plan.source);
-        let (blanked, ends) = blanker.replace(&source, passwords.find(&source));
+        let (redacted, ends) = redactor.replace(&source, passwords.find(&source));
         if !ends.is_empty() {
-            plan.source = blanked;
+            plan.source = redacted;
             move_offsets(&mut plan.corrections, &ends);
             move_offsets(&mut self.actions, &ends);
         }
         for code in plan.corrections.values_mut().map(|it| &mut it.code) {
-            *code = blanker.replace(code, passwords.find(code)).0;
+            *code = redactor.replace(code, passwords.find(code)).0;
         }
         for argument in &mut launch.arguments {
-            *argument = blanker
+            *argument = redactor
                 .replace(argument, passwords.find_in_value(argument))
                 .0;
         }
@@ -53,36 +56,38 @@ impl SavedRehearsal {
     }
 }
 
-/// Gives each password its own blank, so that steps which share a password still do.
-struct Blanker {
-    /// The numbers of the blanks so far, including those from before a reload.
+/// Gives each password its own placeholder, so that the user only has to enter it once.
+struct Redactor {
+    /// The placeholder numbers in use, including those from before a reload.
     taken: BTreeSet<usize>,
-    blanks: BTreeMap<String, String>,
+    placeholders: BTreeMap<String, String>,
 }
 
-impl Blanker {
+impl Redactor {
     /// Returns the new text, and the old and new offsets at which each replacement ends.
     fn replace(&mut self, text: &str, ranges: Vec<Range<usize>>) -> (String, Vec<(usize, usize)>) {
-        let mut blanked = String::new();
+        let mut redacted = String::new();
         let mut ends = Vec::new();
         let mut position = 0;
         for range in ranges {
-            blanked += &text[position..range.start];
+            redacted += &text[position..range.start];
             position = range.end;
-            blanked += self.blank_for(&text[range]);
-            ends.push((position, blanked.len()));
+            redacted += self.placeholder_for(&text[range]);
+            ends.push((position, redacted.len()));
         }
-        (blanked + &text[position..], ends)
+        (redacted + &text[position..], ends)
     }
 
-    fn blank_for(&mut self, password: &str) -> &str {
-        self.blanks.entry(password.to_owned()).or_insert_with(|| {
-            let mut number = self.taken.len() + 1;
-            while !self.taken.insert(number) {
-                number += 1;
-            }
-            blanks::blank(number)
-        })
+    fn placeholder_for(&mut self, password: &str) -> &str {
+        self.placeholders
+            .entry(password.to_owned())
+            .or_insert_with(|| {
+                let mut number = self.taken.len() + 1;
+                while !self.taken.insert(number) {
+                    number += 1;
+                }
+                removed_passwords::placeholder(number)
+            })
     }
 }
 

@@ -51,8 +51,8 @@ impl Script {
         values: &Values,
         launch: &Launch,
     ) -> Self {
-        let document = &document.with_blanks_filled(values);
-        let launch = launch.with_blanks_filled(values);
+        let document = &document.with_passwords_restored(values);
+        let launch = launch.with_passwords_restored(values);
         let placeholders = Placeholders::new(document, flavour);
         let mut values = values.clone();
         let mut texts = Values::new();

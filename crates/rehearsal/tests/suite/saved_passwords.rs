@@ -89,10 +89,10 @@ fn only_a_distinct_password_is_removed_from_other_text() {
             block(&format!("{LOG_IN} {password}"))
         )
     };
-    let blank = "{{RUNBOOK_PASSWORD_1}}";
-    for (password, repeat) in [("Made-up-1", blank), ("admin", "admin")] {
+    let placeholder = "{{RUNBOOK_PASSWORD_1}}";
+    for (password, repeat) in [("Made-up-1", placeholder), ("admin", "admin")] {
         let saved = start(&source(password, password), "").to_save();
-        assert_eq!(saved.plan.source, source(blank, repeat));
+        assert_eq!(saved.plan.source, source(placeholder, repeat));
     }
 }
 

@@ -1,7 +1,7 @@
-//! The placeholders that stand for a saved runbook's own passwords.
+//! The placeholders that replace a runbook's passwords when it's saved.
 //!
-//! The page asks for a blank's value as it does for any other password. But the value goes back
-//! into the text without quoting, before the command is read, so that it runs as it first did.
+//! The page asks for these passwords as it does for any other. Unlike other values, they're put back
+//! unquoted before the command is parsed, so the command runs exactly as it was written.
 
 use dojo_runbook::Values;
 use regex_lite::{Captures, Regex};
@@ -14,7 +14,7 @@ fn pattern() -> &'static Regex {
     regex!(r"\{\{(RUNBOOK_PASSWORD_(\d{1,9}))\}\}")
 }
 
-pub(super) fn blank(number: usize) -> String {
+pub(super) fn placeholder(number: usize) -> String {
     format!("{{{{{NAME}{number}}}}}")
 }
 
@@ -22,8 +22,8 @@ pub(super) fn numbers(text: &str) -> impl Iterator<Item = usize> {
     pattern().captures_iter(text).flat_map(|it| it[2].parse())
 }
 
-/// Returns the size of `text` with one byte for each blank, so that saving never takes a runbook
-/// over its limit.
+/// Returns the size of `text`, counting each placeholder as one byte so that saving can't push a
+/// runbook over its size limit.
 pub(crate) fn size(text: &str) -> usize {
     if !text.contains(NAME) {
         return text.len();
@@ -50,7 +50,7 @@ impl Placeholder {
 }
 
 impl Step {
-    pub(crate) fn fill_blanks(&mut self, values: &Values) {
+    pub(crate) fn restore_passwords(&mut self, values: &Values) {
         for command in &mut self.commands {
             fill(&mut command.text, values);
             for answer in &mut command.answers {
@@ -64,17 +64,17 @@ impl Step {
 }
 
 impl Document {
-    pub(crate) fn with_blanks_filled(&self, values: &Values) -> Self {
+    pub(crate) fn with_passwords_restored(&self, values: &Values) -> Self {
         let mut document = self.clone();
         for step in &mut document.steps {
-            step.fill_blanks(values);
+            step.restore_passwords(values);
         }
         document
     }
 }
 
 impl Launch {
-    pub(crate) fn with_blanks_filled(&self, values: &Values) -> Self {
+    pub(crate) fn with_passwords_restored(&self, values: &Values) -> Self {
         let mut launch = self.clone();
         for argument in &mut launch.arguments {
             fill(argument, values);
@@ -82,8 +82,8 @@ impl Launch {
         launch
     }
 
-    /// Iterates over the blanks in the arguments.
-    pub(crate) fn blanks(&self) -> impl Iterator<Item = Placeholder> {
+    /// Returns a placeholder for each password that was removed from the arguments.
+    pub(crate) fn removed_passwords(&self) -> impl Iterator<Item = Placeholder> {
         let found = self
             .arguments
             .iter()
