@@ -52,7 +52,7 @@ use dojo_world::Tool;
 use crate::{
     args::{
         command_line, environment, help,
-        options::{Action, CommandArgs, Subcommand, TOOLS},
+        options::{Action, CommandArgs, CommandLine, Subcommand, TOOLS},
     },
     commands::{
         audit, certificate, check, explain, fault, init, lesson, list, rehearse, review,
@@ -114,7 +114,13 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
         }
     }
 
-    match command_line::parse(args)? {
+    let CommandLine { action, ignored } = command_line::parse(args)?;
+    for name in ignored {
+        screen::print_notice(&format!(
+            "Ignored --{name}, which has no effect on this command."
+        ));
+    }
+    match action {
         Action::Help(topic) => print(&help::help(topic)),
         Action::Version { verbose } => print(&version(verbose)),
         Action::List { json } => print(&if json { list::json() } else { list::text() }),

@@ -1,20 +1,26 @@
 //! Parses the command line and generates shell completions. Both use a clap definition built from
 //! [`FLAGS`].
 
-use std::ffi::{OsStr, OsString};
+use std::{
+    collections::BTreeMap,
+    ffi::{OsStr, OsString},
+    iter,
+};
 
 use clap::{
     Arg, ArgAction, ArgMatches, ValueHint,
     builder::PossibleValuesParser,
     error::{ContextKind, ErrorKind},
+    parser::ValueSource,
     value_parser,
 };
 use clap_complete::Shell;
 use dojo_store::{environment::parse_seed, settings::WorldOptions};
 
 use super::options::{
-    Action, CommandArgs, FLAGS, Flag, GENERATE_FORMATS, InitOptions, RehearseOptions, ServeOptions,
-    ShellOptions, Subcommand, TOOLS, TOPICS, Topic, Value, generate_format_names, tool_summary,
+    Action, CommandArgs, CommandLine, FLAGS, Flag, GENERATE_FORMATS, InitOptions, RehearseOptions,
+    ServeOptions, ShellOptions, Subcommand, TOOLS, TOPICS, Topic, Value, generate_format_names,
+    tool_summary,
 };
 use crate::{args::lookup, failure::Failure, serve::ec2};
 
@@ -68,21 +74,16 @@ fn definition(to_arg: fn(&Flag) -> Arg) -> clap::Command {
 
 /// Converts a flag to a clap argument that accepts any value. [`lookup`] validates the value later,
 /// because some lists of allowed values, such as the drill IDs, are too long to give to clap.
+///
+/// Every value is kept, so that [`reject_conflicting_values`] can compare them.
 fn clap_arg(flag: &Flag) -> Arg {
     let arg = Arg::new(flag.name)
         .long(flag.name)
         .short(flag.short())
         .help(flag.summary());
-    let arg = if matches!(
-        flag.name,
-        "subnets" | "allow-host" | "set" | "exam" | "check"
-    ) {
-        arg.action(ArgAction::Append)
-    } else {
-        arg
-    };
     let with_value = |arg: Arg, name| {
-        arg.value_name(name)
+        arg.action(ArgAction::Append)
+            .value_name(name)
             .value_parser(value_parser!(OsString))
             .allow_hyphen_values(true)
     };
@@ -92,9 +93,6 @@ fn clap_arg(flag: &Flag) -> Arg {
         Value::None => arg.action(ArgAction::SetTrue),
         Value::Number => with_value(arg, "NUMBER"),
         Value::File => with_value(arg, "FILE").value_hint(ValueHint::FilePath),
-        Value::Choice(name, _) if flag.name == "sandbox" => {
-            with_value(arg, name).overrides_with("preset")
-        }
         Value::Choice(name, _) | Value::Text(name) => with_value(arg, name),
         Value::OptionalChoice(name, choices) => with_value(arg, name)
             .num_args(0..=1)
@@ -103,58 +101,133 @@ fn clap_arg(flag: &Flag) -> Arg {
     }
 }
 
-pub(crate) fn completions(shell: Shell) -> String {
-    let with_choices = |flag: &Flag| match flag.value {
+/// Converts a flag to a clap argument that tells a shell which values to offer, and how often.
+fn completion_arg(flag: &Flag) -> Arg {
+    let mut arg = clap_arg(flag);
+    if !flag.is_repeatable && !matches!(flag.value, Value::None) {
+        arg = arg.action(ArgAction::Set);
+    }
+    match flag.value {
         Value::Choice(_, choices) | Value::OptionalChoice(_, choices) => {
-            clap_arg(flag).value_parser(PossibleValuesParser::new(choices()))
+            arg.value_parser(PossibleValuesParser::new(choices()))
         }
-        _ => clap_arg(flag),
-    };
+        _ => arg,
+    }
+}
+
+pub(crate) fn completions(shell: Shell) -> String {
     let mut script = Vec::new();
-    clap_complete::generate(shell, &mut definition(with_choices), PROGRAM, &mut script);
+    clap_complete::generate(shell, &mut definition(completion_arg), PROGRAM, &mut script);
     String::from_utf8_lossy(&script).into_owned()
 }
 
 /// Parses and validates the arguments that follow the program name.
-pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<Action, Failure> {
+pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<CommandLine, Failure> {
     let mut args: Vec<_> = [PROGRAM.into()].into_iter().chain(args).collect();
     remove_separator_before_subcommand(&mut args);
 
-    let matches = match definition(clap_arg).try_get_matches_from(&args) {
-        Ok(matches) => matches,
+    let (action, ignored) = match definition(clap_arg).try_get_matches_from(&args) {
+        Ok(matches) => {
+            reject_conflicting_values(&matches)?;
+            let action = parse_action(&matches, args.len() > 1)?;
+            let ignored = ignored_options(&matches, &action);
+            (action, ignored)
+        }
         Err(error) if error.kind() == ErrorKind::DisplayHelp => {
-            return Ok(Action::Help(help_flag_topic(&args)));
+            (Action::Help(help_flag_topic(&args)), Vec::new())
         }
         Err(error) if error.kind() == ErrorKind::DisplayVersion => {
             // clap stops at `--version`, so it doesn't see a `--verbose` that comes later.
             let verbose = args.iter().any(|arg| arg == "--verbose");
-            return Ok(Action::Version { verbose });
+            (Action::Version { verbose }, Vec::new())
         }
         Err(error) => return Err(translate_error(&error, &args)),
     };
-    if is_set(&matches, "verbose") {
+    Ok(CommandLine { action, ignored })
+}
+
+/// Returns the options before the subcommand, and then those after it.
+fn levels(matches: &ArgMatches) -> impl Iterator<Item = &ArgMatches> {
+    iter::successors(Some(matches), |level| Some(level.subcommand()?.1))
+}
+
+/// Returns the name of the option that `flag` is an alias for, or else its own name.
+fn canonical_name(flag: &Flag) -> &'static str {
+    match flag.name {
+        "sandbox" => "preset",
+        name => name,
+    }
+}
+
+/// Fails if an option that takes only one value has two different ones.
+fn reject_conflicting_values(matches: &ArgMatches) -> Result<(), Failure> {
+    let mut chosen = BTreeMap::new();
+    for flag in FLAGS.iter().filter(|flag| !flag.is_repeatable) {
+        for value in levels(matches).flat_map(|level| raw_values(level, flag.name)) {
+            let name = canonical_name(flag);
+            let first = *chosen.entry(name).or_insert(value);
+            if first != value {
+                return Err(Failure::Usage(format!(
+                    "--{name} takes only one value, but you specified both {first:?} and {value:?}."
+                )));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Lists the options on the command line that have no effect on `action`.
+fn ignored_options(matches: &ArgMatches, action: &Action) -> Vec<&'static str> {
+    let is_given = |flag: &Flag| {
+        levels(matches).any(|level| {
+            level.ids().any(|id| id == flag.name)
+                && level.value_source(flag.name) == Some(ValueSource::CommandLine)
+        })
+    };
+    let is_used = |flag: &Flag| match action {
+        Action::List { .. } => matches!(flag.name, "list" | "json"),
+        Action::Generate(_) => flag.name == "generate",
+        Action::Command(command, _) => FLAGS
+            .iter()
+            .any(|it| it.name == canonical_name(flag) && it.affects(*command)),
+        Action::Help(_) | Action::Version { .. } | Action::Tool(..) | Action::Shell(_) => true,
+    };
+    FLAGS
+        .iter()
+        .filter(|flag| is_given(flag) && !is_used(flag))
+        .map(|flag| flag.name)
+        .collect()
+}
+
+fn parse_action(matches: &ArgMatches, has_arguments: bool) -> Result<Action, Failure> {
+    if is_set(matches, "verbose") {
         return Err(Failure::Usage(
             "--verbose works only with --version.".to_owned(),
         ));
     }
-    if let Some(shell) = parse_value(&matches, "generate", parse_generate_format)? {
-        return Ok(Action::Generate(shell));
+    if let Some(shell) = parse_value(matches, "generate", parse_generate_format)? {
+        return match matches.subcommand_name() {
+            Some(name) => Err(Failure::Usage(format!(
+                "--generate can't be used before '{name}'."
+            ))),
+            None => Ok(Action::Generate(shell)),
+        };
     }
 
-    let mut lesson = parse_value(&matches, "lesson", lookup::lesson)?;
-    if is_set(&matches, "unaided") {
+    let mut lesson = parse_value(matches, "lesson", lookup::lesson)?;
+    if is_set(matches, "unaided") {
         lesson = Some(lookup::unaided(lesson)?);
     }
-    let drill = parse_value(&matches, "drill", lookup::level)?;
-    let world_options = parse_world_options(&matches, WorldOptions::default())?;
-    let connect = is_set(&matches, "connect");
+    let drill = parse_value(matches, "drill", lookup::level)?;
+    let world_options = parse_world_options(matches, WorldOptions::default())?;
+    let connect = is_set(matches, "connect");
     if connect && lesson.is_none() && drill.is_none() {
         return Err(Failure::Usage(
             "--connect works only with --lesson or --drill.".to_owned(),
         ));
     }
-    let list = is_set(&matches, "list");
-    let json = is_set(&matches, "json");
+    let list = is_set(matches, "list");
+    let json = is_set(matches, "json");
 
     match matches.subcommand() {
         Some((name, _)) if lesson.is_some() || drill.is_some() || list || json => {
@@ -172,7 +245,7 @@ pub(crate) fn parse(args: impl Iterator<Item = OsString>) -> Result<Action, Fail
                 lesson,
                 drill,
                 connect,
-                has_arguments: args.len() > 1,
+                has_arguments,
                 world_options,
             };
             check_shell_options(&options, json)?;
@@ -250,6 +323,7 @@ fn parse_subcommand(
             assumptions: raw_values(matches, "assume")
                 .map(|it| it.to_string_lossy().into_owned())
                 .collect(),
+            files: raw_values(matches, "file").map(Into::into).collect(),
             cloudhsm_only: is_set(matches, "cloudhsm-only"),
             root: is_set(matches, "root"),
             dry_run: is_set(matches, "dry-run"),
@@ -417,7 +491,7 @@ fn raw_value<'a>(matches: &'a ArgMatches, name: &str) -> Option<&'a OsStr> {
         .map(OsString::as_os_str)
 }
 
-/// Returns every value of an option that can be repeated.
+/// Returns every value of an option, in order.
 fn raw_values<'a>(matches: &'a ArgMatches, name: &str) -> impl Iterator<Item = &'a OsString> {
     matches.try_get_many(name).into_iter().flatten().flatten()
 }
@@ -486,7 +560,117 @@ mod tests {
     use super::*;
 
     fn parsed(args: &[&str]) -> Result<Action, Failure> {
+        parse(args.iter().map(OsString::from)).map(|line| line.action)
+    }
+
+    /// Returns two valid ways to write `flag`, which differ if it takes a value.
+    fn two_uses(flag: &Flag) -> [String; 2] {
+        let values = match (&flag.value, flag.name) {
+            (Value::None, name) => return [(); 2].map(|()| format!("--{name}")),
+            (Value::Choice(_, choices) | Value::OptionalChoice(_, choices), _) => {
+                [choices()[0], choices()[1]]
+            }
+            (_, "cluster-id") => ["cluster-aaaaaaaaaaa", "cluster-bbbbbbbbbbb"],
+            (_, "listen") => ["127.0.0.1", "127.0.0.2"],
+            (_, "ec2-endpoint") => ["http://127.0.0.1:1", "http://127.0.0.1:2"],
+            (_, "exam") => ["activate-linux", "activate-windows"],
+            _ => ["1", "2"],
+        };
+        values.map(|value| format!("--{}={value}", flag.name))
+    }
+
+    /// Returns the commands that accept `flag`. `None` is `hsm-dojo` without a subcommand.
+    fn commands_with(flag: &Flag) -> Vec<Option<&'static str>> {
+        let tools = TOOLS.iter().filter(|_| flag.applies_to_tools());
+        iter::once(None)
+            .chain(Subcommand::ALL.map(Some))
+            .filter(|&command| flag.applies_to(command))
+            .map(|command| command.map(Subcommand::name))
+            .chain(tools.map(|entry| Some(entry.subcommand)))
+            .collect()
+    }
+
+    /// Describes the result of parsing `before`, `command`, and `after`, in a comparable form.
+    fn outcome(before: &[&str], command: Option<&str>, after: &[&str]) -> Result<String, String> {
+        let args = [before, command.as_slice(), after].concat();
         parse(args.iter().map(OsString::from))
+            .map(|line| format!("{line:?}"))
+            .map_err(|failure| failure.message())
+    }
+
+    #[test]
+    fn an_option_given_twice_takes_both_values_or_is_an_error() {
+        for flag in &FLAGS {
+            let uses = two_uses(flag);
+            let [first, second] = [&*uses[0], &*uses[1]];
+            for command in commands_with(flag) {
+                let context = format!("{command:?} {first} {second}");
+                let [only_first, only_second] =
+                    [first, second].map(|it| outcome(&[], command, &[it]));
+                let mut repeats = vec![outcome(&[], command, &[first, second])];
+                if flag.applies_to_tools() {
+                    repeats.push(outcome(&[first], command, &[second]));
+                }
+
+                for both in repeats {
+                    if first == second {
+                        assert_eq!(both, only_first, "{context}");
+                    } else if flag.is_repeatable {
+                        assert!(both.is_ok(), "{context}: {both:?}");
+                        assert_ne!(both, only_first, "{context}");
+                        assert_ne!(both, only_second, "{context}");
+                    } else {
+                        let error = both.expect_err(&context);
+                        assert!(error.contains("only one value"), "{context}: {error}");
+                    }
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn repeating_the_same_value_changes_nothing() {
+        for flag in FLAGS.iter().filter(|flag| !flag.is_repeatable) {
+            let [option, _] = two_uses(flag);
+            for command in commands_with(flag) {
+                assert_eq!(
+                    outcome(&[], command, &[&option, &option]),
+                    outcome(&[], command, &[&option]),
+                    "{command:?} {option}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn sandbox_and_preset_are_one_option() {
+        for command in [None, Some("init")] {
+            let with = |preset| outcome(&["--sandbox=single"], command, &[preset]);
+            assert_eq!(
+                with("--preset=single"),
+                outcome(&[], command, &["--preset=single"])
+            );
+            assert!(with("--preset=keys").is_err(), "{command:?}");
+        }
+    }
+
+    #[test]
+    fn options_without_an_effect_are_reported() {
+        for (line, expected) in [
+            ("init w --strict --seed 1", &["strict"][..]),
+            ("--real-time rehearse r.md --json", &["real-time"]),
+            ("--state w --sandbox single verify r", &["sandbox", "state"]),
+            ("--list --json --preset single", &["preset"]),
+            ("--generate man --list", &["list"]),
+            ("--strict install bin --state w --real-time", &[]),
+            ("--strict serve w", &[]),
+            ("--strict run -- true", &[]),
+            ("--strict cli user list", &[]),
+            ("--strict --real-time", &[]),
+        ] {
+            let parsed = parse(line.split(' ').map(OsString::from)).unwrap();
+            assert_eq!(parsed.ignored, expected, "{line}");
+        }
     }
 
     #[test]
@@ -615,6 +799,7 @@ mod tests {
                 "--list and the 'audit', 'explain', 'fault', 'rehearse', 'review', 'status',",
             ),
             (&["init", "w", "--json"], "--json"),
+            (&["--generate", "man", "init"], "before 'init'"),
             (&["audit", "w", "--force"], "--force"),
             (
                 &["--lesson", "activate-linux", "audit", "w"],

@@ -20,6 +20,14 @@ use crate::{args::lookup, failure::Failure};
 
 /// A parsed command line.
 #[derive(Debug)]
+pub(crate) struct CommandLine {
+    pub action: Action,
+    /// The names of the options that were accepted but have no effect on the action.
+    pub ignored: Vec<&'static str>,
+}
+
+/// What a command line asks for.
+#[derive(Debug)]
 pub(crate) enum Action {
     Help(Topic),
     Version {
@@ -138,6 +146,8 @@ pub(crate) struct Flag {
     /// The help text, without a final period. The first sentence also serves as the summary.
     pub description: &'static str,
     pub value: Value,
+    /// Whether the option collects several values. If not, two different ones are an error.
+    pub is_repeatable: bool,
     scope: Scope,
 }
 
@@ -161,6 +171,9 @@ enum Scope {
     /// The option applies to every command that uses a simulated environment, including the shell
     /// and the simulated tools.
     Simulation,
+    /// The option is accepted wherever a [`Self::Simulation`] option is, but affects only the
+    /// shell, the simulated tools, and the commands that provide tools or an endpoint.
+    Execution,
     /// The option applies only to these subcommands. `None` means `hsm-dojo` without a subcommand.
     Only(&'static [Option<Subcommand>]),
 }
@@ -170,7 +183,20 @@ const fn flag(name: &'static str, value: Value, scope: Scope, description: &'sta
         name,
         description,
         value,
+        is_repeatable: false,
         scope,
+    }
+}
+
+const fn repeatable(
+    name: &'static str,
+    value: Value,
+    scope: Scope,
+    description: &'static str,
+) -> Flag {
+    Flag {
+        is_repeatable: true,
+        ..flag(name, value, scope, description)
     }
 }
 
@@ -217,7 +243,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 41] = [
+pub(crate) const FLAGS: [Flag; 42] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -282,13 +308,13 @@ pub(crate) const FLAGS: [Flag; 41] = [
     flag(
         "real-time",
         Value::None,
-        Scope::Simulation,
+        Scope::Execution,
         "Wait for slow or unreachable HSMs in real time. By default, these delays are skipped",
     ),
     flag(
         "strict",
         Value::None,
-        Scope::Simulation,
+        Scope::Execution,
         "Exit with status 69 at the first command that isn't simulated",
     ),
     flag(
@@ -297,12 +323,12 @@ pub(crate) const FLAGS: [Flag; 41] = [
         INIT,
         "Overwrite an existing state file",
     ),
-    flag(
+    repeatable(
         "subnets",
         Value::File,
         INIT,
         "Add your own subnets to the account. FILE is the JSON that 'aws ec2 describe-subnets' \
-         prints. Repeat the option for each Region",
+         prints for one Region",
     ),
     flag(
         "unconfigured",
@@ -336,12 +362,11 @@ pub(crate) const FLAGS: [Flag; 41] = [
         Scope::Only(&[Some(Subcommand::Install)]),
         "Never pass a call to the real AWS CLI, even if you've set an endpoint for its service",
     ),
-    flag(
+    repeatable(
         "check",
         Value::Text("CONDITION"),
         Scope::Only(&[Some(Subcommand::Run)]),
-        "After the command succeeds, check this condition (see 'hsm-dojo help check'). You can \
-         repeat the option",
+        "After the command succeeds, check this condition (see 'hsm-dojo help check')",
     ),
     flag(
         "allow-unsimulated",
@@ -363,11 +388,11 @@ pub(crate) const FLAGS: [Flag; 41] = [
         "Listen on this IP address (default: 127.0.0.1). Anyone who can connect can change the \
          simulated account",
     ),
-    flag(
+    repeatable(
         "allow-host",
         Value::Text("NAME"),
         SERVE,
-        "Also accept requests for this host name, such as a container's. You can repeat the option",
+        "Also accept requests for this host name, such as a container's",
     ),
     flag(
         "any-subnet",
@@ -381,17 +406,23 @@ pub(crate) const FLAGS: [Flag; 41] = [
         SERVE,
         "Look up subnets in the EC2 emulator at URL, and create each cluster's security group there",
     ),
-    flag(
+    repeatable(
         "set",
         Value::Text("NAME=VALUE"),
         REHEARSE,
-        "Fill in one of the runbook's placeholders. You can repeat the option",
+        "Fill in one of the runbook's placeholders",
     ),
-    flag(
+    repeatable(
         "assume",
         Value::Text("NAME=VALUE"),
         REHEARSE,
-        "Change one of the assumptions in the report. You can repeat the option",
+        "Change one of the assumptions in the report",
+    ),
+    repeatable(
+        "file",
+        Value::File,
+        REHEARSE,
+        "Copy one of your own files to the lab's home directory, under the same name",
     ),
     flag(
         "cloudhsm-only",
@@ -404,7 +435,7 @@ pub(crate) const FLAGS: [Flag; 41] = [
         "dry-run",
         Value::None,
         REHEARSE,
-        "Don't change the state file",
+        "With --state, don't change the state file",
     ),
     flag(
         "cleanup",
@@ -443,12 +474,12 @@ pub(crate) const FLAGS: [Flag; 41] = [
         Scope::Only(&[Some(Subcommand::Verify)]),
         "Print the course gradebook as CSV, with one row for each learner",
     ),
-    flag(
+    repeatable(
         "exam",
         Value::Text("ID"),
         Scope::Only(&[Some(Subcommand::Verify)]),
         "Name an exercise that you assigned as an exam. In course grades, only that exam earns \
-         points for its lesson. You can repeat the option",
+         points for its lesson",
     ),
     flag(
         "generate",
@@ -521,6 +552,8 @@ pub(crate) struct RehearseOptions {
     pub values: Vec<String>,
     /// The `NAME=VALUE` arguments of `--assume`.
     pub assumptions: Vec<String>,
+    /// The paths given to `--file`.
+    pub files: Vec<PathBuf>,
     pub cleanup: bool,
     pub cloudhsm_only: bool,
     pub root: bool,
@@ -583,7 +616,7 @@ impl Flag {
     /// Returns `true` if `command` accepts this option. Pass `None` for `hsm-dojo` on its own.
     pub(crate) fn applies_to(&self, command: Option<Subcommand>) -> bool {
         match self.scope {
-            Scope::Simulation => !matches!(
+            Scope::Simulation | Scope::Execution => !matches!(
                 command,
                 Some(Subcommand::Verify | Subcommand::Lesson | Subcommand::Explain)
             ),
@@ -591,9 +624,20 @@ impl Flag {
         }
     }
 
+    /// Returns `true` if `command` accepts this option and acts on it.
+    pub(crate) fn affects(&self, command: Subcommand) -> bool {
+        match self.scope {
+            Scope::Execution => matches!(
+                command,
+                Subcommand::Install | Subcommand::Run | Subcommand::Serve
+            ),
+            Scope::Simulation | Scope::Only(_) => self.applies_to(Some(command)),
+        }
+    }
+
     /// Returns `true` if this option can come before a simulated tool's own arguments.
     pub(crate) fn applies_to_tools(&self) -> bool {
-        matches!(self.scope, Scope::Simulation)
+        matches!(self.scope, Scope::Simulation | Scope::Execution)
     }
 }
 

@@ -25,11 +25,7 @@ pub(super) fn subcommand(command: Subcommand) -> Page {
         Subcommand::Init | Subcommand::Install | Subcommand::Rehearse | Subcommand::Run
     );
     let is_shown = |flag: &Flag| {
-        let has_no_effect =
-            command == Subcommand::Rehearse && matches!(flag.name, "strict" | "real-time");
-        flag.applies_to(Some(command))
-            && !has_no_effect
-            && (creates_world || !flag.applies_to_tools() || flag.name == "state")
+        flag.affects(command) && (creates_world || !flag.applies_to_tools() || flag.name == "state")
     };
     command_page(
         command.synopsis(),
@@ -216,16 +212,18 @@ fn rehearse_description() -> Page {
              a shell script. The lab starts where the commands seem to, and the report lists those \
              assumptions. Use --set to make up any passwords. With --preset, the lab starts from \
              that preset, and assumptions only add to it. With --state, the rehearsal assumes \
-             nothing, starts from that state file, and saves its changes there.",
+             nothing, starts from that state file, and saves its changes there. HSM_DOJO_STATE is \
+             ignored.",
         ),
         Block::text(
             "A Bash script runs as Bash would run the file, with the ARGUMENTS after --. Each --set \
-             also sets an environment variable. To test a script in another language, use \
-             hsm-dojo run.",
+             also sets an environment variable. If the commands need your own files, add \
+             each one with --file. To test a script in another language, use hsm-dojo run.",
         ),
         Block::text(
             "The exit status is 0 if every selected command succeeded, 1 if one failed, 2 if values \
-             are missing or FILE can't be read, and 3 if the result is inconclusive or nothing ran.",
+             are missing or a file can't be read, and 3 if the result is inconclusive or nothing \
+             ran.",
         ),
     ]
 }

@@ -129,8 +129,16 @@ fn option_table(filter: impl Fn(&Flag) -> bool) -> Block {
         FLAGS
             .iter()
             .filter(|flag| filter(flag))
-            .map(|flag| (flag_synopsis(flag), flag.description)),
+            .map(|flag| (flag_synopsis(flag), flag_description(flag))),
     )
+}
+
+fn flag_description(flag: &Flag) -> String {
+    if flag.is_repeatable {
+        format!("{}. You can repeat the option", flag.description)
+    } else {
+        flag.description.to_owned()
+    }
 }
 
 /// Formats an option for the help, including any short form or value placeholder, such as

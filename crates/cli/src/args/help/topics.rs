@@ -59,10 +59,15 @@ pub(super) fn options() -> Page {
         Block::Heading("Simulation options"),
         option_table(Flag::applies_to_tools),
         Block::text(
-            "The simulation options work with the shell and with every command except 'verify' and \
-             'lesson'. When you run a simulated tool, put these options before the tool's own \
-             arguments. Any command that takes a state file as an argument also accepts --state \
-             FILE instead.",
+            "The simulation options work with the shell and with every command except 'explain', \
+             'lesson', and 'verify'. However, --real-time and --strict affect only the shell, the \
+             simulated tools, 'install', 'run', and 'serve'. When you run a simulated tool, put \
+             these options before the tool's own arguments. Any command that takes a state file as \
+             an argument also accepts --state FILE instead.",
+        ),
+        Block::text(
+            "Giving an option two different values is an error, unless its description says that \
+             you can repeat it.",
         ),
     ];
     for (heading, command) in [
@@ -88,7 +93,8 @@ pub(super) fn environment() -> Page {
         Block::text(
             "Command-line options override environment variables, which override the settings in \
              hsm-dojo.json. An empty variable is treated as unset. Lessons and drills ignore \
-             HSM_DOJO_STATE and HSM_DOJO_PRESET.",
+             HSM_DOJO_STATE and HSM_DOJO_PRESET. The 'rehearse' and 'run' commands ignore \
+             HSM_DOJO_STATE.",
         ),
         Block::Heading("Simulator variables"),
         Block::table([
