@@ -2,9 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use dojo_base::text_file;
 use dojo_cluster::secret::Salt;
 
-use crate::support::{effort, native::NativeEnv, root};
+use crate::support::{
+    assert_contains, assert_not_contains, effort,
+    native::{NativeEnv, assert_status},
+    root,
+};
 
 #[test]
 fn exit_status_tells_the_results_apart() {
@@ -187,4 +192,129 @@ fn only_a_script_takes_arguments_and_a_supplied_name_is_never_silently_unused() 
     );
     assert_eq!(output.stdout, "012");
     assert!(output.stderr.contains("OTHER") && !output.stderr.contains("TEAM"));
+}
+
+/// Runs `hsm-dojo rehearse r.md` with `options`, which must be rejected with `message`.
+#[track_caller]
+fn assert_rejected(native: &NativeEnv, options: &str, message: &str) {
+    let output = native.bash(&format!("hsm-dojo rehearse r.md {options}"));
+    assert_status(&output, 2);
+    assert_eq!(output.stdout, "");
+    assert_contains(&output.stderr, message);
+    assert_not_contains(&output.stderr, "Secret");
+}
+
+#[test]
+fn every_assumption_applies() {
+    let native = NativeEnv::new();
+    native.write_file("r.md", "    cloudhsm-cli user list\n");
+    let output = native.bash(
+        "hsm-dojo rehearse r.md --assume cluster=active --assume hsms=1 --assume path=yes \
+         --assume hsms=1 --host linux --assume host=linux",
+    );
+    assert_status(&output, 0);
+    assert_eq!(output.stderr, "");
+    assert_contains(&output.stdout, "`hsms=1`");
+    assert_contains(&output.stdout, "`path=yes`");
+}
+
+#[test]
+fn values_that_contradict_each_other_are_rejected() {
+    let native = NativeEnv::new();
+    native.write_file("r.md", "    echo <team name>\n");
+    native.bash_ok("hsm-dojo init lab --preset single");
+    for (options, message) in [
+        ("--assume hsms=1 --assume hsms=2", r#"values for "hsms""#),
+        ("--assume hsms=9 --assume path=yes", "one of 1, 2, 3"),
+        ("--assume hsms=", r#"needs a value for "hsms""#),
+        ("--assume host=linux --host windows", "--host and --assume"),
+        ("--assume hsms=1 --preset single", "preset determines"),
+        ("--set A=Secret1 --set A=Secret2", r#"values for "A""#),
+        (
+            "--set TeamName=Secret1 --set team-name=Secret2",
+            r#"values for "team name""#,
+        ),
+        ("--state lab --preset keys", "preset single"),
+        ("--state lab --seed 2", "seed 1"),
+        ("--state lab --host windows", "host linux"),
+    ] {
+        assert_rejected(&native, options, message);
+    }
+}
+
+#[test]
+fn an_option_that_has_no_effect_gets_a_notice() {
+    let native = NativeEnv::new();
+    native.write_file("r.md", "    pwd\n");
+    for (options, ignored) in [
+        ("--dry-run", "--dry-run"),
+        ("--strict", "--strict"),
+        ("--assume cluster=none --assume hsms=3", "--assume hsms=3"),
+    ] {
+        let output = native.bash(&format!("hsm-dojo rehearse r.md {options}"));
+        assert_status(&output, 0);
+        assert_contains(&output.stderr, &format!("Ignored {ignored},"));
+        assert_eq!(output.stderr.matches("Ignored").count(), 1, "{options}");
+    }
+}
+
+#[test]
+fn only_the_state_option_selects_a_state_file() {
+    let native = NativeEnv::new();
+    native.write_file(
+        "r.md",
+        "    loginHSM PRECO admin password\n    changePswd PRECO admin Own-Passw0rd\n",
+    );
+    native.bash_ok("hsm-dojo init lab; cp lab before");
+    let rehearse = |options| {
+        native.bash(&format!(
+            "HSM_DOJO_STATE=lab hsm-dojo rehearse r.md {options}"
+        ))
+    };
+
+    let ignored = rehearse("");
+    assert_status(&ignored, 0);
+    assert_contains(&ignored.stderr, "ignores HSM_DOJO_STATE");
+    assert_eq!(ignored.stdout, native.bash_ok("hsm-dojo rehearse r.md"));
+    assert_status(&rehearse("--dry-run"), 2);
+    native.bash_ok("cmp lab before");
+
+    assert_eq!(rehearse("--state lab").stderr, "");
+    native.bash_ok("hsm-dojo check lab 'state ACTIVE'");
+}
+
+#[test]
+fn a_script_finds_the_users_files_in_the_home_directory() {
+    let native = NativeEnv::new();
+    native.bash_ok(r"mkdir data; echo alice > data/users.txt; printf '\xff\0\xfe' > key.bin");
+    native.write_file("check.sh", "[ \"$TEAM\" = red ] || exit 1\n");
+    native.write_file(
+        "s.sh",
+        "#!/bin/bash\nset -e\ngrep -x alice ~/users.txt\n[ $(wc -c < key.bin) -eq 3 ]\n\
+         source ./check.sh\n",
+    );
+    let output = native.bash(
+        "hsm-dojo rehearse s.sh --set TEAM=red \
+         --file data/users.txt --file key.bin --file check.sh --file key.bin",
+    );
+    assert_status(&output, 0);
+    assert_eq!(output.stderr, "");
+}
+
+#[test]
+fn a_file_that_cannot_be_copied_is_rejected() {
+    let native = NativeEnv::new();
+    native.write_file("r.md", "    pwd\n");
+    native.write_file("large", vec![0; text_file::BYTES_MAX + 1]);
+    native.bash_ok("mkdir data; touch a data/a; mkfifo pipe");
+    for (options, message) in [
+        ("--file missing", "--file missing: the file can't be read"),
+        ("--file data", "--file data: this is a directory"),
+        ("--file pipe", "--file pipe: this is a pipe or a device"),
+        ("--file /dev/zero", "this is a pipe or a device"),
+        ("--file large", "--file large: the file is too large"),
+        ("--file a --file data/a", "data/a: a has the same name"),
+    ] {
+        assert_rejected(&native, options, message);
+    }
 }

@@ -1,6 +1,10 @@
 //! `hsm-dojo rehearse`: runs a runbook on the emulated machines and reports what happened.
 
-use std::{collections::BTreeMap, path::Path};
+use std::{
+    collections::BTreeMap,
+    ffi::OsStr,
+    path::{Path, PathBuf},
+};
 
 use dojo_base::{
     saved,
@@ -12,7 +16,10 @@ use dojo_rehearsal::{
     Action, Assumption, Choices, Launch, Plan, Rehearsal, Report, Section, StepReport, Tally,
     Verdict,
 };
-use dojo_store::{handle::WorldHandle, settings::Settings};
+use dojo_store::{
+    handle::WorldHandle,
+    settings::{Settings, WorldOptions},
+};
 use serde::Serialize;
 
 use super::{input_file, review};
@@ -65,7 +72,8 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         ..Plan::default()
     };
     let flavour = world_options.flavour;
-    let settings = Settings::new(world_options, None)?;
+    let settings = settings(world_options, options.dry_run)?;
+    let assumptions = assumptions(&options.assumptions, flavour)?;
     let launch = Launch {
         name: Path::new(path)
             .file_name()
@@ -76,6 +84,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
             .map(|it| it.to_string_lossy().into_owned())
             .collect(),
         is_root: options.root,
+        files: read_files(&options.files)?,
         ..Launch::default()
     };
     let play = |rehearsal: Result<_, _>| {
@@ -90,9 +99,11 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         let mut choices = Choices::default();
         choices.set_preset(settings.preset);
         choices.set_flavour(flavour);
-        assume(&mut choices, &options.assumptions)?;
+        for (name, value) in &assumptions {
+            choices.set(name, value);
+        }
         play(Rehearsal::infer(plan, choices, settings.seed_or_random()))?
-    } else if options.assumptions.is_empty() {
+    } else if assumptions.is_empty() {
         let (handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
         let mut handle = handle.with_old_records().with_backup_contents();
         let change = |lab: &mut Lab| {
@@ -108,6 +119,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         return Err(Subcommand::Rehearse.usage_error("--assume can't be used with a state file"));
     };
 
+    report_unused_assumptions(&rehearsal, &assumptions);
     let mut report = Report::of(&rehearsal);
     if options.cloudhsm_only {
         report = report.cloudhsm_only();
@@ -126,14 +138,103 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     })
 }
 
-fn assume(choices: &mut Choices, assignments: &[String]) -> Result<(), Failure> {
-    for assignment in assignments {
-        let (name, value) = assignment
-            .split_once('=')
-            .ok_or_else(|| Subcommand::Rehearse.usage_error("--assume takes NAME=VALUE"))?;
-        choices.set(name, value);
+/// Resolves the settings. Only `--state` selects a state file, because `HSM_DOJO_STATE` is often
+/// exported for the tools or the PKCS #11 library.
+fn settings(world_options: WorldOptions, dry_run: bool) -> Result<Settings, Failure> {
+    const IGNORED: &str = "A rehearsal ignores HSM_DOJO_STATE. To start from that file, add \
+        --state \"$HSM_DOJO_STATE\"";
+
+    let has_state_option = world_options.state.is_some();
+    let mut settings = Settings::new(world_options, None)?;
+    if !has_state_option {
+        match (settings.state.take(), dry_run) {
+            // The user expects a verdict on that file, so one on an inferred start would mislead.
+            (Some(_), true) => return Err(Subcommand::Rehearse.usage_error(IGNORED)),
+            (Some(_), false) => print_notice(&format!("{IGNORED}.")),
+            (None, true) => print_notice("Ignored --dry-run, which has no effect without --state."),
+            (None, false) => {}
+        }
     }
-    Ok(())
+    Ok(settings)
+}
+
+/// Reads the files for `--file`, by their names in the lab's home directory.
+fn read_files(paths: &[PathBuf]) -> Result<BTreeMap<String, Vec<u8>>, Failure> {
+    let mut sources = BTreeMap::new();
+    let mut files = BTreeMap::new();
+    for path in paths {
+        let invalid = |reason: &str| {
+            let message = format!("--file {}: {reason}.", path.display());
+            Failure::Usage(escape_control(&message).into_owned())
+        };
+        let bytes = input_file::read_regular(path).map_err(|reason| invalid(&reason))?;
+        let name = (path.file_name().and_then(OsStr::to_str))
+            .ok_or_else(|| invalid("the file's name isn't valid UTF-8"))?;
+        if let Some(other) = sources.insert(name, path).filter(|&other| other != path) {
+            return Err(invalid(&format!(
+                "{} has the same name, and both would go in the home directory. Rename one of them",
+                other.display()
+            )));
+        }
+        files.insert(name.to_owned(), bytes);
+    }
+    Ok(files)
+}
+
+/// Parses the `NAME=VALUE` arguments of `option`. Errors don't quote a value, which could be a
+/// password.
+fn assignments<'a>(
+    option: &str,
+    arguments: &'a [String],
+) -> Result<BTreeMap<&'a str, &'a str>, Failure> {
+    let mut values = BTreeMap::new();
+    for argument in arguments {
+        let (name, value) = argument.split_once('=').ok_or_else(|| {
+            Subcommand::Rehearse.usage_error(&format!("{option} takes NAME=VALUE"))
+        })?;
+        if values.insert(name, value).is_some_and(|old| old != value) {
+            return Err(conflict(option, name));
+        }
+    }
+    Ok(values)
+}
+
+fn conflict(option: &str, name: &str) -> Failure {
+    Subcommand::Rehearse.usage_error(&format!(
+        "{option} has two different values for {name:?}. Remove one of them"
+    ))
+}
+
+/// Parses the arguments of `--assume`, which must agree with the `flavour` from `--host`.
+fn assumptions(
+    arguments: &[String],
+    flavour: Option<Flavour>,
+) -> Result<BTreeMap<&str, &str>, Failure> {
+    let assumptions = assignments("--assume", arguments)?;
+    if let Some((name, _)) = assumptions.iter().find(|(_, value)| value.is_empty()) {
+        return Err(
+            Subcommand::Rehearse.usage_error(&format!("--assume needs a value for {name:?}"))
+        );
+    }
+    let hosts = assumptions.get("host").zip(flavour);
+    if hosts.is_some_and(|(host, flavour)| Flavour::find(host) != Some(flavour)) {
+        return Err(Subcommand::Rehearse
+            .usage_error("--host and --assume host have different values. Remove one of them"));
+    }
+    Ok(assumptions)
+}
+
+fn report_unused_assumptions(rehearsal: &Rehearsal, requested: &BTreeMap<&str, &str>) {
+    for (name, value) in requested {
+        let is_in_effect =
+            (rehearsal.assumptions().iter()).any(|it| it.name == *name && it.value == *value);
+        if !is_in_effect {
+            print_notice(&escape_control(&format!(
+                "Ignored --assume {name}={value}, which doesn't apply to this runbook's starting \
+                 point. The report lists the assumptions in effect."
+            )));
+        }
+    }
 }
 
 fn play(
@@ -162,7 +263,7 @@ fn play(
 fn set_values(
     rehearsal: &mut Rehearsal,
     mut launch: Launch,
-    assignments: &[String],
+    arguments: &[String],
 ) -> Result<(), Failure> {
     let placeholders: Vec<_> = rehearsal
         .placeholders(rehearsal.indexes())
@@ -170,11 +271,8 @@ fn set_values(
         .chain(rehearsal.misspelled_variables())
         .cloned()
         .collect();
-    for assignment in assignments {
-        // The error doesn't quote the argument, which could be a password.
-        let (name, value) = assignment
-            .split_once('=')
-            .ok_or_else(|| Subcommand::Rehearse.usage_error("--set takes NAME=VALUE"))?;
+    let mut filled = BTreeMap::new();
+    for (name, value) in assignments("--set", arguments)? {
         let mut named = placeholders
             .iter()
             .filter(|it| it.is_named(name))
@@ -184,11 +282,16 @@ fn set_values(
         }
         if let Some(notice) = rehearsal
             .why_unused(name)
-            .filter(|_| named.peek().is_none())
+            .filter(|_| named.peek().is_none() && !is_in_a_file(&launch, name))
         {
             print_notice(&notice);
         }
         for placeholder in named {
+            // Names that differ in case or punctuation refer to the same placeholder.
+            let old = filled.insert(placeholder.key(), value);
+            if old.is_some_and(|old| old != value) {
+                return Err(conflict("--set", &placeholder.name));
+            }
             rehearsal
                 .set_value(placeholder, value)
                 .map_err(|reason| Subcommand::Rehearse.usage_error(&reason))?;
@@ -197,6 +300,16 @@ fn set_values(
     rehearsal
         .set_launch(launch)
         .map_err(|reason| Subcommand::Rehearse.usage_error(&reason))
+}
+
+/// Returns `true` if one of the user's files mentions `variable`. A script that's sourced or an
+/// OpenSSL configuration can read a variable that the runbook doesn't.
+fn is_in_a_file(launch: &Launch, variable: &str) -> bool {
+    launch.files.values().any(|bytes| {
+        String::from_utf8_lossy(bytes)
+            .split(|c: char| !c.is_alphanumeric() && c != '_')
+            .any(|word| word == variable)
+    })
 }
 
 fn require_values(
