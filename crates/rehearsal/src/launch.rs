@@ -4,9 +4,14 @@ use std::collections::BTreeMap;
 
 use dojo_lab::LINE_MAX;
 use dojo_machine::Flavour;
+use dojo_runbook::Values;
 use serde::{Deserialize, Serialize};
 
-use crate::syntax;
+use crate::{
+    Document,
+    placeholders::{self, Placeholders},
+    syntax,
+};
 
 /// What a caller would put on the command line that runs a script.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,6 +26,23 @@ pub struct Launch {
     /// The exported variables. They can be passwords, so they're never saved.
     #[serde(skip)]
     pub environment: BTreeMap<String, String>,
+    /// The user's own files, by their names in the home directory. They can be private keys, so
+    /// they're never saved.
+    #[serde(skip)]
+    pub files: BTreeMap<String, Vec<u8>>,
+    /// Where the user started the rehearsal.
+    #[serde(skip)]
+    pub interface: Interface,
+}
+
+/// The front end whose options or controls a report's advice names.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Interface {
+    /// `hsm-dojo rehearse`.
+    #[default]
+    Command,
+    /// The web app's Rehearse page.
+    Page,
 }
 
 impl Launch {
@@ -39,6 +61,34 @@ impl Launch {
     pub fn joined_arguments(&self) -> String {
         let words: Vec<_> = self.arguments.iter().map(|word| quote(word)).collect();
         words.join(" ")
+    }
+
+    /// Returns this launch with the user's `values` in its arguments and environment. A value is
+    /// exported if the runbook reads it as a variable, or if it's for a Bash script's placeholder.
+    pub(crate) fn filled(
+        &self,
+        document: &Document,
+        placeholders: &Placeholders,
+        values: &Values,
+    ) -> Self {
+        let mut launch = self.with_passwords_restored(values);
+        let code = document.steps.iter().flat_map(|step| &step.commands);
+        let in_script = (placeholders.by_key.values())
+            .filter(|it| document.is_bash_file() && !it.is_removed_password())
+            .map(|it| it.name.as_str());
+        for name in code
+            .flat_map(|it| placeholders::variables(&it.text))
+            .chain(in_script)
+        {
+            if let Some(value) = values.get(&placeholders::key(name))
+                && Self::is_variable_name(name)
+                && placeholders.is_unset(name)
+            {
+                let variable = launch.environment.entry(name.to_owned());
+                variable.or_insert_with(|| value.clone());
+            }
+        }
+        launch
     }
 
     pub(crate) fn check(&self) -> Result<(), String> {

@@ -31,14 +31,14 @@ mod start;
 mod syntax;
 
 pub use document::{Correction, Document, Kind, Place, Step, decode};
-pub use launch::Launch;
+pub use launch::{Interface, Launch};
 pub use outcome::{Finding, Outcome, Status};
 pub use placeholders::Placeholder;
 pub use rehearsal::{Action, Plan, Rehearsal, Stop};
 pub use report::{
     Item, Report, Section, StepReport, Tally, Verdict, changes::between as changes_between,
 };
-pub use saving::SavedRehearsal;
+pub use saving::{Input, SavedRehearsal};
 pub use start::{Assumption, Choices};
 
 /// A runbook with three deliberate mistakes. It starts from the `activation` preset.

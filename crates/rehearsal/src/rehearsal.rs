@@ -14,7 +14,7 @@ use dojo_world::{Preset, World};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Correction, Document, Kind, Launch, Outcome, Placeholder, SavedRehearsal, Status, Step,
+    Correction, Document, Input, Kind, Launch, Outcome, Placeholder, SavedRehearsal, Status, Step,
     offers::Offer,
     placeholders::{self, Placeholders},
     run::{State, StepRecord, StepRun},
@@ -44,6 +44,9 @@ pub struct Plan {
     pub values: Values,
     /// What was done with each step so far.
     pub actions: Vec<Action>,
+    /// What the user had supplied when the plan was saved, and has to supply again.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unsaved: BTreeSet<Input>,
 }
 
 impl Plan {
@@ -67,10 +70,10 @@ pub enum Stop {
 /// on, so the results always describe the current text.
 #[derive(Clone, Debug)]
 pub struct Rehearsal {
-    plan: Plan,
+    pub(crate) plan: Plan,
     launch: Rc<Launch>,
     document: Rc<Document>,
-    placeholders: Rc<Placeholders>,
+    pub(crate) placeholders: Rc<Placeholders>,
     start: Rc<State>,
     /// `None` if the caller supplied the world.
     inference: Option<Rc<Inference>>,
@@ -130,7 +133,7 @@ impl Rehearsal {
         for password in launch.removed_passwords() {
             placeholders.require(password);
         }
-        let filled = Rc::new(launch.with_passwords_restored(&plan.values));
+        let filled = Rc::new(launch.filled(&document, &placeholders, &plan.values));
         Self {
             plan,
             placeholders: Rc::new(placeholders),
@@ -159,21 +162,25 @@ impl Rehearsal {
     }
 
     /// Starts over with another environment or other arguments. A variable also fills in the
-    /// placeholder that has its name. Saved actions stay pending.
+    /// placeholder that has its name, until it's removed. Saved actions stay pending.
     ///
     /// # Errors
     /// Returns a message for the user, and changes nothing, if a variable can't be set.
     pub fn set_launch(&mut self, launch: Launch) -> Result<(), String> {
         launch.check()?;
         let mut plan = self.plan.clone();
-        for (name, value) in launch.environment.iter().filter(|(_, it)| !it.is_empty()) {
-            let named = self
-                .placeholders
-                .by_key
-                .values()
-                .filter(|it| it.is_named(name));
-            plan.values
-                .extend(named.map(|it| (it.key(), value.clone())));
+        let keys_for = |name| {
+            let all = self.placeholders.by_key.values();
+            all.filter(move |it| it.is_named(name))
+                .map(Placeholder::key)
+        };
+        for key in self.launch.environment.keys().flat_map(|it| keys_for(it)) {
+            plan.values.remove(&key);
+        }
+        for (name, value) in &launch.environment {
+            for key in keys_for(name) {
+                set_or_clear(&mut plan.values, &key, value);
+            }
         }
         *self = self.reopened(plan, Rc::new(launch))?;
         Ok(())
@@ -206,6 +213,10 @@ impl Rehearsal {
                 )
             })
         }
+    }
+
+    fn filled_launch(&self) -> Launch {
+        (self.launch).filled(&self.document, &self.placeholders, &self.plan.values)
     }
 
     fn reopened(&self, plan: Plan, launch: Rc<Launch>) -> Result<Self, String> {
@@ -242,22 +253,22 @@ impl Rehearsal {
         self.inference.as_ref().map(|it| &it.setup)
     }
 
-    /// Returns what to store in order to resume later, which has no passwords.
+    /// Returns what to store in order to resume later, which has no passwords, and only the names of
+    /// the variables and files.
     pub fn to_save(&self) -> SavedRehearsal {
         let mut plan = self.plan.clone();
         plan.values.retain(|key, _| {
-            self.placeholders
-                .by_key
-                .get(key)
-                .is_some_and(|it| !it.is_secret)
+            self.has_own_value(key) && self.placeholder(key).is_some_and(|it| !it.is_secret)
         });
         let offsets = self.steps().iter().map(Step::offset);
         let mut saved = SavedRehearsal {
             actions: offsets.zip(plan.actions.iter().copied()).collect(),
             plan,
             launch: Launch {
-                environment: BTreeMap::new(),
-                ..Launch::clone(&self.launch)
+                name: self.launch.name.clone(),
+                arguments: self.launch.arguments.clone(),
+                is_root: self.launch.is_root,
+                ..Launch::default()
             },
         };
         let read = || {
@@ -271,6 +282,7 @@ impl Rehearsal {
             passwords.add_text(password);
         }
         saved.remove_passwords(&passwords);
+        saved.plan.unsaved = self.unsaved_inputs(&saved.plan.values);
         saved
     }
 
@@ -282,6 +294,11 @@ impl Rehearsal {
     /// Returns the index of the next step, which is the number of finished ones.
     pub fn position(&self) -> usize {
         self.finished.len()
+    }
+
+    /// Returns what the [position](Self::position) will be once the pending actions have run.
+    pub const fn planned_position(&self) -> usize {
+        self.plan.actions.len()
     }
 
     /// Returns `None` if the rehearsal hasn't reached the step.
@@ -390,7 +407,8 @@ impl Rehearsal {
         used.or_else(|| self.offer_for(placeholder)?.value(self.lab().world()))
     }
 
-    /// Sets a value, or clears it if `value` is empty.
+    /// Sets a value, or clears it if `value` is empty. If the placeholder is a variable, this also
+    /// changes the environment, so the finished steps become [pending](Self::pending_action) again.
     ///
     /// # Errors
     /// Returns a message for the user if the value can't be typed on one line.
@@ -405,6 +423,15 @@ impl Rehearsal {
             return Ok(());
         }
         let key = placeholder.key();
+        let mut values = self.plan.values.clone();
+        let mut launch = Launch::clone(&self.launch);
+        set_or_clear(&mut values, &key, value);
+        for name in self.variables_for(placeholder) {
+            set_or_clear(&mut launch.environment, name, value);
+        }
+        let filled = launch.filled(&self.document, &self.placeholders, &values);
+        filled.check()?;
+
         let first_use = (0..self.position()).find(|&index| {
             self.plan.actions[index] == Action::Run
                 && self.placeholders.by_step[index].contains(&key)
@@ -412,17 +439,10 @@ impl Rehearsal {
         if let Some(index) = first_use {
             self.rewind(index);
         }
-        if value.is_empty() {
-            self.plan.values.remove(&key);
-        } else {
-            self.plan.values.insert(key, value.to_owned());
-        }
-        if self
-            .launch
-            .removed_passwords()
-            .any(|it| it.name == placeholder.name)
-        {
-            *self = self.reopened(self.plan.clone(), Rc::clone(&self.launch))?;
+        let starts_over = filled != self.filled_launch();
+        self.plan.values = values;
+        if starts_over {
+            *self = self.reopened(self.plan.clone(), Rc::new(launch))?;
         } else if let Some(old) = &self.inference {
             let new = Inference::new(
                 &self.document,
@@ -432,7 +452,7 @@ impl Rehearsal {
                 old.seed,
             )?;
             if new.setup != old.setup {
-                let launch = Rc::new(self.launch.with_passwords_restored(&self.plan.values));
+                let launch = Rc::new(filled);
                 self.start = Rc::new(State::new(new.setup.clone(), &self.document, &launch));
                 self.finished.clear();
             }
@@ -458,6 +478,7 @@ impl Rehearsal {
         let mut corrected = self.reopened(plan, Rc::clone(&self.launch))?;
         // An edit can change how earlier steps are read, such as by setting a variable.
         if corrected.document.starts_locally() == self.document.starts_locally()
+            && corrected.filled_launch() == self.filled_launch()
             && corrected.inferred_setup() == self.inferred_setup()
         {
             let unchanged = (0..index.min(self.position())).take_while(|&at| {
@@ -567,6 +588,14 @@ impl Rehearsal {
             .filter(|span| span.meaning == Meaning::Output)
             .map(|span| span.text.as_str())
             .collect()
+    }
+}
+
+fn set_or_clear(values: &mut BTreeMap<String, String>, name: &str, value: &str) {
+    if value.is_empty() {
+        values.remove(name);
+    } else {
+        values.insert(name.to_owned(), value.to_owned());
     }
 }
 

@@ -181,7 +181,7 @@ impl Step {
     }
 
     /// Returns `true` if the step is part of a shell script, as opposed to something a person types.
-    pub(crate) fn is_script(&self) -> bool {
+    pub fn is_script(&self) -> bool {
         matches!(self.form, Form::Script | Form::BashFile)
     }
 

@@ -461,7 +461,7 @@ impl Placeholders {
         found.cloned()
     }
 
-    fn is_unset(&self, name: &str) -> bool {
+    pub(crate) fn is_unset(&self, name: &str) -> bool {
         let standard = regex!(
             r"^(HOME|USER|LOGNAME|PATH|LD_LIBRARY_PATH|PWD|OLDPWD|SHELL|HOSTNAME|RANDOM|SECONDS|",
             r"LINENO|E?UID|IFS|REPLY|OPTARG|PIPESTATUS|BASH\w*|(?i:USERPROFILE|ProgramFiles|",

@@ -3,6 +3,7 @@
 
 mod passwords;
 pub(crate) mod removed_passwords;
+mod unsaved;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -10,9 +11,11 @@ use std::{
 };
 
 pub(crate) use self::passwords::Passwords;
+pub use self::unsaved::Input;
 use crate::{Action, Launch, Plan, document::normalize};
 
-/// Everything that's needed to resume a rehearsal, apart from its passwords and environment.
+/// Everything that's needed to resume a rehearsal, apart from its passwords, environment, and
+/// files.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SavedRehearsal {
     /// The plan, with a placeholder for each password that was written in it.

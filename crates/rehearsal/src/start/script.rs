@@ -52,8 +52,8 @@ impl Script {
         launch: &Launch,
     ) -> Self {
         let document = &document.with_passwords_restored(values);
-        let launch = launch.with_passwords_restored(values);
         let placeholders = Placeholders::new(document, flavour);
+        let launch = launch.filled(document, &placeholders, values);
         let mut values = values.clone();
         let mut texts = Values::new();
         for (key, placeholder) in &placeholders.by_key {

@@ -1,10 +1,11 @@
 //! Placeholders and passwords.
 
+use dojo_lab::run_blocking;
 use dojo_machine::Flavour;
-use dojo_rehearsal::{Report, Status};
+use dojo_rehearsal::{Action, Launch, Rehearsal, Report, Status, Verdict};
 use dojo_world::Preset;
 
-use crate::{block, open, rehearse, set, statuses, transcript, world};
+use crate::{block, open, rehearse, rehearse_bash, set, statuses, transcript, world};
 
 #[test]
 fn only_real_placeholders_are_requested() {
@@ -121,4 +122,67 @@ fn position_decides_what_is_requested_and_what_is_secret() {
             ("ADMINPW", true)
         ]
     );
+}
+
+const LIST_KEYS: &str = "#!/bin/bash\nset -e\nexport CLOUDHSM_ROLE=crypto-user\n\n\
+    : \"${CLOUDHSM_PIN:?}\"\n/opt/cloudhsm/bin/cloudhsm-cli key list\n";
+
+fn set_environment(rehearsal: &mut Rehearsal, variables: &[(&str, &str)]) {
+    let mut launch = Launch::default();
+    for (name, value) in variables {
+        launch.environment.insert((*name).into(), (*value).into());
+    }
+    rehearsal.set_launch(launch).unwrap();
+}
+
+#[test]
+fn a_value_reaches_the_programs_that_a_script_starts() {
+    let rehearsal = rehearse_bash(LIST_KEYS, &["CLOUDHSM_PIN=app:Made-up-1"]);
+    let report = Report::of(&rehearsal);
+    let text = report.to_markdown("a", "b") + &transcript(&rehearsal);
+    assert_eq!(report.verdict().0, Verdict::Succeeded, "{text}");
+    assert!(!text.contains("Made-up-1"), "{text}");
+}
+
+#[test]
+fn a_value_does_not_replace_the_shells_own_variable() {
+    let rehearsal = rehearse_bash("#!/bin/bash\necho {{HOME}} $HOME\n", &["HOME=mine"]);
+    assert!(transcript(&rehearsal).contains("\nmine /home/ec2-user\n"));
+}
+
+#[test]
+fn a_changed_or_cleared_value_leaves_nothing_behind() {
+    let source = "#!/bin/bash\nenv | grep ^TEAM || echo unset\n\necho $TEAM\n";
+    let first_step = |rehearsal: &Rehearsal| {
+        let mut rehearsal = rehearsal.clone();
+        rehearsal.rewind(0);
+        run_blocking(dojo_jobs::run, async |runner| {
+            rehearsal.advance(Action::Run, runner).await.unwrap();
+        });
+        transcript(&rehearsal).lines().last().unwrap().to_owned()
+    };
+    for starts_in_environment in [false, true] {
+        let mut rehearsal = rehearse_bash(source, &["TEAM=a"]);
+        if starts_in_environment {
+            set_environment(&mut rehearsal, &[("TEAM", "a")]);
+        }
+        assert_eq!(first_step(&rehearsal), "TEAM=a");
+        set(&mut rehearsal, "TEAM", "b");
+        assert_eq!(first_step(&rehearsal), "TEAM=b");
+        set(&mut rehearsal, "TEAM", "");
+        assert_eq!(first_step(&rehearsal), "unset");
+
+        set_environment(&mut rehearsal, &[("TEAM", "c")]);
+        assert_eq!(first_step(&rehearsal), "TEAM=c");
+        set_environment(&mut rehearsal, &[]);
+        assert_eq!(first_step(&rehearsal), "unset");
+        assert_eq!(rehearsal.missing_values([1]).len(), 1);
+    }
+}
+
+#[test]
+fn a_new_variable_makes_the_earlier_steps_pending() {
+    let mut rehearsal = rehearse_bash(LIST_KEYS, &["CLOUDHSM_PIN=app:Made-up-1"]);
+    set(&mut rehearsal, "CLOUDHSM_PIN", "app:Made-up-2");
+    assert_eq!((rehearsal.position(), rehearsal.planned_position()), (0, 1));
 }
