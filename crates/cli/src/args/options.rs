@@ -422,7 +422,8 @@ pub(crate) const FLAGS: [Flag; 42] = [
         "file",
         Value::File,
         REHEARSE,
-        "Copy one of your own files to the lab's home directory, under the same name",
+        "Copy one of your own files to the lab's home directory, under the same name. With \
+         --state, the copy is saved in the state file unless you add --dry-run",
     ),
     flag(
         "cloudhsm-only",
