@@ -1,12 +1,13 @@
-//! Tests what the rehearsal page stores.
+//! Tests what the rehearsal page stores and asks for.
 
-use hsm_dojo::web::storage;
-use wasm_bindgen::JsCast;
+use hsm_dojo::web::{browser, storage};
 use wasm_bindgen_test::wasm_bindgen_test;
-use web_sys::{Event, EventInit, HtmlInputElement};
 
 use crate::{
-    support::{TestPage, wait_for_text},
+    support::{
+        TestPage, assert_contains, choose_files, download, fire_event, focused_id, read_record,
+        set_field, wait_for_render, wait_for_text,
+    },
     teaching::certificates,
 };
 
@@ -24,18 +25,111 @@ async fn a_runbook_from_0_1_2_opens_whole_and_is_saved_without_its_passwords() {
     let mut page = page.reload().await;
     page.provide_certificates(certificates()).await;
     wait_for_text(&page, "Enter them again to resume.").await;
-    let bubbles = EventInit::new();
-    bubbles.set_bubbles(true);
     for (number, password) in [(1, "Made-up-11"), (2, "Made-up-222")] {
         let id = format!("#all-value-runbookpassword{number}");
-        let field: HtmlInputElement = page.get(&id).unchecked_into();
-        field.set_value(password);
-        let event = Event::new_with_event_init_dict("change", &bubbles).unwrap();
-        field.dispatch_event(&event).unwrap();
+        fill(&page, &id, password).await;
         wait_for_text(&page, &format!("Values ({number} of 2)")).await;
     }
     page.click("Resume").await;
     wait_for_text(&page, "got 10 and 11").await;
     assert!(!has_password());
+    page.close().await;
+}
+
+async fn open(name: &str, source: &str) -> TestPage {
+    let mut page = TestPage::fresh("#/rehearse").await;
+    page.provide_certificates(certificates()).await;
+    wait_for_text(&page, "Rehearse pasted text").await;
+    choose_files(&page, &[(name, source)]);
+    wait_for_text(&page, "Run the rest").await;
+    page
+}
+
+async fn fill(page: &TestPage, selector: &str, value: &str) {
+    set_field(page, selector, value);
+    fire_event(&page.get(selector), "change");
+    wait_for_render().await;
+}
+
+#[wasm_bindgen_test]
+async fn nothing_reruns_until_the_unsaved_inputs_are_supplied_or_dropped() {
+    let record = include_str!("../samples/rehearsal-2.json");
+    let mut page = TestPage::with_record("#/rehearse", KEY, record).await;
+    page.provide_certificates(certificates()).await;
+    wait_for_text(&page, "Enter them again to resume.").await;
+    fill(&page, "#resume-value-apitoken", "Private-1").await;
+    fill(&page, "#resume-variable-TEAM", "Private-2").await;
+    page.click("Resume").await;
+    wait_for_text(&page, "Something is still missing.").await;
+    assert_contains(&page.text(".rehearse-totals"), "1 to do");
+
+    choose_files(&page, &[("note.txt", "Private-3")]);
+    wait_for_text(&page, "Added").await;
+    page.click("Resume").await;
+    wait_for_text(&page, "got Private-2 9 Private-3").await;
+    assert_eq!(read_record(KEY).unwrap(), record);
+
+    let mut page = page.reload().await;
+    page.provide_certificates(certificates()).await;
+    wait_for_text(&page, "Enter them again to resume.").await;
+    fill(&page, "#resume-value-apitoken", "Private-1").await;
+    page.click("Resume without the rest").await;
+    wait_for_text(&page, "got none 9").await;
+    assert_contains(
+        &read_record(KEY).unwrap(),
+        r#""unsaved":[{"value":"apitoken"}]"#,
+    );
+    page.close().await;
+}
+
+#[wasm_bindgen_test]
+async fn a_value_that_changes_the_starting_point_leaves_the_step_and_the_focus_alone() {
+    let source = "# Check\n\n    aws cloudhsmv2 describe-clusters\n\n# Add\n\n    \
+        cloudhsm-cli interactive\n    \
+        login --username admin --role admin --password <admin password>\n    \
+        user create --username app --role crypto-user --password <app password>\n    quit\n";
+    let page = open("add.md", source).await;
+    page.click("Run the rest").await;
+    wait_for_text(&page, "Fill in this step's values").await;
+    browser::focus("step-value-apppassword");
+    fill(&page, "#step-value-adminpassword", "Made-up-1").await;
+    assert_contains(&page.text(".rehearse-totals"), "2 to do");
+    assert_eq!(page.text("#rehearse-step-title"), "2. Add");
+    assert_eq!(focused_id(), "step-value-apppassword");
+
+    fill(&page, "#step-value-apppassword", "Made-up-2").await;
+    page.click("Run step").await;
+    wait_for_text(&page, "2 ran").await;
+    page.close().await;
+}
+
+#[wasm_bindgen_test]
+async fn a_file_can_be_added_and_removed_unless_it_is_too_large() {
+    let page = open("show.md", "```bash\ncat *.txt\n```\n").await;
+    choose_files(&page, &[("big.txt", &"x".repeat((1 << 20) + 1))]);
+    wait_for_text(&page, "Couldn't add big.txt").await;
+    choose_files(&page, &[("<b>.txt", "Private-1")]);
+    wait_for_text(&page, "<b>.txt").await;
+    page.click("Run step").await;
+    wait_for_text(&page, "Private-1").await;
+    let record = read_record(KEY).unwrap();
+    assert!(record.starts_with(r#"{"format":2,"#) && !record.contains("Private-1"));
+
+    page.click("Remove <b>.txt").await;
+    assert_contains(&page.text(".rehearse-totals"), "1 to do");
+    assert!(read_record(KEY).unwrap().starts_with(r#"{"format":1,"#));
+    page.close().await;
+}
+
+#[wasm_bindgen_test]
+async fn a_script_gets_advice_about_controls_and_downloads_as_a_script() {
+    let source = "#!/bin/bash\n/opt/cloudhsm/bin/cloudhsm-cli key list\n";
+    let page = open("list.sh", source).await;
+    assert_eq!(page.text(".rehearse-step").matches("Line 2").count(), 1);
+    page.click("Run the rest").await;
+    wait_for_text(&page, "CLOUDHSM_PIN").await;
+    assert!(!page.text("main").contains("--set"));
+
+    assert_eq!(download(&page, "Download corrected script").await, source);
     page.close().await;
 }

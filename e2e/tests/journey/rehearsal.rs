@@ -67,7 +67,8 @@ fn sample_can_be_corrected_by_keyboard_across_a_reload() {
     assert!(!page.dump_storage().contains("Own-Passw0rd"));
 
     page.reload();
-    fill(&page, "adminpassword", "Own-Passw0rd");
+    await_focus(&page, "#resume-value-adminpassword");
+    page.send_keys("Own-Passw0rd");
     choose(&page, "Resume");
     fill(&page, "applicationpassword", "App-Passw0rd");
     page.press(Key::Enter);
@@ -232,7 +233,7 @@ fn a_skip_that_the_first_release_saved_stays_with_its_step() {
 }
 
 #[test]
-fn a_script_keeps_its_arguments_and_root_but_not_its_environment_after_a_reload() {
+fn a_script_keeps_its_arguments_and_root_and_asks_for_its_environment_after_a_reload() {
     let page = Page::open("#/rehearse");
     paste(
         &page,
@@ -257,6 +258,14 @@ fn a_script_keeps_its_arguments_and_root_but_not_its_environment_after_a_reload(
     assert!(!page.dump_storage().contains("Secret-1"));
 
     page.reload();
+    await_focus(&page, "#resume-variable-TOKEN_NAME");
+    assert!(!page.text().contains("got two words"));
+    page.send_keys("other");
+    page.press(Key::Enter);
+    page.await_text("got two words/0/other");
+
+    page.reload();
+    choose(&page, "Resume without the rest");
     page.await_text("got two words/0/none");
     page.assert_no_errors();
 }

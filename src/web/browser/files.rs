@@ -75,6 +75,12 @@ pub fn download(name: &str, text: &str) {
     _ = click_link(&url, name);
 }
 
+/// Like [`download`], but stops the browser from adding `.txt` to a name that has no extension.
+pub(crate) fn download_with_exact_name(name: &str, text: &str) {
+    let blob = Blob::new_with_options(text, Some("application/octet-stream"));
+    _ = click_link(&FileUrl::from(blob), name);
+}
+
 fn click_link(url: &str, name: &str) -> Option<()> {
     let link = web_sys::window()?
         .document()?

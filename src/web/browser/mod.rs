@@ -35,7 +35,8 @@ pub use document::{
 pub use files::download;
 pub(crate) use files::read_bytes;
 pub(crate) use files::{
-    dropped_files, file_url, read_exchange_file, read_text, take_selected_files,
+    download_with_exact_name, dropped_files, file_url, read_exchange_file, read_text,
+    take_selected_files,
 };
 pub(crate) use network::fetch_text;
 pub(crate) use offsets::{byte_offset, utf16_range};

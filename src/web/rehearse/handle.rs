@@ -7,11 +7,11 @@ use std::{
 
 use dojo_lab::{Lab, Start};
 use dojo_machine::Flavour;
-use dojo_rehearsal::{Action, Choices, Launch, Rehearsal, Status, Stop};
+use dojo_rehearsal::{Action, Choices, Input, Interface, Launch, Rehearsal, Source, Status, Stop};
 use dojo_world::Preset;
 use yew::{platform::spawn_local, prelude::*};
 
-use super::{NEXT_ACTION, values};
+use super::{NEXT_ACTION, resume, values};
 use crate::web::{
     browser,
     effects::after_render,
@@ -29,6 +29,8 @@ const CHANGE_SET_ASIDE: &str = "Another tab or an import changed this rehearsal,
     shows that version. To use yours instead, restore it from \"Recovery copies\" in Settings.";
 const NO_ROOM_FOR_COPY: &str = "Another tab or an import changed this rehearsal, and there's no \
     room to save both versions. Copy any text that you want to keep, and then reload the page.";
+const STILL_MISSING: &str =
+    "Something is still missing. Add it, or choose \"Resume without the rest.\"";
 const WORKER_FAILED: &str = "Couldn't run the step because the cryptography module isn't \
     available. Check your connection and try again.";
 
@@ -60,12 +62,11 @@ impl Session {
             let lab = Lab::new(Start::sandbox(preset, flavour, SEED), None);
             Rehearsal::new(plan, lab.world().clone())?
         };
-        if rehearsal.is_bash_file() {
-            rehearsal.set_launch(Launch {
-                name: name.clone(),
-                ..launch.unwrap_or_default()
-            })?;
-        }
+        rehearsal.set_launch(Launch {
+            name: name.clone(),
+            interface: Interface::Page,
+            ..launch.unwrap_or_default()
+        })?;
         if let Some(actions) = &actions {
             rehearsal.restore_actions(actions);
         }
@@ -115,9 +116,11 @@ pub(super) enum Run {
 #[derive(Default)]
 pub(super) struct Model {
     pub session: Option<Rc<Session>>,
-    /// The index of the expanded step. It's past the end once the rehearsal is finished.
+    /// The index of the expanded step. It's past the end if none is, as when the rehearsal is finished.
     pub selected: usize,
     pub is_editing: bool,
+    /// Whether the page is asking for the inputs that weren't saved.
+    pub is_asking: bool,
     pub feedback: Option<Feedback>,
     /// Set while steps are running. Dropping it, as closing the runbook does, cancels the run.
     running: Option<Rc<()>>,
@@ -145,6 +148,10 @@ impl Model {
     /// control that calls [`Handle::change`] must be unavailable then.
     pub(crate) const fn is_busy(&self) -> bool {
         self.running.is_some()
+    }
+
+    pub(super) fn has_open_step(&self) -> bool {
+        (self.session.as_ref()).is_some_and(|it| self.selected < it.rehearsal.steps().len())
     }
 }
 
@@ -253,7 +260,7 @@ impl Handle {
             plan: saved.plan,
             choices: session.rehearsal.choices().cloned(),
             actions: None,
-            launch: session.rehearsal.is_bash_file().then_some(saved.launch),
+            launch: (session.rehearsal.source() == Source::BashScript).then_some(saved.launch),
         };
         // A record from an earlier release stays as it is until something else in it changes.
         if self.model().stored.as_ref() != Some(&record) {
@@ -267,21 +274,32 @@ impl Handle {
             record.write();
         }
         self.update(|model| {
-            if model
-                .session
-                .as_ref()
-                .is_none_or(|old| old.rehearsal.position() != session.rehearsal.position())
-            {
-                model.selected = session.rehearsal.position();
-                model.is_editing = false;
-            }
             model.stored = Some(record);
             model.session = Some(Rc::new(session.clone()));
         });
         true
     }
 
-    /// Applies `change` and then runs steps. Does nothing while steps are running.
+    /// Reruns the pending steps.
+    pub(super) fn resume(&self) {
+        self.change(Run::Saved, |_| Ok(()));
+    }
+
+    /// Starts over with another launch. A rehearsal that's waiting to resume keeps its place.
+    pub(super) fn change_launch(&self, change: impl FnOnce(&mut Launch) -> Result<(), String>) {
+        let is_asking = self.model().is_asking;
+        self.change(Run::Nothing, |session| {
+            let mut launch = session.rehearsal.launch().clone();
+            change(&mut launch)?;
+            if !is_asking {
+                session.rehearsal.rewind(0);
+            }
+            session.rehearsal.set_launch(launch)
+        });
+    }
+
+    /// Applies `change`, and then runs steps or asks for the inputs that they lack. Does nothing
+    /// while steps are running.
     pub(super) fn change(&self, run: Run, change: impl FnOnce(&mut Session) -> Result<(), String>) {
         let session = self.model().session.as_deref().cloned();
         let Some(mut session) = session.filter(|_| !self.model().is_busy()) else {
@@ -290,14 +308,21 @@ impl Handle {
         if let Err(reason) = change(&mut session) {
             return self.show_error(format!("Nothing changed: {reason}."));
         }
-        if self.publish(&session) && run != Run::Nothing {
+        let missing = session.rehearsal.missing_inputs().pop_first();
+        if run != Run::Nothing && missing.is_none() {
+            session.rehearsal.drop_missing_inputs();
+        }
+        if !self.publish(&session) {
+            return;
+        }
+        if run == Run::Nothing {
+            self.update(|model| model.finish_change(&session));
+        } else if let Some(input) = missing {
+            self.update(|model| model.ask_for(&session, &input));
+        } else {
             let running = Rc::new(());
             let token = Rc::downgrade(&running);
-            self.update(|model| {
-                model.running = Some(running);
-                model.is_editing = false;
-                model.feedback = None;
-            });
+            self.update(|model| model.start_run(&session, running));
             spawn_local(self.clone().run(session, run, token));
         }
     }
@@ -331,6 +356,7 @@ impl Handle {
                 if !self.publish(&session) {
                     return;
                 }
+                self.update(|model| model.selected = session.rehearsal.position());
                 shown_at = browser::micros();
             }
         };
@@ -341,6 +367,32 @@ impl Handle {
 }
 
 impl Model {
+    /// Leaves the open step and the focus alone, because the user may be filling in its fields.
+    fn finish_change(&mut self, session: &Session) {
+        self.feedback.take_if(|it| it.tone == Tone::Danger);
+        if !self.has_open_step() && !self.is_asking {
+            self.selected = session.rehearsal.position();
+        }
+    }
+
+    fn ask_for(&mut self, session: &Session, input: &Input) {
+        self.feedback = (self.is_asking).then(|| Feedback::new(Tone::Info, STILL_MISSING));
+        self.is_asking = true;
+        self.is_editing = false;
+        self.selected = session.rehearsal.steps().len();
+        self.focus = Some(resume::focus_id(&session.rehearsal, input));
+    }
+
+    fn start_run(&mut self, session: &Session, running: Rc<()>) {
+        self.running = Some(running);
+        self.is_asking = false;
+        self.is_editing = false;
+        self.feedback = None;
+        if !self.has_open_step() {
+            self.selected = session.rehearsal.position();
+        }
+    }
+
     fn finish_run(&mut self, session: &Session, stop: Option<Stop>) {
         let rehearsal = &session.rehearsal;
         let position = rehearsal.position();
@@ -358,10 +410,6 @@ impl Model {
         );
         self.feedback = stop.map(|stop| match stop {
             Stop::Interrupted => Feedback::error(WORKER_FAILED),
-            Stop::MissingValues if rehearsal.pending_action().is_some() => Feedback::new(
-                Tone::Info,
-                "Passwords aren't saved. Enter them again to resume.",
-            ),
             Stop::MissingValues => {
                 Feedback::new(Tone::Info, "Fill in this step's values to continue.")
             }

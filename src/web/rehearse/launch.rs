@@ -1,9 +1,9 @@
 //! The dialog that sets a Bash script's arguments, environment, and user.
 
-use dojo_rehearsal::Launch;
+use dojo_rehearsal::{Launch, Source};
 use yew::prelude::*;
 
-use super::{Handle, Run, Session};
+use super::{Handle, Session};
 use crate::web::{
     browser,
     elements::status,
@@ -13,10 +13,8 @@ use crate::web::{
 const DIALOG_ID: &str = "rehearse-launch";
 
 pub(super) fn dialog(handle: &Handle, session: &Session) -> Option<Html> {
-    let launch = session
-        .rehearsal
-        .is_bash_file()
-        .then(|| session.rehearsal.launch())?;
+    let launch =
+        (session.rehearsal.source() == Source::BashScript).then(|| session.rehearsal.launch())?;
     let on_arguments = on_change(handle, |launch, text| {
         launch.arguments = Launch::split_arguments(text);
         Ok(())
@@ -60,7 +58,7 @@ pub(super) fn dialog(handle: &Handle, session: &Session) -> Option<Html> {
                             onchange={on_change(handle, set_environment)}
                         />
                     </label>
-                    <p class="help">{ "The arguments are saved in this browser, except for any that are recognized as passwords. The environment isn't saved." }</p>
+                    <p class="help">{ "The arguments are saved in this browser, except for any that are recognized as passwords. Only the variables' names are saved, so you enter their values again after a reload." }</p>
                     <label class="choice">
                         <input type="checkbox" id="rehearse-root" checked={launch.is_root} onchange={on_root} />
                         <span>{ "Run as root" }</span>
@@ -86,11 +84,6 @@ fn on_change(
 ) -> Callback<Event> {
     let handle = handle.clone();
     Callback::from(move |event: Event| {
-        handle.change(Run::Nothing, |session| {
-            let mut launch = session.rehearsal.launch().clone();
-            change(&mut launch, &browser::event_value(&event))?;
-            session.rehearsal.rewind(0);
-            session.rehearsal.set_launch(launch)
-        });
+        handle.change_launch(|launch| change(launch, &browser::event_value(&event)));
     })
 }

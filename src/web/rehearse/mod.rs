@@ -2,11 +2,13 @@
 
 mod assumptions;
 mod editor;
+mod files;
 mod handle;
 mod lab_view;
 mod launch;
 mod opening;
 mod report;
+mod resume;
 mod steps;
 mod values;
 
@@ -36,7 +38,7 @@ pub(super) fn page(certificates: Option<Rc<Certificates>>) -> Html {
 fn RehearsePage() -> Html {
     let handle = Handle::new(use_mut_ref(Model::load), use_force_update());
     let on_mount = handle.clone();
-    use_effect_with((), move |()| on_mount.change(Run::Saved, |_| Ok(())));
+    use_effect_with((), move |()| on_mount.resume());
     let after_render = handle.clone();
     use_effect(move || after_render.move_focus());
 
@@ -54,6 +56,7 @@ fn RehearsePage() -> Html {
                     { assumptions::dialog(&handle, session) }
                     { values::dialog(&handle, session) }
                     { launch::dialog(&handle, session) }
+                    { files::dialog(&handle, session) }
                     { report::dialog(session, &report, model.is_busy()) }
                     <ConfirmButton
                         label="Close runbook"
@@ -67,6 +70,9 @@ fn RehearsePage() -> Html {
                 { report::totals(&report, model.is_busy()) }
                 { status(model.feedback.clone()) }
             </header>
+            if model.is_asking {
+                { resume::render(&handle, session) }
+            }
             { steps::render(&handle, session, &report) }
             { report::conclusion(&report, model.selected) }
         </div>

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use dojo_classroom::exchange_file::file_stem;
-use dojo_rehearsal::{Finding, Report, Section, Status, Verdict};
+use dojo_rehearsal::{Finding, Report, Section, Source, Status, Verdict};
 use dojo_world::Preset;
 use yew::prelude::*;
 
@@ -81,24 +81,15 @@ pub(super) fn conclusion(report: &Report, selected: usize) -> Html {
 }
 
 pub(super) fn dialog(session: &Rc<Session>, report: &Report, is_busy: bool) -> Html {
-    let download = |suffix: &'static str, write: fn(&Session) -> String| {
+    let download = |write: fn(&Session)| {
         let session = Rc::clone(session);
-        Callback::from(move |_| {
-            let stem = file_stem(session.name.trim_end_matches(".md"));
-            browser::download(&format!("{stem}-{suffix}.md"), &write(&session));
-        })
+        Callback::from(move |_| write(&session))
     };
-    let on_report = download("report", |session| {
-        let preset = session
-            .choices()
-            .preset()
-            .map_or("Inferred from the commands", Preset::title);
-        let system = system_name(session.rehearsal.starting_world().instance.flavour);
-        Report::of(&session.rehearsal).to_markdown(&session.name, &format!("{preset} ({system})"))
-    });
-    let on_runbook = download("corrected", |session| {
-        session.rehearsal.corrected_markdown()
-    });
+    let (label, on_corrected) = if session.rehearsal.source() == Source::Runbook {
+        ("Download corrected runbook", download(download_runbook))
+    } else {
+        ("Download corrected script", download(download_script))
+    };
     let actions = html! { <Button label="Close" onclick={|_| browser::close_dialog(DIALOG_ID)} /> };
     html! {
         <>
@@ -107,8 +98,8 @@ pub(super) fn dialog(session: &Rc<Session>, report: &Report, is_busy: bool) -> H
                 <div class="form">
                     { verdict_callout(report) }
                     <p class="row">
-                        <Button label="Download report" variant={Variant::Primary} onclick={on_report} />
-                        <Button label="Download corrected runbook" onclick={on_runbook} />
+                        <Button label="Download report" variant={Variant::Primary} onclick={download(download_report)} />
+                        <Button {label} onclick={on_corrected} />
                     </p>
                     if !is_busy {
                         { for report.sections().iter().map(section) }
@@ -117,6 +108,37 @@ pub(super) fn dialog(session: &Rc<Session>, report: &Report, is_busy: bool) -> H
             </Dialog>
         </>
     }
+}
+
+fn markdown_name(session: &Session, suffix: &str) -> String {
+    let stem = file_stem(session.name.trim_end_matches(".md"));
+    format!("{stem}-{suffix}.md")
+}
+
+fn download_report(session: &Session) {
+    let preset = session
+        .choices()
+        .preset()
+        .map_or("Inferred from the commands", Preset::title);
+    let system = system_name(session.rehearsal.starting_world().instance.flavour);
+    let start = format!("{preset} ({system})");
+    let text = Report::of(&session.rehearsal).to_markdown(&session.name, &start);
+    browser::download(&markdown_name(session, "report"), &text);
+}
+
+fn download_runbook(session: &Session) {
+    let text = session.rehearsal.corrected_markdown();
+    browser::download(&markdown_name(session, "corrected"), &text);
+}
+
+fn download_script(session: &Session) {
+    // Pasted text is named as if it were Markdown.
+    let name = match session.name.strip_suffix(".md") {
+        Some(stem) if session.rehearsal.source() == Source::BashScript => format!("{stem}.sh"),
+        Some(stem) => format!("{stem}.txt"),
+        None => session.name.clone(),
+    };
+    browser::download_with_exact_name(&name, &session.rehearsal.corrected_markdown());
 }
 
 fn section(section: &Section) -> Html {

@@ -74,6 +74,7 @@ fn card(handle: &Handle, session: &Session, step: &Step, result: &StepReport) ->
         .text
         .lines()
         .filter(|text| text.trim_end_matches(['.', ':']) != step.title);
+    let line = format!("Line {}", step.line);
     let place = PLACES
         .iter()
         .find(|(place, _)| *place == step.place && *place != Place::First);
@@ -83,7 +84,9 @@ fn card(handle: &Handle, session: &Session, step: &Step, result: &StepReport) ->
                 <h2 id="rehearse-step-title" class="rehearse-title">
                     { result.number }{ ". " }{ marked_up(&step.title) }
                 </h2>
-                <span class="help">{ "Line " }{ step.line }</span>
+                if line != step.title {
+                    <span class="help">{ line }</span>
+                }
                 if let Some((_, label)) = place {
                     <Badge label={*label} />
                 }
@@ -101,7 +104,7 @@ fn card(handle: &Handle, session: &Session, step: &Step, result: &StepReport) ->
             <>{ for result.findings.iter().map(finding_callout) }</>
             <>{ for result.notes.iter().map(|note| html! { <p class="help">{ marked_up(note) }</p> }) }</>
             if handle.model().is_editing {
-                { editor(handle, step, index, index <= session.rehearsal.position()) }
+                { editor(handle, step, index, index <= session.rehearsal.planned_position()) }
             } else {
                 { values::fields(handle, session, "step", &session.rehearsal.placeholders([index])) }
                 { actions(handle, session, step, result) }
@@ -182,10 +185,10 @@ fn actions(handle: &Handle, session: &Session, step: &Step, result: &StepReport)
     let skip = ("Skip", from_here(Run::One(Action::Skip)));
     let undo = ("Undo from here", from_here(Run::Saved));
     let mut buttons = match result.status {
-        Status::ToDo if rehearsal.pending_action().is_some() => {
+        Status::ToDo if index < rehearsal.planned_position() => {
             vec![("Resume", go_on(Run::Saved)), undo]
         }
-        Status::ToDo if index > rehearsal.position() => vec![("Edit", edit)],
+        Status::ToDo if index > rehearsal.planned_position() => vec![("Edit", edit)],
         Status::ToDo if step.is_on_request => vec![skip, run, ("Edit", edit)],
         Status::ToDo => vec![run, ("Edit", edit), skip],
         Status::Skipped if step.kind == Kind::Commands => vec![run, ("Edit", edit), undo],

@@ -30,7 +30,7 @@ pub(super) fn dialog(handle: &Handle, session: &Session) -> Html {
         if !all.is_empty() {
             <Button label={format!("Values ({filled} of {})", all.len())} onclick={|_| open_dialog(DIALOG_ID)} />
             <Dialog id={DIALOG_ID} title="Values" {actions}>
-                <p>{ "Changing a value undoes the first step that used it and every step after that." }</p>
+                <p>{ "Changing a value undoes the first step that used it and every step after that. The earlier steps may have to run again." }</p>
                 { fields(handle, session, "all", &all) }
             </Dialog>
         }
@@ -44,47 +44,12 @@ pub(super) fn fields(
     scope: &str,
     placeholders: &[&Placeholder],
 ) -> Html {
-    let fields = placeholders.iter().map(|&placeholder| {
-        let offer = session.rehearsal.is_offered(placeholder).then(|| {
-            match session.rehearsal.offer(placeholder) {
-                Some(value) => format!("Leave blank to use `{value}`."),
-                None => "Leave blank to use the lab's value once it exists.".to_owned(),
-            }
-        });
-        let onchange = {
-            let (handle, placeholder) = (handle.clone(), placeholder.clone());
-            move |event: Event| {
-                handle.change(Run::Nothing, |session| {
-                    session
-                        .rehearsal
-                        .set_value(&placeholder, &browser::event_value(&event))
-                });
-            }
-        };
-        html! {
-            <label class="field" key={placeholder.key()}>
-                <span>{ text_node(&placeholder.name) }</span>
-                <input
-                    type="text"
-                    id={field_id(scope, placeholder)}
-                    autocomplete="off"
-                    autocapitalize="off"
-                    spellcheck="false"
-                    readonly={handle.model().is_busy()}
-                    value={session.rehearsal.value(placeholder).unwrap_or_default().to_owned()}
-                    {onchange}
-                />
-                if let Some(offer) = offer {
-                    <div class="help">{ marked_up(&offer) }</div>
-                } else if placeholder.is_removed_password() {
-                    <div class="help">{ REMOVED_HELP }</div>
-                }
-            </label>
-        }
-    });
+    let fields = placeholders
+        .iter()
+        .map(|it| field(handle, session, scope, it));
     html! {
         if !placeholders.is_empty() {
-            <div class="runbook-fields" onkeydown={|event| run_on_enter(&event)}>{ for fields }</div>
+            { form(fields.collect(), NEXT_ACTION) }
             if placeholders.iter().any(|placeholder| placeholder.is_secret) {
                 <p class="help">{ marked_up(PASSWORD_HELP) }</p>
             }
@@ -92,16 +57,66 @@ pub(super) fn fields(
     }
 }
 
-/// Makes Enter in one of a step's fields choose the step's main button.
-fn run_on_enter(event: &KeyboardEvent) {
+/// Lays out `fields`, in which Enter chooses the button that has the ID `button`.
+pub(super) fn form(fields: Vec<Html>, button: &'static str) -> Html {
+    html! {
+        <div class="runbook-fields" onkeydown={move |event| run_on_enter(&event, button)}>{ for fields }</div>
+    }
+}
+
+pub(super) fn field(
+    handle: &Handle,
+    session: &Session,
+    scope: &str,
+    placeholder: &Placeholder,
+) -> Html {
+    let offer = session.rehearsal.is_offered(placeholder).then(|| {
+        match session.rehearsal.offer(placeholder) {
+            Some(value) => format!("Leave blank to use `{value}`."),
+            None => "Leave blank to use the lab's value once it exists.".to_owned(),
+        }
+    });
+    let onchange = {
+        let (handle, placeholder) = (handle.clone(), placeholder.clone());
+        move |event: Event| {
+            handle.change(Run::Nothing, |session| {
+                session
+                    .rehearsal
+                    .set_value(&placeholder, &browser::event_value(&event))
+            });
+        }
+    };
+    html! {
+        <label class="field" key={placeholder.key()}>
+            <span>{ text_node(&placeholder.name) }</span>
+            <input
+                type="text"
+                id={field_id(scope, placeholder)}
+                autocomplete="off"
+                autocapitalize="off"
+                spellcheck="false"
+                readonly={handle.model().is_busy()}
+                value={session.rehearsal.value(placeholder).unwrap_or_default().to_owned()}
+                {onchange}
+            />
+            if let Some(offer) = offer {
+                <div class="help">{ marked_up(&offer) }</div>
+            } else if placeholder.is_removed_password() {
+                <div class="help">{ REMOVED_HELP }</div>
+            }
+        </label>
+    }
+}
+
+fn run_on_enter(event: &KeyboardEvent, button: &'static str) {
     if event.key() != "Enter" || event.is_composing() || browser::is_dialog_open() {
         return;
     }
     event.prevent_default();
     // Leaving the field saves its value, which can change what the button does.
-    browser::focus(NEXT_ACTION);
-    after_render(|| {
-        if let Some(button) = browser::element_as::<HtmlElement>(NEXT_ACTION) {
+    browser::focus(button);
+    after_render(move || {
+        if let Some(button) = browser::element_as::<HtmlElement>(button) {
             button.click();
         }
     });

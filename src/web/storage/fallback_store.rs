@@ -64,18 +64,24 @@ pub(crate) fn set_in_memory(key: &str, text: Option<String>) {
 
 /// Parses a record's JSON. Returns `None` if it's corrupted or in a newer format.
 pub(super) fn parse<T: DeserializeOwned>(text: &str) -> Option<T> {
+    parse_up_to(FORMAT, text)
+}
+
+/// Like [`parse`], for a record that has later formats.
+pub(super) fn parse_up_to<T: DeserializeOwned>(format: u32, text: &str) -> Option<T> {
     let tree = saved::parse(text).ok()?;
-    check_format(&tree, FORMAT).ok()?;
+    check_format(&tree, format).ok()?;
     saved::from_value::<Record<T>>(&tree)
         .ok()
         .map(|record| record.value)
 }
 
 pub(crate) fn serialize<T: Serialize>(value: &T) -> String {
-    saved::write(&Record {
-        format: FORMAT,
-        value,
-    })
+    serialize_as(FORMAT, value)
+}
+
+pub(super) fn serialize_as<T: Serialize>(format: u32, value: &T) -> String {
+    saved::write(&Record { format, value })
 }
 
 /// Returns the value under `key`, or `None` if it's missing or unreadable.
@@ -116,10 +122,15 @@ fn store(mut record: Pending) -> Result<(), StorageError> {
 /// Writes a value like [`write()`], but first moves the existing record to a recovery copy if it's
 /// unreadable. If the move fails, the old record stays and the new value is kept in memory.
 pub(super) fn replace<T: Serialize + DeserializeOwned>(key: &str, value: &T) {
+    replace_text(key, serialize(value), parse::<T>);
+}
+
+/// Like [`replace`], for a record that has its own format.
+pub(super) fn replace_text<T>(key: &str, text: String, parse: impl FnOnce(&str) -> Option<T>) {
     _ = store(Pending {
         key: key.to_owned(),
-        text: serialize(value),
-        needs_copy: read_text(key).is_some_and(|text| parse::<T>(&text).is_none()),
+        text,
+        needs_copy: read_text(key).is_some_and(|text| parse(&text).is_none()),
     });
 }
 

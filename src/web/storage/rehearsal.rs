@@ -8,8 +8,12 @@ use dojo_world::Preset;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store, keys::REHEARSAL_KEY,
+    BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store, format::FORMAT,
+    keys::REHEARSAL_KEY,
 };
+
+/// The format of a record that has [`Plan::unsaved`], which earlier releases would drop.
+const UNSAVED_FORMAT: u32 = 2;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RehearsalRecord {
@@ -32,7 +36,20 @@ pub(crate) struct RehearsalRecord {
 
 impl RehearsalRecord {
     pub(crate) fn read() -> Option<Self> {
-        fallback_store::read(REHEARSAL_KEY)
+        Self::parse(&fallback_store::read_text(REHEARSAL_KEY)?)
+    }
+
+    fn parse(text: &str) -> Option<Self> {
+        fallback_store::parse_up_to(UNSAVED_FORMAT, text)
+    }
+
+    fn to_text(&self) -> String {
+        let format = if self.plan.unsaved.is_empty() {
+            FORMAT
+        } else {
+            UNSAVED_FORMAT
+        };
+        fallback_store::serialize_as(format, self)
     }
 
     /// Unlike [`Self::read`], this doesn't need the code that parses a plan.
@@ -41,13 +58,13 @@ impl RehearsalRecord {
     }
 
     pub(crate) fn write(&self) {
-        fallback_store::replace(REHEARSAL_KEY, self);
+        fallback_store::replace_text(REHEARSAL_KEY, self.to_text(), Self::parse);
         Dates::touch(REHEARSAL_KEY);
     }
 
     /// Makes a recovery copy of a version that would overwrite another tab's work.
     pub(crate) fn back_up(&self) -> Result<(), StorageError> {
-        let text = fallback_store::serialize(self);
+        let text = self.to_text();
         BrowserStorage::open()?.save_recovery_copy(REHEARSAL_KEY, &text, RecoveryReason::Tabs)?;
         Ok(())
     }
