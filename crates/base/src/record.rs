@@ -79,6 +79,8 @@ pub struct Command {
     pub check: Check,
     /// With [`Check::And`], the name of the command after the `&&`, if it has one.
     pub guarded: String,
+    /// Whether another command comes next no matter what, as in `A; B`.
+    pub is_followed: bool,
     /// Whether `set -e` was on.
     pub exits_on_error: bool,
     /// The exit status. It's `None` for a tool's line, or for a command that hasn't ended.
@@ -136,10 +138,28 @@ pub struct Record {
     process: Option<u32>,
     bytes: usize,
     was_cut_short: bool,
+    operator: Operator,
+}
+
+/// Who runs the commands, and so has to wait while AWS creates or deletes something.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Operator {
+    /// A person is typing the commands, so the lab skips ahead for them.
+    #[default]
+    Person,
+    /// Time passes only as it would for a real script, which has to wait for itself.
+    Script,
 }
 
 impl Default for Record {
     fn default() -> Self {
+        Self::new(Operator::default())
+    }
+}
+
+impl Record {
+    /// Creates an empty record.
+    pub fn new(operator: Operator) -> Self {
         Self {
             commands: vec![Command::default()],
             secrets: BTreeSet::new(),
@@ -147,11 +167,15 @@ impl Default for Record {
             process: None,
             bytes: 0,
             was_cut_short: false,
+            operator,
         }
     }
-}
 
-impl Record {
+    /// Returns who runs the recorded commands.
+    pub const fn operator(&self) -> Operator {
+        self.operator
+    }
+
     /// Returns the commands in the order that they started, beginning with [`ROOT`].
     pub fn commands(&self) -> &[Command] {
         &self.commands

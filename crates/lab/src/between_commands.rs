@@ -11,8 +11,8 @@ impl Lab {
         while self.session(id).is_some_and(|session| session.is_paused()) {
             // Only programs see the real time. Goals have to be the same in a replay.
             self.state.world.real_time = None;
-            if console.record().is_some() {
-                self.wait_for_aws();
+            if let Some(record) = console.record() {
+                self.finish_command(record.operator());
             }
             self.unlabel_look_alikes(console);
             self.between_commands(id, console);

@@ -1,15 +1,24 @@
 //! Keeps a record of what a terminal runs, for a rehearsal.
 
-use dojo_base::record::Record;
+use dojo_base::record::{Operator, Record};
 use dojo_cluster::service::Account;
 
 use super::{Lab, TerminalId};
 
 impl Lab {
     /// Starts a new record, and returns the previous one. All of a record's input must go to the
-    /// same terminal. While there's a record, the lab waits for AWS between a script's commands.
-    pub fn restart_record(&mut self) -> Record {
-        *self.record.replace(Box::default()).unwrap_or_default()
+    /// same terminal.
+    pub fn restart_record(&mut self, operator: Operator) -> Record {
+        let new = Box::new(Record::new(operator));
+        *self.record.replace(new).unwrap_or_default()
+    }
+
+    /// Lets AWS see what the last command did. For a person, this also waits for AWS to finish.
+    pub fn finish_command(&mut self, operator: Operator) {
+        match operator {
+            Operator::Person => self.wait_for_aws(),
+            Operator::Script => self.state.world.settle(),
+        }
     }
 
     /// Returns what has run since [`Self::restart_record`].

@@ -5,6 +5,7 @@ use dojo_base::{
     clock::{Era, LabTime},
     console::{Console, Effect},
     program::Event,
+    record::Operator,
     replay::{Need, Stop},
 };
 use dojo_cluster::{
@@ -271,6 +272,7 @@ impl Harness {
             account: &mut self.account,
             clock: &mut self.clock,
             real_time: None,
+            operator: Operator::Person,
             salt: &self.salt,
             version: Version::V2_36,
             home: &mut home,
@@ -294,6 +296,7 @@ impl Harness {
             account: &mut self.account,
             clock: &mut self.clock,
             real_time: None,
+            operator: Operator::Person,
             salt: &self.salt,
             region: REGION,
             has_role: true,

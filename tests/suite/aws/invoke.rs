@@ -1,6 +1,6 @@
 //! Calls `service::invoke` directly, the way an SDK would, without going through the AWS CLI.
 
-use dojo_base::replay::Need;
+use dojo_base::{record::Operator, replay::Need};
 use dojo_cluster::{
     cloud::ClusterState,
     service::{
@@ -22,6 +22,7 @@ fn invoke(world: &mut World, operation: &str, request: &Value) -> Result<Value, 
         account: world.cluster.account_mut().unwrap(),
         clock: &mut world.clock,
         real_time: None,
+        operator: Operator::Person,
         salt: &world.salt,
         region: REGION,
         has_role: true,

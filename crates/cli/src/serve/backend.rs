@@ -3,6 +3,7 @@
 
 use std::path::PathBuf;
 
+use dojo_base::record::Operator;
 use dojo_cluster::service::{self, ApiFaultKind, Call, Stop};
 use dojo_lab::Lab;
 use dojo_machine::Flavour;
@@ -152,6 +153,7 @@ fn invoke(world: &mut World, request: &ApiRequest, subnets: &Subnets) -> Result<
             .expect("the account should have just been created"),
         clock: &mut world.clock,
         real_time: Some(unix_now()),
+        operator: Operator::Person,
         salt: &world.salt,
         region: &request.region,
         has_role: false,

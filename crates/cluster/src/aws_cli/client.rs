@@ -1,6 +1,8 @@
 //! Sends a command's requests to the simulated service and notifies the learner of side effects.
 
-use dojo_base::{SIMULATOR, clock::LabTime, console::TIME_SKIPPED, event::ToolEvent, replay};
+use dojo_base::{
+    SIMULATOR, clock::LabTime, console::TIME_SKIPPED, event::ToolEvent, record::Operator, replay,
+};
 use serde_json::Value;
 
 use super::{
@@ -123,6 +125,7 @@ impl Client {
             account: context.account,
             clock: context.clock,
             real_time: context.real_time,
+            operator: context.operator,
             salt: context.salt,
             region,
             has_role: !self.has_access_key,
@@ -187,7 +190,8 @@ impl Client {
                  you connect."
             ));
         }
-        if *context.clock > before.clock && context.home.in_lab_shell {
+        let has_skipped = *context.clock > before.clock && context.operator == Operator::Person;
+        if has_skipped && context.home.in_lab_shell {
             let seconds = (context.clock.micros() - before.clock.micros()).div_ceil(1_000_000);
             let unit = if seconds == 1 { "second" } else { "seconds" };
             console.notice(format!(

@@ -39,6 +39,7 @@ use dojo_base::{
     clock::LabTime,
     console::Console,
     program::{Event, Waiting},
+    record::Operator,
     replay::{self, Need, RecordedResponse},
 };
 pub use home::{Home, VARIABLES, take_variables, variable_argument};
@@ -78,6 +79,8 @@ pub struct Context<'a> {
     pub clock: &'a mut LabTime,
     /// The real Unix time in seconds, or `None` if the command is running on an emulated machine.
     pub real_time: Option<u64>,
+    /// Who is waiting for AWS. Only a person's poll skips ahead.
+    pub operator: Operator,
     /// The lab's salt, used to derive resource IDs and other random values.
     pub salt: &'a Salt,
     /// The installed AWS CLI version, which determines the available options and the wording of

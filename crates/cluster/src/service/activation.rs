@@ -1,7 +1,7 @@
 //! The delay before AWS learns that a cluster has been activated (`docs/reference/lifecycle.md`
-//! §6.2). It applies to requests from a real computer, but not to those from inside a lab.
+//! §6.2). It applies to a real computer and to a rehearsed script, but not to a person in a lab.
 
-use dojo_base::clock::LabTime;
+use dojo_base::{clock::LabTime, record::Operator};
 
 use super::{Account, Call, ClusterRecord, progress::ACTIVATION_POLL_STEP};
 use crate::cloud::ClusterState;
@@ -18,7 +18,7 @@ impl Account {
 impl Call<'_> {
     /// Returns `true` if the cluster has been activated, but AWS doesn't know that yet.
     pub(super) fn is_activating(&self, record: &ClusterRecord) -> bool {
-        self.is_external()
+        (self.is_external() || self.operator == Operator::Script)
             && record.cluster.state() == ClusterState::Active
             && record.activating_until.is_some_and(|due| *self.clock < due)
     }

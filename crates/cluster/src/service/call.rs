@@ -5,11 +5,15 @@ use dojo_base::{
     clock::LabTime,
     crypto::{Job, JobOutput},
     reason::Reason,
+    record::Operator,
     replay::{self, Need},
 };
 use serde_json::{Map, Value};
 
-use super::{Account, ClusterRecord, progress::POLL_STEP_MICROS};
+use super::{
+    Account, ClusterRecord,
+    progress::{POLL_STEP_MICROS, REQUEST_MICROS},
+};
 use crate::{inferred, inferred::fill, secret::Salt};
 
 /// An API request's parameters, keyed by their names in the API, such as `ClusterId`.
@@ -61,6 +65,8 @@ pub struct Call<'a> {
     /// The Unix time, in seconds, on the real computer that sent the request. `None` for a request
     /// from inside the lab.
     pub real_time: Option<u64>,
+    /// Who is waiting for AWS. Only a person's poll skips ahead.
+    pub operator: Operator,
     /// The lab's salt, from which resource IDs and other random values are derived.
     pub salt: &'a Salt,
     /// The request's target Region, such as `us-west-2`.
@@ -188,14 +194,18 @@ impl<'a> Call<'a> {
     }
 
     /// Advances the clock toward `due` by at most [`POLL_STEP_MICROS`], so that a polling loop
-    /// doesn't have to wait for minutes of real time.
+    /// doesn't have to wait for minutes of real time. A rehearsed script gets no such help.
     pub(super) fn advance_clock_toward(&mut self, due: Option<LabTime>) {
         let Some(due) = due else { return };
         // Requests for later pages are part of the same poll, so they don't advance the clock.
         if !self.get("NextToken").is_null() {
             return;
         }
-        *self.clock = due.min(self.time_after(POLL_STEP_MICROS)).max(*self.clock);
+        let step = match self.operator {
+            Operator::Person => POLL_STEP_MICROS,
+            Operator::Script => REQUEST_MICROS,
+        };
+        *self.clock = due.min(self.time_after(step)).max(*self.clock);
         self.account.settle(*self.clock, self.salt);
     }
 

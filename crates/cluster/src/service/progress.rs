@@ -32,7 +32,9 @@ pub(super) const BACKUP_RECOVERY_PERIOD: u64 = 7 * DAY;
 /// The maximum time that one describe call can add to the lab's clock, in microseconds. Every
 /// change takes longer than this, so the first poll always sees it in progress.
 pub(crate) const POLL_STEP_MICROS: u64 = 110 * SECOND;
-/// The same limit while AWS learns of an activation, which is the one shorter delay.
+/// About how long the real AWS CLI takes to make one request, in microseconds.
+pub(super) const REQUEST_MICROS: u64 = SECOND;
+/// The limit for one describe call while AWS learns of an activation, which is the one shorter delay.
 pub(super) const ACTIVATION_POLL_STEP: u64 = 50 * SECOND;
 
 /// An in-progress change to a cluster, an HSM, or a key store. Changes sort by due time.

@@ -2,6 +2,7 @@
 
 use dojo_base::{
     crypto::{JobOutput, keys::TaskOutput},
+    record::Operator,
     replay::Need,
     saved::Value,
 };
@@ -237,6 +238,7 @@ fn invoke(
         account: world.cluster.account_mut()?,
         clock: &mut world.clock,
         real_time: None,
+        operator: Operator::Person,
         salt: &world.salt,
         region: REGION,
         has_role: true,

@@ -81,6 +81,7 @@ impl Run for Aws {
         let original_home = read_home(context, &self.caller_variables);
         let mut home = original_home.clone();
         let mut console = Console::default();
+        let operator = context.console.record().map(|record| record.operator());
 
         // If the cluster has no AWS account yet, run the command against a new account and keep
         // that account only if a request succeeds.
@@ -95,6 +96,7 @@ impl Run for Aws {
             account,
             clock: &mut world.clock,
             real_time: world.real_time,
+            operator: operator.unwrap_or_default(),
             salt: &world.salt,
             version,
             has_windows_instance: world.instance.flavour == Flavour::Windows,

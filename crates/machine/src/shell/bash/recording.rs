@@ -54,6 +54,8 @@ impl Shell {
         command.function = function.and_then(|index| frames[index].function.clone());
         command.exits_on_error = self.bash.has_option('e');
         (command.check, command.guarded) = check(frame);
+        let next = frame.script.get(frame.next);
+        command.is_followed = matches!(next, Some(Step::Command(_) | Step::Pipeline(_)));
         record.begin(frames.len(), command);
     }
 
