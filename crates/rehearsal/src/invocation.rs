@@ -4,6 +4,8 @@ use dojo_cluster::cloudhsm_cli::{Affects, CliCommand};
 use dojo_machine::Extension;
 use dojo_world::{Tool, option_values, probe::Component};
 
+use crate::spelling::is_near;
+
 /// The SDK 3 commands that take a user type, a username, and possibly a password, in that order.
 const USER_COMMANDS: [&str; 4] = ["loginHSM", "createUser", "changePswd", "deleteUser"];
 
@@ -187,6 +189,31 @@ impl Invocation {
             || self
                 .keywords()
                 .any(|word| starts.iter().any(|start| word.starts_with(start)))
+    }
+
+    /// Returns the source and destination of a command that copies or moves a file.
+    pub(crate) fn copied(&self) -> Option<(&str, &str)> {
+        match (self.program(), self.arguments()) {
+            ("cp" | "mv" | "install" | "copy" | "Copy-Item", [.., from, to]) => Some((from, to)),
+            _ => None,
+        }
+    }
+
+    /// Returns the paths that this evidently creates. A copy under a similar name doesn't count,
+    /// because the original has to come from somewhere.
+    pub(crate) fn created_files(&self) -> impl Iterator<Item = &str> {
+        let renamed = (self.copied()).filter(|(from, to)| !is_near(file_name(from), file_name(to)));
+        let takes_outputs = ["tee", "touch"].contains(&self.program());
+        let options = ["-out", "-keyout", "-o", "-O", "--output-file"].map(|it| self.option(it));
+        let exported = self
+            .option("--path")
+            .filter(|_| self.has_any(&["generate-file", "wrap"]));
+        let token = self.option("--token").filter(|_| self.has("generate"));
+        (self.outputs.iter())
+            .chain(self.arguments().iter().filter(move |_| takes_outputs))
+            .map(String::as_str)
+            .chain(options.into_iter().chain([exported, token]).flatten())
+            .chain(renamed.map(|(_, to)| to))
     }
 
     /// Returns `true` if the program is a path, a variable, or an interpreter, so it could do anything.

@@ -8,7 +8,7 @@ use dojo_runbook::Values;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Document,
+    Document, Source,
     placeholders::{self, Placeholders},
     syntax,
 };
@@ -27,7 +27,7 @@ pub struct Launch {
     #[serde(skip)]
     pub environment: BTreeMap<String, String>,
     /// The user's own files, by their names in the home directory. They can be private keys, so
-    /// they're never saved.
+    /// a saved rehearsal has only their names.
     #[serde(skip)]
     pub files: BTreeMap<String, Vec<u8>>,
     /// Where the user started the rehearsal.
@@ -74,7 +74,7 @@ impl Launch {
         let mut launch = self.with_passwords_restored(values);
         let code = document.steps.iter().flat_map(|step| &step.commands);
         let in_script = (placeholders.by_key.values())
-            .filter(|it| document.is_bash_file() && !it.is_removed_password())
+            .filter(|it| document.read_as == Source::BashScript && !it.is_removed_password())
             .map(|it| it.name.as_str());
         for name in code
             .flat_map(|it| placeholders::variables(&it.text))

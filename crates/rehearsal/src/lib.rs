@@ -13,6 +13,7 @@ macro_rules! regex {
     }};
 }
 
+mod advice;
 mod document;
 mod invocation;
 mod irreversible;
@@ -20,6 +21,7 @@ mod launch;
 mod migrate;
 mod offers;
 mod outcome;
+mod own_files;
 mod placeholders;
 mod rehearsal;
 mod report;
@@ -30,7 +32,7 @@ mod spelling;
 mod start;
 mod syntax;
 
-pub use document::{Correction, Document, Kind, Place, Step, decode};
+pub use document::{Correction, Document, Kind, Place, Source, Step, decode};
 pub use launch::{Interface, Launch};
 pub use outcome::{Finding, Outcome, Status};
 pub use placeholders::Placeholder;

@@ -14,7 +14,8 @@ use dojo_world::{Preset, World};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Correction, Document, Input, Kind, Launch, Outcome, Placeholder, SavedRehearsal, Status, Step,
+    Correction, Document, Input, Kind, Launch, Outcome, Placeholder, SavedRehearsal, Source,
+    Status, Step,
     offers::Offer,
     placeholders::{self, Placeholders},
     run::{State, StepRecord, StepRun},
@@ -77,6 +78,8 @@ pub struct Rehearsal {
     start: Rc<State>,
     /// `None` if the caller supplied the world.
     inference: Option<Rc<Inference>>,
+    /// The world that the caller supplied, if the user's files have since been added to it.
+    world_without_files: Option<Rc<World>>,
     /// Each finished step's outcome, and the state after it.
     finished: Vec<Rc<(Outcome, State)>>,
     written_passwords: Rc<OnceCell<Passwords>>,
@@ -93,10 +96,15 @@ impl Rehearsal {
         Self::in_world(plan, world, Rc::default())
     }
 
-    fn in_world(plan: Plan, world: World, launch: Rc<Launch>) -> Result<Self, String> {
+    fn in_world(plan: Plan, mut world: World, launch: Rc<Launch>) -> Result<Self, String> {
         let document = plan.document()?;
+        let world_without_files = (!launch.files.is_empty()).then(|| Rc::new(world.clone()));
+        launch.put_files(&mut world)?;
         let setup = Setup::given(world, &document);
-        Ok(Self::with_setup(plan, Rc::new(document), setup, launch))
+        Ok(Self {
+            world_without_files,
+            ..Self::with_setup(plan, Rc::new(document), setup, launch)
+        })
     }
 
     /// Like [`Self::new`], but infers the starting point from the runbook's commands.
@@ -140,6 +148,7 @@ impl Rehearsal {
             start: Rc::new(State::new(setup, &document, &filled)),
             launch,
             inference: None,
+            world_without_files: None,
             document,
             finished: Vec::new(),
             written_passwords: Rc::default(),
@@ -191,9 +200,9 @@ impl Rehearsal {
         &self.launch
     }
 
-    /// Returns `true` if the runbook is a script that can take arguments and run as root.
-    pub fn is_bash_file(&self) -> bool {
-        self.document.is_bash_file()
+    /// Returns what kind of document this is.
+    pub fn source(&self) -> Source {
+        self.document.read_as
     }
 
     /// Says why the environment variable `name` would have no effect, if it wouldn't.
@@ -220,10 +229,12 @@ impl Rehearsal {
     }
 
     fn reopened(&self, plan: Plan, launch: Rc<Launch>) -> Result<Self, String> {
-        let mut reopened = match &self.inference {
-            Some(old) => Self::inferred(plan, old.choices.clone(), old.seed, launch),
-            None => Self::in_world(plan, self.starting_world().clone(), launch),
-        }?;
+        let mut reopened = if let Some(old) = &self.inference {
+            Self::inferred(plan, old.choices.clone(), old.seed, launch)?
+        } else {
+            let world = self.world_without_files.as_deref();
+            Self::in_world(plan, world.unwrap_or(self.starting_world()).clone(), launch)?
+        };
         reopened.used_passwords = Rc::clone(&self.used_passwords);
         Ok(reopened)
     }
@@ -548,6 +559,7 @@ impl Rehearsal {
         );
         state.read_wait(step);
         let mut outcome = if action == Action::Skip || step.commands.is_empty() {
+            StepRun::new(&mut state, runner, &self.placeholders, &self.plan.values).skip(step);
             outcome_without_running(step, action)
         } else if self.missing_values([index]).is_empty() {
             let step = &mut step.clone();
@@ -611,7 +623,10 @@ fn outcome_without_running(step: &Step, action: Action) -> Outcome {
     let (status, note) = match (action, step.kind) {
         (Action::Skip, _) if step.is_on_request => (
             Status::Skipped,
-            Some("Rollback, cleanup, and troubleshooting steps run only on request."),
+            Some(
+                "Rollback, cleanup, and troubleshooting steps run only on request, so this one was \
+                 only checked for spelling.",
+            ),
         ),
         (Action::Skip, _) => (Status::Skipped, None),
         (_, Kind::Output) => (

@@ -69,7 +69,7 @@ fn field(handle: &Handle, assumption: &Assumption) -> Html {
         .collect();
     html! {
         <label class="field" key={&*assumption.name}>
-            <span>{ marked_up(&assumption.text) }</span>
+            <span>{ marked_up(&assumption.text) }{ " (" }<code>{ &assumption.name }</code>{ ")" }</span>
             if options.is_empty() {
                 <input type="text" autocomplete="off" spellcheck="false" value={assumption.value.clone()} {onchange} />
             } else {

@@ -13,8 +13,8 @@ use dojo_base::{
 use dojo_lab::{Lab, run_blocking};
 use dojo_machine::Flavour;
 use dojo_rehearsal::{
-    Action, Assumption, Choices, Launch, Plan, Rehearsal, Report, Section, StepReport, Tally,
-    Verdict,
+    Action, Assumption, Choices, Launch, Plan, Rehearsal, Report, Section, Source, StepReport,
+    Tally, Verdict,
 };
 use dojo_store::{
     handle::WorldHandle,
@@ -243,7 +243,8 @@ fn play(
     options: &RehearseOptions,
     json: bool,
 ) -> Result<Rehearsal, Failure> {
-    if !rehearsal.is_bash_file() && (launch.is_root || !launch.arguments.is_empty()) {
+    if rehearsal.source() != Source::BashScript && (launch.is_root || !launch.arguments.is_empty())
+    {
         return Err(Subcommand::Rehearse
             .usage_error("specify one runbook. Only a Bash script can take arguments or --root"));
     }

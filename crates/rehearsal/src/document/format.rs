@@ -2,7 +2,10 @@
 
 use dojo_base::{saved, text_file};
 
-/// Decodes a runbook that's in UTF-8, or in UTF-16 with a byte order mark.
+use super::{EncodingProblem, script};
+
+/// Decodes a runbook that's in UTF-8, or in UTF-16 with a byte order mark. A script keeps its
+/// line endings and byte order mark, because they matter to Bash.
 ///
 /// # Errors
 /// Returns a message for the user if the file is empty, too large, or in another format.
@@ -37,6 +40,15 @@ fn decode_text(bytes: &[u8]) -> Result<String, String> {
             "the file is {language}, and a rehearsal runs only runbooks and shell scripts. To test \
              it, put the simulated tools on your PATH with `hsm-dojo install`, and run it as usual"
         )),
+        None if script::is_script(&text) && script::is_for_bash(&text) => {
+            let original = text_file::decode_lossy(bytes).0;
+            let has_mark = !bytes.starts_with(original.as_bytes());
+            Ok(if has_mark {
+                EncodingProblem::ByteOrderMark.apply(&original)
+            } else {
+                original.into_owned()
+            })
+        }
         None => Ok(text),
     }
 }

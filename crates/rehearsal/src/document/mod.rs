@@ -2,6 +2,7 @@
 
 mod block;
 mod distribution;
+mod encoding;
 mod format;
 pub(crate) mod markdown;
 pub(crate) mod masking;
@@ -10,6 +11,7 @@ pub(crate) mod quoting;
 mod rewrite;
 pub(crate) mod script;
 mod shape;
+mod source;
 #[cfg(all(test, not(target_arch = "wasm32")))]
 mod tests;
 mod unfenced;
@@ -27,13 +29,14 @@ use dojo_machine::Flavour;
 use serde::{Deserialize, Serialize};
 
 use self::distribution::Distribution;
-pub use self::format::decode;
 pub(crate) use self::{
     block::{Answer, Command},
+    encoding::EncodingProblem,
     rewrite::fenced,
     unread::STRAY_OPTION,
-    vocabulary::Target,
+    vocabulary::{Target, resembles_tool_command},
 };
+pub use self::{format::decode, source::Source};
 use crate::{irreversible, saving::removed_passwords, syntax::Preview};
 
 const BYTES_MAX: usize = 1_000_000;
@@ -44,6 +47,9 @@ const STEPS_MAX: usize = 2_000;
 #[derive(Clone, Debug)]
 pub struct Document {
     pub(crate) source: Rc<str>,
+    pub(crate) read_as: Source,
+    /// Why Bash couldn't run the original file, if it's a script.
+    pub(crate) encoding_problem: Option<EncodingProblem>,
     /// The steps, in document order.
     pub steps: Vec<Step>,
 }
@@ -180,11 +186,6 @@ impl Step {
             .collect()
     }
 
-    /// Returns `true` if the step is part of a shell script, as opposed to something a person types.
-    pub fn is_script(&self) -> bool {
-        matches!(self.form, Form::Script | Form::BashFile)
-    }
-
     /// Returns the unread lines, unless the step is for the other operating system.
     pub(crate) fn unread_on(&self, flavour: Flavour) -> &[UnreadLine] {
         let applies = if self.commands.is_empty() {
@@ -207,7 +208,7 @@ impl Step {
         self.unread_in_any_tab = unread::lines(self);
         // Among real commands, a syntax summary is more likely to be a mistake.
         let is_synopsis = |command: &Command| shape::is_synopsis(&command.text, &self.title);
-        if !self.is_script()
+        if !matches!(self.form, Form::Script | Form::BashFile)
             && !self.commands.is_empty()
             && self
                 .commands
@@ -242,6 +243,7 @@ impl Document {
         if source.contains('\0') {
             return Err("the runbook contains a NUL character, so save it as UTF-8 text".into());
         }
+        let encoding_problem = EncodingProblem::find(source);
         let source = normalize(source);
         format::check_markup(&source)?;
         let steps = if script::is_script(&source) {
@@ -280,20 +282,17 @@ impl Document {
         }
         let mut document = Self {
             source: source.into(),
+            read_as: Source::of(&steps),
+            encoding_problem,
             steps,
         };
         document.select_distribution(Era::Y2026);
         Ok(document)
     }
 
-    /// Returns `true` if the runbook is a script that Bash runs as a file.
-    pub fn is_bash_file(&self) -> bool {
-        self.steps.iter().any(|step| step.form == Form::BashFile)
-    }
-
     /// Returns `true` if the first command, apart from assignments, connects to the instance.
     pub(crate) fn starts_locally(&self) -> bool {
-        !self.is_bash_file()
+        self.read_as != Source::BashScript
             && self
                 .steps
                 .iter()

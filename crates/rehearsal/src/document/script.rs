@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::{Form, Kind, STEPS_MAX, Step, Target, prose, quoting::Scanner, shape, vocabulary};
 
-pub(super) fn has_shebang(source: &str) -> bool {
+pub(crate) fn has_shebang(source: &str) -> bool {
     regex!(r"^\s*#!.*[/ ](ba|da|z|k)?sh\b").is_match(source)
 }
 

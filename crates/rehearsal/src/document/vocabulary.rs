@@ -3,6 +3,8 @@
 use dojo_cluster::{cloudhsm_cli, cmu, kmu};
 use dojo_world::Tool;
 
+use crate::spelling::is_near;
+
 /// What a command is meant to be typed into.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Target {
@@ -79,6 +81,16 @@ fn tool_of(line: &str) -> Option<Tool> {
             .any(|command| command.name == word)
             .then_some(Tool::Kmu)
     }
+}
+
+/// Returns `true` if `word` is the first word of an HSM tool's command, or a likely typo for one.
+pub(crate) fn resembles_tool_command(word: &str) -> bool {
+    let cli = cloudhsm_cli::table::ROOT.all_subcommands().into_iter();
+    let kmu = kmu::table::COMMANDS.iter().map(|it| it.name);
+    let mut known = (cli.map(|it| it.name).chain(cmu::NAMES))
+        .chain(kmu)
+        .chain(["exit"]);
+    known.any(|known| known.eq_ignore_ascii_case(word) || is_near(known, word))
 }
 
 /// Returns the target of a line without a prompt, if it starts with a familiar command.

@@ -1,6 +1,7 @@
 //! Finds the values that a runbook leaves to its reader, and puts them into commands.
 
 mod fetched;
+mod messages;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -10,7 +11,7 @@ use std::{
 use dojo_machine::Flavour;
 
 use crate::{
-    Document,
+    Document, Source,
     document::{
         Command, Target,
         quoting::{Quoting, Scanner},
@@ -114,6 +115,7 @@ pub(crate) enum Form {
 #[derive(Debug, Default)]
 pub(crate) struct Placeholders {
     flavour: Flavour,
+    read_as: Source,
     /// Every name that the runbook might set as a variable.
     assigned: BTreeSet<String>,
     /// The names that it certainly does set.
@@ -135,6 +137,7 @@ impl Placeholders {
     pub(crate) fn new(document: &Document, flavour: Flavour) -> Self {
         let mut all = Self {
             flavour,
+            read_as: document.read_as.on(flavour),
             ..Self::default()
         };
         let assignment = regex!(
@@ -296,6 +299,9 @@ impl Placeholders {
 
     pub(crate) fn in_text(&self, text: &str, target: Target) -> Vec<Slot> {
         let mut slots = self.find(text, self.is_bash(target));
+        if self.read_as == Source::BashScript {
+            messages::remove_from(&mut slots, text);
+        }
         if self.is_bash(target) {
             slots.extend(self.fetches(text).into_iter().map(|fetch| Slot {
                 placeholder: describe(&fetch.name, "", ""),
@@ -313,25 +319,9 @@ impl Placeholders {
 
     /// Parses `text` with a numbered marker for each slot, to see where each one ends up.
     fn add_roles(&self, text: &str, target: Target, slots: &mut [Slot]) {
-        let mut marked = String::new();
-        let mut position = 0;
-        for (index, slot) in slots.iter().enumerate() {
-            marked.extend([
-                &text[position..slot.range.start],
-                "\0",
-                &index.to_string(),
-                "\0",
-            ]);
-            position = slot.range.end;
-        }
-        marked += &text[position..];
+        let marked = marked(text, slots);
         let mut assign = |word: &str, role: Role| {
-            for index in word
-                .split('\0')
-                .skip(1)
-                .step_by(2)
-                .flat_map(str::parse::<usize>)
-            {
+            for index in markers(word) {
                 let Some(Slot { placeholder, .. }) = slots.get_mut(index) else {
                     continue;
                 };
@@ -469,6 +459,27 @@ impl Placeholders {
         );
         !self.assigned.contains(name) && !standard.is_match(name)
     }
+}
+
+/// Returns `text` with a numbered marker instead of each slot.
+fn marked(text: &str, slots: &[Slot]) -> String {
+    let mut marked = String::new();
+    let mut position = 0;
+    for (index, slot) in slots.iter().enumerate() {
+        marked.extend([
+            &text[position..slot.range.start],
+            "\0",
+            &index.to_string(),
+            "\0",
+        ]);
+        position = slot.range.end;
+    }
+    marked + &text[position..]
+}
+
+/// Returns the index of each slot whose [marker](marked) is in `word`.
+fn markers(word: &str) -> impl Iterator<Item = usize> {
+    word.split('\0').skip(1).step_by(2).flat_map(str::parse)
 }
 
 /// Tells `[NAME]` from an index, a query, a character class, a log prefix, or an optional argument.

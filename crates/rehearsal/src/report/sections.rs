@@ -140,6 +140,11 @@ impl Report<'_> {
             problems("unread", "Not read"),
             problems("untested", "Not tested"),
             problems("unrelated", "Other programs that weren't tested"),
+            (
+                "not-run",
+                "Checked only for spelling",
+                self.unrun_commands(),
+            ),
             ("warnings", "Warnings", self.warnings()),
             (
                 "changes",
@@ -197,6 +202,17 @@ impl Report<'_> {
             by_line.insert(finding.line, index);
         }
         causes
+    }
+
+    pub(super) fn unrun_commands(&self) -> Vec<Item> {
+        let all = self.rehearsal.records().flat_map(|record| &record.unrun);
+        // Each call to a function lists the same commands.
+        let distinct: BTreeMap<_, _> = all.collect();
+        let items = distinct.into_iter().map(|((line, command), reason)| Item {
+            command: self.rehearsal.mask(command),
+            ..item(format!("Line {line}"), *reason)
+        });
+        items.collect()
     }
 
     pub(super) fn warnings(&self) -> Vec<Item> {

@@ -86,12 +86,21 @@ impl Report<'_> {
             (count(Subject::OtherProgram, true), others, " failed"),
             (untested, others, " couldn't be tested"),
             (unread, "line", " couldn't be read"),
+            (
+                self.unrun_commands().len(),
+                "more CloudHSM command",
+                " didn't run",
+            ),
             (warnings, "warning", ""),
         ] {
             sentences.extend((count > 0).then(|| format!("{}{ending}.", pluralize(count, noun))));
         }
         let (verdict, conclusion) = if has(Status::Failed) {
-            (Verdict::Failed, None)
+            let is_unreadable = count(Subject::File, true) > 0;
+            (
+                Verdict::Failed,
+                is_unreadable.then_some("Bash can't run this file."),
+            )
         } else if has(Status::ToDo) {
             (Verdict::Inconclusive, Some("The rehearsal isn't finished."))
         } else if has_doubt {

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use dojo_base::{
+    clock::Era,
     event::Rejection,
     record::{Kind, ROOT},
 };
@@ -16,7 +17,7 @@ use super::{
     site::Site,
     tree::Tree,
 };
-use crate::{Finding, Status, invocation::Invocation, irreversible};
+use crate::{Finding, Source, Status, invocation::Invocation, irreversible};
 
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Takes note of what a command does, whatever its result.
@@ -35,7 +36,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             }
             _ => {}
         }
-        if call.program() == "trap" && self.state.is_bash_file && !self.trace.is_ending {
+        if call.program() == "trap"
+            && self.state.read_as == Source::BashScript
+            && !self.trace.is_ending
+        {
             self.state.trap = Some(self.trace.source.clone());
         }
         if let Some(passphrase) = call
@@ -52,10 +56,19 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             Some(Tool::Cmu | Tool::Kmu)
         );
         let creates_old_type = call.is_api("create-cluster")
-            && call.option("--hsm-type") == Some("hsm1.medium")
+            && !call.mentions("--generate-cli-skeleton")
+            && self.state.lab.world().era() == Era::Y2023
             && !self.state.offered.values().any(|it| it == "hsm1.medium");
         if (is_sdk_3 || creates_old_type) && index != ROOT && !tree.has_failed(index) {
             self.state.ledger.current.needs_retired_type = true;
+            if creates_old_type && self.state.guesses.contains_key("era") {
+                let explanation = format!(
+                    "AWS no longer creates `hsm1.medium` clusters. This ran only because the \
+                     rehearsal guessed that it's 2023. If that's what you want to test, {}.",
+                    self.state.launch.interface.assume("era=2023")
+                );
+                self.add_problem(site, Status::Inconclusive, explanation, None);
+            }
         }
     }
 
@@ -75,6 +88,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 .flat_map(|at| needs::variables(&tree[at].source))
                 .collect(),
         };
+        // A tool reads its commands from these.
+        let scripts = tree.lineage(index).skip(1).flat_map(|at| &tree[at].inputs);
+        found.extend(scripts.map(|path| needs::file(path)));
         if rejection.is_some_and(|it| coach::is_always_wrong(it) && it.program != "openssl") {
             return found;
         }
@@ -153,6 +169,19 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let missing = |path: &str| !self.state.has_file(path);
         let undone = needs::left_undone(&site.calls, site.tool.is_some(), missing);
         self.state.ledger.set_gaps(Some(site.line), undone);
+        if status != Status::Failed {
+            self.note_untested_wait(site);
+        }
+        self.add_problem(site, status, explanation, cause);
+    }
+
+    fn add_problem(
+        &mut self,
+        site: &Site,
+        status: Status,
+        explanation: String,
+        cause: Option<usize>,
+    ) {
         self.set_status(site, status);
 
         // A loop repeats a problem, and one problem often affects the rest of its line.

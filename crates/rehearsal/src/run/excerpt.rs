@@ -15,7 +15,8 @@ pub(super) fn of_error(output: &str) -> String {
             .any(|word| line.contains(word))
     });
     let start = error.unwrap_or(lines.len().saturating_sub(LINES_MAX));
-    abridge(lines[start..].iter().copied())
+    let opens_object = start > 0 && lines[start - 1].trim_end().ends_with('{');
+    abridge(lines[start - usize::from(opens_object)..].iter().copied())
 }
 
 /// Returns the last few lines, where a script says why it's about to exit.

@@ -1,9 +1,11 @@
 //! Decides what runs after a script or a block exits.
 
+use std::rc::Rc;
+
 use dojo_lab::{Input, ReplayRunner};
 
-use super::{StepRun, Trace};
-use crate::{Status, Stop, document::Command};
+use super::{StepRun, Trace, Unrun};
+use crate::{Source, Status, Stop, document::Command};
 
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Handles a statement that would have ended the shell. `doubt` is a line that could be why.
@@ -12,9 +14,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     /// The rehearsal continues past a failure that's only due to a program that the lab lacks.
     pub(super) fn note_exit(&mut self, doubt: Option<usize>, earlier_problems: usize) {
         let line = self.trace.line;
-        if !self.state.is_bash_file {
+        if self.state.read_as != Source::BashScript {
             let is_logout = ["exit", "logout"].contains(&self.trace.text.trim());
-            if !self.trace.has_failed && doubt.is_none() && (self.state.is_script || !is_logout) {
+            if !self.trace.has_failed
+                && doubt.is_none()
+                && (self.state.read_as != Source::Runbook || !is_logout)
+            {
                 self.state.exit_line = Some(line);
             }
             return;
@@ -46,36 +51,38 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return false;
         };
         self.outcome.status = self.outcome.status.max(Status::Skipped);
-        if let Some(doubt) = self.state.exit_doubt {
-            self.begin_statement(command, 0);
-            self.preview(&command.text);
-            let site = self.statement();
-            if site.is_cloudhsm {
-                self.report_dependent(&site, "a result", doubt);
-            }
-        } else {
+        if self.state.exit_doubt.is_none() {
             let text = "The script exits here, so the commands after it didn't run.";
             self.warn(line, text);
         }
+        let reason = self.state.exit_doubt.map_or(Unrun::AfterExit, Unrun::Doubt);
+        self.check_unrun_command(command, reason);
         true
     }
 
-    /// Runs a Bash script's `EXIT` trap, unless the script stopped for lack of an input.
+    /// Runs a Bash script's `EXIT` trap, unless the script stopped for lack of an input. Then lets
+    /// AWS finish, so that the report shows the script's full effect.
     pub(super) async fn end_script(&mut self) -> Result<(), Stop> {
-        let trap = self.state.trap.take();
-        let Some(source) = trap.filter(|_| self.state.exit_doubt.is_none()) else {
-            return Ok(());
-        };
-        self.trace = Trace {
-            line: source.line,
-            source,
-            is_ending: true,
-            ..Trace::default()
-        };
-        self.state.lab.restart_record();
-        self.run_to_prompt(Input::EndOfInput).await?;
-        self.answer_prompts(&mut Vec::new()).await?;
-        self.judge();
+        if let Some(source) = self.state.trap.take() {
+            self.trace = Trace {
+                line: source.line,
+                source,
+                preview: Rc::make_mut(&mut self.state.preview).end(),
+                is_ending: true,
+                ..Trace::default()
+            };
+            self.state.restart_record();
+            if let Some(doubt) = self.state.exit_doubt {
+                for call in std::mem::take(&mut self.trace.preview) {
+                    self.check_unrun(&call, Unrun::Doubt(doubt));
+                }
+            } else {
+                self.run_to_prompt(Input::EndOfInput).await?;
+                self.answer_prompts(&mut Vec::new()).await?;
+                self.judge();
+            }
+        }
+        self.state.lab.wait_for_aws();
         Ok(())
     }
 }

@@ -2,14 +2,15 @@
 
 use dojo_base::{
     console::TIME_SKIPPED,
+    event::Rejection,
     reason::Reason,
     record::{Check, ROOT},
 };
 use dojo_cluster::service::{KMS_USER, KeyStore};
 use dojo_lab::{ReplayRunner, course::Scene};
 
-use super::{Need, StepRun, coach, site::Site, tree::Tree};
-use crate::{Status, document::STRAY_OPTION};
+use super::{Need, StepRun, coach, needs, site::Site, tree::Tree};
+use crate::{Source, Status, document::STRAY_OPTION};
 
 const POWERSHELL: &str = "The lab simulates only a little of PowerShell, so this may work on a real \
     machine. To test the script there, use `hsm-dojo install`.";
@@ -41,7 +42,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         } else if let Some(text) = self.missing_from_caller(tree, index) {
             let line = self.note_input(site.line, text);
             self.report_dependent(site, "a result", line);
-        } else if self.state.is_script
+        } else if self.state.read_as != Source::Runbook
             && self.session().is_some_and(|it| it.is_at_powershell())
             && rejection.is_none_or(|it| it.program == "shell")
         {
@@ -97,7 +98,17 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .filter(|_| diagnosis.is_none() || !rejection.is_some_and(coach::is_always_wrong))
             .map(|notice| self.mask(notice));
         let hint = self.hint(tree, index).map(|text| self.mask(&text));
-        let parts: Vec<_> = [diagnosis, details, hint].into_iter().flatten().collect();
+        let is_too_early = |it: &Rejection| {
+            needs::of_rejection(it.reason).is_none_or(|needs| needs.contains(&Need::Wait))
+                && !coach::is_misspelled(it)
+        };
+        let wait = self
+            .missing_wait()
+            .filter(|_| rejection.is_none_or(is_too_early));
+        let parts: Vec<_> = [diagnosis, details, hint, wait]
+            .into_iter()
+            .flatten()
+            .collect();
         match tree.calls[index].program() {
             _ if !parts.is_empty() => parts.join(" "),
             _ if rejection.is_some_and(|it| it.reason == Reason::Syntax) => {
@@ -115,11 +126,16 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .calls
             .iter()
             .rposition(|it| it.is_api("connect-custom-key-store"));
-        let account = self.state.lab.world().account();
-        let has_failed = account.is_some_and(|it| it.key_stores.iter().any(KeyStore::has_failed));
-        let Some(index) = connects.filter(|at| has_failed && !tree.has_failed(*at)) else {
+        let Some(index) = connects.filter(|at| !tree.has_failed(*at)) else {
             return;
         };
+        // A script might not wait to find out.
+        let mut later = self.state.lab.clone();
+        later.wait_for_aws();
+        let account = later.world().account();
+        if !account.is_some_and(|it| it.key_stores.iter().any(KeyStore::has_failed)) {
+            return;
+        }
         let is_guess =
             self.state.guesses.contains_key("key-store") || self.state.has_stand_in_password;
         let status = if is_guess {

@@ -7,6 +7,7 @@ use dojo_lab::ReplayRunner;
 
 use super::{Need, StepRun};
 use crate::{
+    Interface, Source,
     document::{Answer, Command},
     offers::Offer,
     placeholders::{self, Form, Slot},
@@ -71,9 +72,15 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             _ if self.value(slot).is_some() => return Ok(()),
             Form::Use => return Ok(()),
             Form::NearMiss(other) => {
+                let advice = match (self.state.launch.interface, self.state.read_as) {
+                    (Interface::Command, _) | (Interface::Page, Source::BashScript) => {
+                        (self.state.launch.interface).set_variables(&[&format!("{name}=VALUE")])
+                    }
+                    (Interface::Page, _) => "edit the step to set it".to_owned(),
+                };
                 let explanation = format!(
                     "The runbook sets `{other}` but never `{name}`, which is probably a typo. If it \
-                     isn't, add `--set {name}=VALUE`."
+                     isn't, {advice}."
                 );
                 let mut lines = (command.line..).zip(command.text.lines());
                 let (line, text) = lines

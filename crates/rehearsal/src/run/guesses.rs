@@ -91,8 +91,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 assumption,
                 guess: Guess::Doubtful,
             }) => Some(format!(
-                "The rehearsal can't tell whether `{name}` exists or is a typo. If it exists, add \
-                 `--assume {assumption}`."
+                "The rehearsal can't tell whether `{name}` exists or is a typo. If it exists, {}.",
+                self.state.launch.interface.assume(&assumption)
             )),
             _ => self
                 .value_behind(failure)
@@ -129,8 +129,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .filter(|_| !failure.is_about(&ABOUT_STATE));
         let name = made_up.or_else(picked)?;
         Some(format!(
-            "This failed with the value that the rehearsal made up for `{name}`. Supply a real one \
-             with `--set`."
+            "This failed with the value that the rehearsal made up for `{name}`, so {}.",
+            self.state.launch.interface.fill_in_value()
         ))
     }
 
@@ -183,8 +183,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             && call.has("kms")
             && failure.is_about(&[Reason::WrongState])
         {
-            "The runbook doesn't disconnect the key store. If it starts that way, add \
-             `--assume key-store=disconnected`."
+            &format!(
+                "The runbook doesn't disconnect the key store. If it starts that way, {}.",
+                self.state.launch.interface.assume("key-store=disconnected")
+            )
         } else if lacks_store && call.has("kms") && is_not_found {
             "The rehearsal assumes at most one key store, with no KMS keys in it."
         } else {
@@ -197,7 +199,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     pub(super) fn guess_behind_check(&self, step: &Step) -> Option<String> {
         if let Some(name) = &self.made_up_value {
             return Some(format!(
-                "The rehearsal made up a value for `{name}`, so supply a real one with `--set`."
+                "The rehearsal made up a value for `{name}`, so {}.",
+                self.state.launch.interface.fill_in_value()
             ));
         }
         let commands = step.commands.iter().filter(|_| self.state.is_inferred);
@@ -230,8 +233,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .missing(tree, index)
             .filter(|it| it.guess == Guess::Mistake)?;
         Some(format!(
-            "If `{}` already exists, add `--assume {}`.",
-            missing.name, missing.assumption
+            "If `{}` already exists, {}.",
+            missing.name,
+            self.state.launch.interface.assume(&missing.assumption)
         ))
     }
 

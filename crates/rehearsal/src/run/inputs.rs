@@ -9,15 +9,10 @@ use dojo_lab::ReplayRunner;
 
 use super::{StepRun, tree::Tree};
 use crate::{
+    Source,
     invocation::Invocation,
     placeholders::{self, Placeholders},
 };
-
-const ARGUMENTS: &str = "This depends on the script's arguments. Add them after `--`, or under \
-    \"Arguments\" in the browser.";
-const ROOT: &str = "This needs root. Add `--root`, or choose \"Run as root\" in the browser.";
-const LOGIN: &str = "The script never logs in, so it needs a login from its caller. Add \
-    `--set CLOUDHSM_ROLE=ROLE --set CLOUDHSM_PIN=USER:PASSWORD`.";
 
 /// Returns `true` if `source` reads an argument that has no default and isn't among the first `count`.
 fn reads_argument_after(count: usize, source: &str) -> bool {
@@ -35,11 +30,21 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         line
     }
 
+    fn needs_arguments(&self) -> String {
+        let advice = self.state.launch.interface.add_arguments();
+        format!("This depends on the script's arguments. To test it, {advice}.")
+    }
+
+    fn needs_root(&self) -> String {
+        let advice = self.state.launch.interface.run_as_root();
+        format!("This needs root. To test it, {advice}.")
+    }
+
     /// Returns `true` unless the command at `index` sees a function's own arguments.
     fn sees_arguments(&self, tree: &Tree, index: usize) -> bool {
         let lineage = tree.lineage(index).skip(1);
         let mut callers = lineage.filter(|at| tree[*at].kind == Kind::Call);
-        self.state.is_bash_file
+        self.state.read_as == Source::BashScript
             && !tree.calls[index].has_any(&["awk", "sed"])
             && callers.all(|at| tree[at].source.contains("$@"))
             && !self.state.source.contains("set -- ")
@@ -52,10 +57,11 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let region = call
             .option("--region")
             .filter(|it| *it != REGION && is_region(it));
-        region.filter(|_| is_lookup && state.is_bash_file && state.is_inferred)
+        region.filter(|_| is_lookup && state.read_as == Source::BashScript && state.is_inferred)
     }
 
-    /// Returns `line` if the command at `index` certainly lacks an argument, root, or its Region.
+    /// Returns `line` if the command at `index` certainly lacks an argument, a file, root, or its
+    /// Region.
     pub(super) fn note_missing_input(
         &mut self,
         tree: &Tree,
@@ -77,15 +83,16 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             || call.words == ["id", "-u"]
             || (call.words == ["whoami"] && self.trace.text.contains("root"));
         let explanation = if lacks_argument && self.sees_arguments(tree, index) {
-            ARGUMENTS
+            self.needs_arguments()
         } else if checks_user && !self.state.launch.is_root {
-            ROOT
+            self.needs_root()
         } else if let Some(region) = self.unassumed_region(call) {
-            &format!("The lab has no cluster in {region}. Add `--assume region={region}`.")
+            let advice = (self.state.launch.interface).assume(&format!("region={region}"));
+            format!("The lab has no cluster in {region}. To test this, {advice}.")
         } else {
-            return None;
+            self.unread_file(tree, index)?
         };
-        Some(self.note_input(line, explanation.to_owned()))
+        Some(self.note_input(line, explanation))
     }
 
     /// Returns `line` if the command at `index` reads something that the caller may have left out.
@@ -113,23 +120,23 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let is_argument = source.contains("$#")
             || passes_none
             || reads_argument_after(state.launch.arguments.len(), source);
-        let explanation = if !state.is_bash_file {
+        let explanation = if state.read_as != Source::BashScript {
             return None;
         } else if let Some(name) = placeholders::variables(source).find(is_unsupplied) {
-            format!("This depends on `{name}`, which isn't set. Add `--set {name}=VALUE`.")
+            let advice = (state.launch.interface).set_variables(&[&format!("{name}=VALUE")]);
+            format!("This depends on `{name}`, which isn't set. To test it, {advice}.")
         } else if is_argument && self.sees_arguments(tree, index) {
-            ARGUMENTS.to_owned()
+            self.needs_arguments()
         } else {
-            return None;
+            self.tested_file(tree, index)?
         };
         Some(self.note_input(line, explanation))
     }
 
-    /// Explains a script's failure that its caller could prevent by logging in, being root, or having
-    /// the file that they named.
+    /// Explains a script's failure that its caller could prevent by logging in or being root.
     pub(super) fn missing_from_caller(&self, tree: &Tree, index: usize) -> Option<String> {
         let (state, call) = (&self.state, &tree.calls[index]);
-        if !state.is_bash_file {
+        if state.read_as != Source::BashScript {
             return None;
         }
         let reason = tree.rejection(index).map(|it| it.reason);
@@ -144,21 +151,14 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let is_denied = reason == Some(Reason::PermissionDenied)
             || says("Permission denied")
             || says("Operation not permitted");
-        let mut supplied = (state.launch.arguments.iter()).chain(state.launch.environment.values());
-        let is_absent = |path: &&String| {
-            tree[index].output.contains(path.as_str())
-                && !state.has_file(path)
-                && says("No such file")
-        };
         if reason == Some(Reason::NotLoggedIn) && !logs_in && call.program() == "cloudhsm-cli" {
-            Some(LOGIN.to_owned())
-        } else if is_denied && is_for_root {
-            Some(ROOT.to_owned())
+            let variables = ["CLOUDHSM_ROLE=ROLE", "CLOUDHSM_PIN=USER:PASSWORD"];
+            Some(format!(
+                "The script never logs in, so it needs a login from its caller. To test it, {}.",
+                state.launch.interface.set_variables(&variables)
+            ))
         } else {
-            let path = supplied.find(is_absent)?;
-            Some(self.mask(&format!(
-                "The lab doesn't have your file `{path}`. To test it, start from a state file that does."
-            )))
+            (is_denied && is_for_root).then(|| self.needs_root())
         }
     }
 }

@@ -12,7 +12,7 @@ use super::{
     site::Site,
     tree::Tree,
 };
-use crate::{Status, invocation::Invocation};
+use crate::{Source, Status, invocation::Invocation};
 
 /// The status of a command that was stopped with Ctrl-C.
 const INTERRUPTED: i32 = 130;
@@ -73,7 +73,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let has_failed = self.session().is_some_and(|session| session.has_failed());
         self.trace.has_failed |= has_failed && !self.trace.is_ending;
         let earlier_problems = self.state.ledger.current.problems.len();
-        let record = self.state.lab.restart_record();
+        let record = self.state.restart_record();
         let tree = Tree::new(&record, self.is_status_read_next);
         let secrets = Rc::make_mut(&mut self.state.secrets);
         for secret in record.secrets() {
@@ -103,7 +103,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         }
 
         self.outcome.status = self.outcome.status.max(Status::Ran);
-        self.state.lab.wait_for_aws();
+        self.finish_waiting();
         self.check_key_store(&judgment.tree);
         let Judgment { tree, effects, .. } = &judgment;
         let doubt = effects[ROOT].doubt;
@@ -134,7 +134,15 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let input_doubt = tree
             .lineage(index)
             .find_map(|at| judgment.effects[at].input_doubt)
-            .or_else(|| self.note_missing_input(tree, index, site.line));
+            .or_else(|| {
+                // A tool's line is written in the here-document of the command that started it.
+                let written = if kind == Kind::ToolLine {
+                    parent
+                } else {
+                    index
+                };
+                self.note_missing_input(tree, written, site.line)
+            });
         let mut effects = judgment.effects[index];
         let has_failed = if index == ROOT {
             self.trace.has_failed
@@ -244,9 +252,13 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                     coach::is_always_wrong(it)
                         || (outside::is_launch_failure(it) && self.expected.is_none())
                 })
-                || match tree.check(index) {
-                    Check::And => !tree.exits_on_error(index),
-                    check => check == Check::None,
+                || if site.is_cloudhsm {
+                    !tree.handles_failure(index)
+                } else {
+                    match tree.check(index) {
+                        Check::And => !tree.exits_on_error(index),
+                        check => check == Check::None,
+                    }
                 }
         } else {
             self.counts_without_error(judgment, index)
@@ -332,7 +344,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let is_report = ["echo", "printf"].contains(&&*tree[cause].guarded);
         let is_guard = tree[cause].check == Check::And
             && tree.rejection(cause).is_none()
-            && (self.state.is_script || (is_test && !is_report));
+            && (self.state.read_as != Source::Runbook || (is_test && !is_report));
         !is_guard
     }
 

@@ -17,6 +17,8 @@ pub(crate) struct StepRecord {
     pub cloudhsm: BTreeMap<(usize, usize, Vec<String>), Status>,
     pub problems: Vec<Problem>,
     pub warnings: BTreeMap<usize, String>,
+    /// The CloudHSM commands that were only checked for spelling, by line and text, with the reason.
+    pub unrun: BTreeMap<(usize, String), &'static str>,
     /// The line of each command that can't be undone, with the reason.
     pub irreversible: BTreeSet<(usize, &'static str)>,
     /// Whether a command worked only because the lab has an HSM type that AWS has retired.
@@ -42,6 +44,8 @@ pub(crate) enum Subject {
     OtherProgram,
     /// A line, or a variable in one, whose meaning is unclear.
     UnreadLine,
+    /// The file as a whole.
+    File,
 }
 
 /// The records of the steps so far. Finished ones are shared with earlier states.
@@ -72,7 +76,11 @@ impl Ledger {
 
     pub(super) fn has_failed(&self, line: usize) -> bool {
         let mut problems = self.records().flat_map(|record| &record.problems);
-        problems.any(|it| it.finding.line == line && it.finding.status != Status::NotSimulated)
+        problems.any(|it| {
+            it.subject != Subject::File
+                && it.finding.line == line
+                && it.finding.status != Status::NotSimulated
+        })
     }
 
     /// Records that `line` didn't supply `needs`, or with `None`, that they've now been supplied.
@@ -115,6 +123,21 @@ impl Ledger {
                 self.add_unclear(unread.line, &unread.text, unread.reason.to_owned());
             }
         }
+    }
+
+    /// Records why Bash can't run the file at all.
+    pub(super) fn add_file_problem(&mut self, explanation: &str) {
+        self.current.problems.push(Problem {
+            finding: Finding {
+                line: 1,
+                status: Status::Failed,
+                explanation: explanation.to_owned(),
+                output: String::new(),
+            },
+            command: String::new(),
+            subject: Subject::File,
+            cause: None,
+        });
     }
 
     /// Records a line that keeps the rehearsal from passing, but isn't known to be wrong.

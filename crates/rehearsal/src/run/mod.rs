@@ -10,6 +10,7 @@ mod coach;
 mod excerpt;
 mod exiting;
 mod explaining;
+mod files;
 mod filling;
 mod guesses;
 mod inputs;
@@ -17,6 +18,7 @@ mod judge;
 mod ledger;
 mod needs;
 mod outside;
+mod overview;
 mod proofreading;
 mod routing;
 mod site;
@@ -24,6 +26,7 @@ mod state;
 mod tree;
 mod typing;
 mod unreached;
+mod unrun;
 mod untested;
 mod waiting;
 
@@ -36,13 +39,13 @@ use dojo_base::program::InputKind;
 use dojo_lab::{Input, LineError, ReplayRunner};
 use dojo_world::Tool;
 
-use self::{filling::Filled, needs::Need, site::Source};
+use self::{filling::Filled, needs::Need, site::Written, unrun::Unrun};
 pub(crate) use self::{
     ledger::{Problem, StepRecord, Subject},
     state::State,
 };
 use crate::{
-    Outcome, Status, Step, Stop,
+    Outcome, Source, Status, Step, Stop,
     document::{Command, Target},
     placeholders::Placeholders,
     secrets,
@@ -60,7 +63,7 @@ const TYPED_LINES_MAX: usize = 30;
 struct Trace {
     /// The statement, with its placeholders filled in.
     text: String,
-    source: Source,
+    source: Written,
     line: usize,
     /// The commands that the text seems to have.
     preview: Vec<Call>,
@@ -75,8 +78,8 @@ struct Trace {
     edits: BTreeSet<usize>,
     /// The commands whose password the rehearsal had to guess.
     guessed_passwords: BTreeSet<usize>,
-    /// How many commands have been checked in a separate lab.
-    proofread: usize,
+    /// What was wrong, if anything, with each command that's been checked in a separate lab.
+    proofread: BTreeMap<Vec<String>, Option<String>>,
 }
 
 pub(crate) struct StepRun<'a, R> {
@@ -93,6 +96,8 @@ pub(crate) struct StepRun<'a, R> {
     is_last_in_script: bool,
     /// Whether the step's next command tests `$?`.
     is_status_read_next: bool,
+    /// The HSM tool that the commands that didn't run would have left open.
+    unrun_tool: Option<Tool>,
     /// Whether the step's previous command left a tool waiting for input.
     has_open_tool: bool,
     /// The name of a placeholder whose made-up value the step has used.
@@ -123,6 +128,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             tool: None,
             is_last_in_script: false,
             is_status_read_next: false,
+            unrun_tool: None,
             has_open_tool: false,
             made_up_value: None,
             output: String::new(),
@@ -141,7 +147,9 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         self.expected = step.expected.as_deref();
         self.outcome.status = Status::Skipped;
         for _ in 0..if step.repeats { REPEATS_MAX } else { 1 } {
-            self.state.exit_line.take_if(|_| !self.state.is_script);
+            self.state
+                .exit_line
+                .take_if(|_| self.state.read_as == Source::Runbook);
             for (index, command) in step.commands.iter().enumerate() {
                 if self.is_past_exit(command) {
                     continue;
@@ -150,8 +158,8 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                     .commands
                     .get(index + 1)
                     .is_some_and(Command::tests_status);
-                self.is_last_in_script =
-                    self.state.is_script && command.line == self.state.overview.last_line;
+                self.is_last_in_script = self.state.read_as != Source::Runbook
+                    && command.line == self.state.overview.last_line;
                 self.run_command(command, step).await?;
             }
             if self.is_continuing() {
@@ -172,6 +180,18 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             span.text = self.state.secrets.mask(&span.text);
         }
         Ok(self.outcome)
+    }
+
+    /// Checks the spelling in `step` without running it.
+    pub(crate) fn skip(mut self, step: &Step) {
+        let reason = if step.is_on_request {
+            Unrun::OnRequest
+        } else {
+            Unrun::Skipped
+        };
+        for command in &step.commands {
+            self.check_unrun_command(command, reason);
+        }
     }
 
     fn missing_output(&self) -> Option<&'a str> {
@@ -216,10 +236,10 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         }
         self.trace = Trace {
             line,
-            source: Source::new(line, command.text.lines().skip(offset)),
+            source: Written::new(line, command.text.lines().skip(offset)),
             ..Trace::default()
         };
-        self.state.lab.restart_record();
+        self.state.restart_record();
     }
 
     /// Reads `text` as the statement that's about to run.
@@ -255,6 +275,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             if command.has_alternative {
                 self.outcome
                     .note("Skipped the commands for the other operating system.");
+                self.check_unrun_command(command, Unrun::OtherSystem);
             } else {
                 let explanation = "This command is written for the other operating system.";
                 self.report_unrun(command, Status::NotSimulated, explanation.into(), &[]);
@@ -324,11 +345,12 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
 
         let last = lines.len().min(shown.len()).saturating_sub(1);
         // Blank lines make `$LINENO`, error messages, and the record agree with the file.
-        if self.state.is_bash_file && command.line > 1 {
+        if self.state.read_as == Source::BashScript && command.line > 1 {
             let blank = "\n".repeat(command.line - 2);
             self.state.lab.type_ahead(self.state.terminal, &blank);
         }
-        let is_long = last > TYPED_LINES_MAX || (self.state.is_bash_file && last > 0);
+        let is_long =
+            last > TYPED_LINES_MAX || (self.state.read_as == Source::BashScript && last > 0);
         let is_ahead = is_long && self.type_ahead(&lines[..last], &shown[..last]);
         for (offset, (line, shown)) in lines.iter().zip(shown).enumerate() {
             if offset > 0 && !is_ahead && !self.is_continuing() {

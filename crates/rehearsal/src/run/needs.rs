@@ -36,6 +36,8 @@ pub(crate) enum Need {
     Quorum,
     /// A cluster or a related AWS resource, in the right state.
     Cluster,
+    /// Time for AWS to finish, which a script may get from a program that the lab lacks.
+    Wait,
     Network,
     /// Installed and configured client software.
     Client,
@@ -54,6 +56,7 @@ impl Need {
             Self::RunningTool => "a running HSM tool",
             Self::Key => "a key",
             Self::Quorum => "a quorum key or token",
+            Self::Wait => "a wait",
             Self::Cluster => "a change to the cluster",
             Self::Network | Self::SecurityGroup => "a change to the network",
             Self::Client => "a working client",
@@ -73,8 +76,11 @@ pub(super) fn inputs(call: &Invocation, source: &str) -> Vec<Need> {
     let files = paths(call).map(file).filter(|it| !replaced.contains(it));
     let cluster = call
         .has_any(&["describe-clusters", "describe-backups"])
-        .then_some(Need::Cluster);
-    variables(source).chain(files).chain(cluster).collect()
+        .then_some([Need::Cluster, Need::Wait]);
+    variables(source)
+        .chain(files)
+        .chain(cluster.into_iter().flatten())
+        .collect()
 }
 
 /// Returns what `calls` would have supplied. They presumably only read a file that isn't missing.
@@ -188,7 +194,7 @@ pub(super) fn of_rejection(reason: Reason) -> Option<Vec<Need>> {
         | R::NoCertificate
         | R::NotMutual => vec![Need::Client],
         R::NoHsm | R::ServerUnreachable | R::NoSlot | R::ConnectionLost | R::NoClusterInfo => {
-            vec![Need::Client, Need::Network, Need::Cluster]
+            vec![Need::Client, Need::Network, Need::Cluster, Need::Wait]
         }
         R::KeyUnavailable
         | R::WrongState
@@ -198,7 +204,7 @@ pub(super) fn of_rejection(reason: Reason) -> Option<Vec<Need>> {
         | R::ClusterInUse
         | R::OneZone
         | R::NoLogGroup
-        | R::BadServerNumber => vec![Need::Cluster],
+        | R::BadServerNumber => vec![Need::Cluster, Need::Wait],
         R::Ec2 | R::NoSubnet | R::Subnets => vec![Need::Network],
         _ => return None,
     })

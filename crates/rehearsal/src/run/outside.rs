@@ -1,16 +1,12 @@
 //! Recognizes failures that only show how the lab differs from the reader's own environment.
 
-use std::collections::BTreeSet;
-
 use dojo_base::{event::Rejection, reason::Reason};
 use dojo_world::World;
 
 use super::{State, needs};
 use crate::{
-    Document,
     invocation::{Invocation, file_name},
     spelling::is_near,
-    syntax::Preview,
 };
 
 /// Programs that come with CloudHSM packages but that the lab doesn't have.
@@ -121,42 +117,6 @@ pub(super) fn is_reinstall(call: &Invocation, state: &State) -> bool {
         }) && (path.starts_with("https://") || state.has_file(path))
     };
     call.program() == "yum" && call.has("install") && call.arguments().iter().any(is_installed)
-}
-
-/// What a runbook does anywhere. If something that it creates is missing, that's a typo or a step
-/// out of order.
-#[derive(Debug, Default)]
-pub(super) struct Overview {
-    has_keys: bool,
-    pub has_cluster: bool,
-    directories: BTreeSet<String>,
-    /// The functions that it calls.
-    pub called: BTreeSet<String>,
-    /// The line of the last command.
-    pub last_line: usize,
-}
-
-impl Overview {
-    pub(super) fn of(document: &Document) -> Self {
-        let mut overview = Self::default();
-        let mut preview = Preview::with_values();
-        for command in document.steps.iter().flat_map(|step| &step.commands) {
-            overview.last_line = command.line;
-            for call in preview.read(&command.text, command.target, None) {
-                overview.has_cluster |= call.is_api("create-cluster");
-                overview.has_keys |= call.creates_key();
-                if call.program() == "mkdir" {
-                    let names = call.arguments().iter().flat_map(|path| path.split('/'));
-                    overview.directories.extend(names.map(str::to_owned));
-                }
-            }
-        }
-        if document.is_bash_file() {
-            preview.end();
-        }
-        overview.called = preview.called;
-        overview
-    }
 }
 
 /// Explains a failure that's caused by a key or directory that only the reader has.

@@ -9,9 +9,8 @@ use dojo_world::Tool;
 
 use super::{Need, State, StepRun};
 use crate::{
-    Place, Status, Stop,
-    document::{Command, Target},
-    spelling::is_near,
+    Place, Source, Status, Stop,
+    document::{Command, Target, resembles_tool_command},
 };
 
 const SECOND_TERMINAL: TerminalId = 2;
@@ -31,7 +30,7 @@ impl State {
         self.lab.open_shell_on(machine, self.terminal, client);
         let flavour = self.lab.world().instance.flavour;
         let mut lines = Vec::new();
-        if self.is_bash_file {
+        if self.read_as == Source::BashScript {
             lines.push(
                 if self.launch.is_root {
                     "sudo bash"
@@ -40,7 +39,7 @@ impl State {
                 }
                 .to_owned(),
             );
-        } else if self.is_script && self.is_linux() {
+        } else if self.read_as != Source::Runbook && self.is_linux() {
             lines.push("set +H".to_owned());
         }
         if self.assumes_region
@@ -72,7 +71,7 @@ impl State {
         for line in lines {
             Driver::line(&self.lab, self.terminal, &line).finish(&mut self.lab);
         }
-        if self.is_bash_file {
+        if self.read_as == Source::BashScript {
             let arguments: Vec<_> = launch
                 .arguments
                 .iter()
@@ -158,15 +157,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     pub(super) fn target_of(&self, command: &Command) -> Target {
         let mut words = command.text.split_whitespace();
         let name = words.next().unwrap_or_default();
-        let resembles = |word: &str| {
-            let cli = cloudhsm_cli::table::ROOT.all_subcommands().into_iter();
-            let mut known = cli.map(|it| it.name).chain(cmu::NAMES).chain(["exit"]);
-            known.any(|known| known.eq_ignore_ascii_case(word) || is_near(known, word))
-        };
-        let is_for_tool = resembles(name)
+        let is_for_tool = resembles_tool_command(name)
             || name.contains(char::is_uppercase)
             || (["list", "create", "delete", "activate"].contains(&name)
-                && words.next().is_none_or(resembles));
+                && words.next().is_none_or(resembles_tool_command));
         match command.target {
             _ if self.state.functions.contains_key(name) && self.state.open_tool().is_none() => {
                 Target::Shell

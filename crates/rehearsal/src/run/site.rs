@@ -7,20 +7,20 @@ use dojo_lab::ReplayRunner;
 use dojo_world::Tool;
 
 use super::{StepRun, tree::Tree};
-use crate::invocation::Invocation;
+use crate::{Source, invocation::Invocation};
 
 /// How far past a tool's command to look for a line of its input.
 const DOCUMENT_LINES_MAX: usize = 200;
 
 /// A statement as the runbook has it, which can define functions for later ones.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Source {
+pub(super) struct Written {
     /// The statement's first line in the runbook.
     pub line: usize,
     pub lines: Rc<[String]>,
 }
 
-impl Source {
+impl Written {
     pub(super) fn new<'a>(line: usize, lines: impl Iterator<Item = &'a str>) -> Self {
         Self {
             line,
@@ -99,7 +99,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 
     /// Returns the text that the command at `index` is part of, if the runbook has it.
-    pub(super) fn source_of(&self, tree: &Tree, index: usize) -> Option<&Source> {
+    pub(super) fn source_of(&self, tree: &Tree, index: usize) -> Option<&Written> {
         tree[index].line?;
         match &tree[index].function {
             Some(name) => self.state.functions.get(name),
@@ -111,7 +111,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     pub(super) fn caller_of_helper(&self, tree: &Tree, index: usize) -> usize {
         const LINES_MAX: usize = 5;
         let parent = tree[index].parent;
-        let is_short = |source: &Source| source.lines.len() <= LINES_MAX;
+        let is_short = |source: &Written| source.lines.len() <= LINES_MAX;
         let is_helper = tree.calls[index].program() == "exit"
             && tree[parent].kind == Kind::Call
             && self.source_of(tree, index).is_some_and(is_short);
@@ -129,7 +129,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             let source = self
                 .source_of(tree, at)
                 .filter(|_| !tree[at].source.contains("$@"))?;
-            let first = if self.state.is_bash_file {
+            let first = if self.state.read_as == Source::BashScript {
                 source.line
             } else {
                 1
@@ -145,7 +145,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         });
         let (line, written) =
             place.unwrap_or_else(|| (self.trace.line, self.trace.source.lines.join("\n")));
-        let is_literal = !tree.lineage(index).any(|at| tree[at].source.contains('$'));
+        let is_literal = !tree.lineage(index).any(|at| tree[at].source.contains('$'))
+            && (command.kind != Kind::ToolLine || self.state.source.contains(&command.source));
         Site {
             line,
             written,

@@ -5,14 +5,16 @@ use std::{
     rc::Rc,
 };
 
+use dojo_base::record::{Operator, Record};
 use dojo_cluster::cloud::ClusterState;
 use dojo_lab::{FIRST_TERMINAL, Lab, Start, TerminalId};
 use dojo_machine::{Flavour, MachineId, files::FileError};
 use dojo_world::{Preset, World};
 
-use super::{ledger::Ledger, outside::Overview, routing::CLIENT_BASE, site::Source};
+use super::{ledger::Ledger, overview::Overview, routing::CLIENT_BASE, site::Written};
 use crate::{
-    Document, Launch, Place, Step,
+    Document, Launch, Place, Source,
+    document::script::has_shebang,
     secrets::Secrets,
     start::{Aliases, Guess, Setup, Ubuntu, create_cluster},
     syntax::{self, Preview},
@@ -40,19 +42,17 @@ pub(crate) struct State {
     pub(super) overview: Rc<Overview>,
     pub(super) preview: Rc<Preview>,
     /// The statement that defined each shell function.
-    pub(super) functions: Rc<BTreeMap<String, Source>>,
-    /// The line and name of a slow AWS operation that the runbook hasn't waited for yet.
+    pub(super) functions: Rc<BTreeMap<String, Written>>,
+    /// The line and name of the latest slow AWS operation, unless the runbook has waited for it.
     pub(super) unawaited: Option<(usize, &'static str)>,
-    pub(super) is_script: bool,
-    /// Whether Bash runs the runbook as a file, instead of someone typing it.
-    pub(super) is_bash_file: bool,
+    pub(super) read_as: Source,
     pub(super) launch: Rc<Launch>,
     /// The line of the `exit` that ended the script or block.
     pub(super) exit_line: Option<usize>,
     /// The line that makes that exit unreliable, such as one that needs an argument.
     pub(super) exit_doubt: Option<usize>,
     /// The latest statement that set a trap, until the script ends.
-    pub(super) trap: Option<Source>,
+    pub(super) trap: Option<Written>,
     pub(super) place: Place,
     pub(super) terminal: TerminalId,
     pub(super) source: Rc<str>,
@@ -76,7 +76,13 @@ impl State {
         // Runbooks take working AWS credentials for granted.
         world.cluster.grant_role();
         let starts_active = world.cluster.current().state() == ClusterState::Active;
-        let is_bash_file = document.is_bash_file() && world.instance.flavour == Flavour::Linux;
+        let read_as = document.read_as.on(world.instance.flavour);
+        // AWS is slow to report an activation only if it already knows the cluster.
+        if read_as.operator() == Operator::Script
+            && world.cluster.current().state() == ClusterState::Initialized
+        {
+            world.ensure_account();
+        }
         let mut secrets = Secrets::default();
         for line in launch.exports(Flavour::Linux) {
             secrets.add_written(&line);
@@ -104,8 +110,7 @@ impl State {
             preview: Rc::default(),
             functions: Rc::default(),
             unawaited: None,
-            is_script: document.steps.iter().any(Step::is_script),
-            is_bash_file,
+            read_as,
             launch: Rc::clone(launch),
             exit_line: None,
             exit_doubt: None,
@@ -123,12 +128,26 @@ impl State {
             passwords: Rc::new(setup.passwords),
             passphrase: None,
         };
+        // A list of commands in a text file is for copying, which loses the problem.
+        let is_for_copying =
+            regex!(r"(?i)\.(md|txt)$").is_match(&launch.name) && !has_shebang(&document.source);
+        if let Some(problem) = document.encoding_problem
+            && read_as == Source::BashScript
+            && !is_for_copying
+        {
+            state.ledger.add_file_problem(problem.explanation());
+        }
         state.open_shell(if document.starts_locally() {
             MachineId::Laptop
         } else {
             MachineId::Instance
         });
         state
+    }
+
+    /// Starts a new record of the commands that run, and returns the previous one.
+    pub(super) fn restart_record(&mut self) -> Record {
+        self.lab.restart_record(self.read_as.operator())
     }
 
     /// Replaces the runbook's own Region, IDs, HSM IP addresses, and packages with the lab's.
@@ -168,6 +187,10 @@ impl State {
     /// Returns `true` if `path` is a file with something in it.
     pub(super) fn has_file(&self, path: &str) -> bool {
         matches!(self.size(path), Ok(1..) | Err(FileError::Denied))
+    }
+
+    pub(super) fn exists(&self, path: &str) -> bool {
+        self.size(path) != Err(FileError::Missing)
     }
 
     pub(super) fn has_directory(&self, path: &str) -> bool {

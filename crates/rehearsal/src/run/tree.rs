@@ -88,6 +88,61 @@ impl<'r> Tree<'r> {
             .unwrap_or_default()
     }
 
+    /// Returns `true` if the script notices that the CloudHSM command at `index` has failed.
+    pub(super) fn handles_failure(&self, index: usize) -> bool {
+        for at in self.lineage(index) {
+            let parent = self[at].parent;
+            match self.checks[at] {
+                Check::Condition => return !(self[at].is_followed && self.is_ignored(at)),
+                Check::And if self.is_probe(at, index) => return true,
+                _ => {}
+            }
+            let is_lost = match self[at].kind {
+                // A test can go by the output instead of the exit status.
+                Kind::Substitution if !self.has_failed(parent) => {
+                    return self.check(at) == Check::Condition;
+                }
+                Kind::Stage => !self.has_failed(parent) && !self.tests_output(parent),
+                _ => parent != ROOT && self[parent].kind == Kind::Call && self.is_ignored(at),
+            };
+            if is_lost {
+                return false;
+            }
+        }
+        false
+    }
+
+    /// Returns `true` if the `&&` after `at` makes a test or a retry of its descendant `index`.
+    fn is_probe(&self, at: usize, index: usize) -> bool {
+        let call = &self.calls[index];
+        let is_lookup = |word: &str| regex!(r"^(describe|list|get)(-|$)").is_match(word);
+        let mut later = index + 1..self.calls.len();
+        match &*self[at].guarded {
+            "continue" | "exit" | "return" => true,
+            // The next command is a group or an assignment.
+            "" if call.keywords().any(is_lookup) => true,
+            _ => later.any(|it| self.calls[it].words == call.words && !self.has_failed(it)),
+        }
+    }
+
+    /// Returns `true` if a stage of `pipeline` looks for something in its input.
+    fn tests_output(&self, pipeline: usize) -> bool {
+        let stages = self.children[pipeline].iter();
+        let mut calls = stages
+            .flat_map(|at| &self.children[*at])
+            .map(|at| &self.calls[*at]);
+        calls.any(|it| it.program() == "grep" || (it.program() == "jq" && it.has("-e")))
+    }
+
+    /// Returns `true` if the next command after `index` doesn't use its exit status.
+    fn is_ignored(&self, index: usize) -> bool {
+        let siblings = &self.children[self[index].parent];
+        let next = siblings.get(siblings.partition_point(|at| *at <= index));
+        next.is_some_and(|at| {
+            self.calls[*at].words != ["return"] && !self[*at].source.contains("$?")
+        })
+    }
+
     /// Returns `true` if `set -e` was on for `index`, or for the statement as a whole.
     pub(crate) fn exits_on_error(&self, index: usize) -> bool {
         let last = self.children[ROOT].last().copied();

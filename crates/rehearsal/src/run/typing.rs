@@ -13,7 +13,7 @@ use dojo_lab::{Driver, Input, ReplayRunner};
 use dojo_world::Session;
 
 use super::{StepRun, tree};
-use crate::{Stop, invocation::Invocation, secrets};
+use crate::{Source, Stop, invocation::Invocation, secrets};
 
 /// How many turns a command gets. Each endless loop halves this for the rest of the rehearsal, down
 /// to [`TURNS_MIN`], so that a runbook full of them still ends soon.
@@ -61,7 +61,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return false;
         }
         let mut prompt = prompt.map(|it| it.text).unwrap_or_default();
-        if self.state.is_bash_file {
+        if self.state.read_as == Source::BashScript {
             prompt = SCRIPT_PROMPT.into();
         }
         for line in shown {
@@ -77,8 +77,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     /// Types `line`. The transcript gets `shown` instead.
     pub(super) async fn enter(&mut self, line: &str, shown: &str) -> Result<(), Stop> {
         if let Some(prompt) = self.state.lab.prompt(self.state.terminal) {
-            let starts_command =
-                self.state.is_bash_file && self.trace.text.trim_end() == line.trim_end();
+            let starts_command = self.state.read_as == Source::BashScript
+                && self.trace.text.trim_end() == line.trim_end();
             let text = if starts_command {
                 SCRIPT_PROMPT
             } else {
@@ -103,7 +103,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if !self.send(input).await? {
             self.state.timeouts += 1;
             self.trace.stopped = Some(UNFINISHED);
-            self.state.ledger.current.cannot_pass |= self.state.is_bash_file;
+            self.state.ledger.current.cannot_pass |= self.state.read_as == Source::BashScript;
             self.interrupt().await?;
         }
         Ok(())
@@ -124,13 +124,16 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let mut driver = Driver::new(self.state.lab.world().clock, self.state.terminal, input);
         let mut turns = TURNS_MAX.unbounded_shr(self.state.timeouts).max(TURNS_MIN);
         let mut output = String::new();
+        let mut before = self.state.lab.world().clock;
         while turns > 0
             && output.len() < OUTPUT_BYTES_MAX
             && !self.state.lab.command_record().is_some_and(Record::is_full)
             && let Some(effects) = driver.step(&mut self.state.lab)
         {
-            turns -= 1;
             let now = self.state.lab.world().clock;
+            // A script can poll for as long as AWS takes.
+            turns -= usize::from(now == before || !self.state.is_aws_busy());
+            before = now;
             for effect in effects {
                 match effect {
                     Effect::Print(text) | Effect::PrintError(text) => output += &text.plain(),

@@ -3,16 +3,8 @@
 use dojo_base::record::ROOT;
 use dojo_lab::ReplayRunner;
 
-use super::{StepRun, needs, site::Site, tree::Tree};
-use crate::{
-    invocation::Invocation,
-    syntax::{self, Call},
-};
-
-const UNREACHED: &str =
-    "A branch or loop didn't run, so its CloudHSM commands were only checked for spelling.";
-const UNCALLED: &str = "The runbook never calls this function directly, so its CloudHSM commands \
-    might not have run.";
+use super::{StepRun, Unrun, needs, tree::Tree};
+use crate::{invocation::Invocation, syntax};
 
 /// Returns `true` if `recorded` could be what `written` expands to.
 fn could_be(written: &Invocation, recorded: &Invocation) -> bool {
@@ -23,6 +15,12 @@ fn could_be(written: &Invocation, recorded: &Invocation) -> bool {
     let mut words = recorded.words.iter();
     let mut plain = written.arguments().iter().filter(is_plain);
     plain.all(|word| words.any(|other| other == word))
+}
+
+/// Returns `true` for a CloudHSM command, or for a program that's given one and might run it.
+pub(super) fn runs_cloudhsm(call: &Invocation) -> bool {
+    let could_wrap = !call.is_simulated() || call.is_launcher() || call.program() == "ssh";
+    call.is_cloudhsm() || (could_wrap && !syntax::wrapped(call).is_empty())
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {
@@ -37,16 +35,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if tree.rejection(ROOT).is_some() || self.trace.stopped.is_some() {
             return;
         }
-        let is_relevant = |call: &Invocation| {
-            let could_wrap = !call.is_simulated() || call.is_launcher() || call.program() == "ssh";
-            call.is_cloudhsm() || (could_wrap && !syntax::wrapped(call).is_empty())
-        };
         let mut recorded = Vec::new();
         for (index, call) in tree
             .calls
             .iter()
             .enumerate()
-            .filter(|(_, it)| is_relevant(it))
+            .filter(|(_, it)| runs_cloudhsm(it))
         {
             recorded.extend((!call.is_launcher()).then(|| call.clone()));
             // A launcher that failed has already been reported with its command.
@@ -57,6 +51,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let preview = std::mem::take(&mut self.trace.preview);
         // The two lists are mostly in the same order.
         let mut next = 0;
+        let reason = flow_doubt.map_or(Unrun::Branch, Unrun::Doubt);
+        let mut is_tool_unrun = false;
         for call in &preview {
             // Another branch could have given a variable another value.
             if flow_doubt.is_some() && call.words.is_empty() {
@@ -65,69 +61,26 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 self.state.ledger.set_gaps(flow_doubt, assigned);
             }
             if call.tool.is_some() && !call.is_cloudhsm() {
-                let was_read = || {
-                    tree.calls
-                        .iter()
-                        .any(|it| it.program() == call.program() && could_be(call, it))
-                };
-                if doubt.is_some() && !was_read() {
-                    self.state
-                        .ledger
-                        .set_gaps(doubt, needs::of_cloudhsm_command(call));
+                let mut calls = tree.calls.iter();
+                if !calls.any(|it| it.program() == call.program() && could_be(call, it)) {
+                    if doubt.is_some() {
+                        let undone = needs::of_cloudhsm_command(call);
+                        self.state.ledger.set_gaps(doubt, undone);
+                    }
+                    self.check_unrun(call, if is_tool_unrun { reason } else { Unrun::Unread });
                 }
-            } else if is_relevant(call) && !call.is_launcher() && !call.program().starts_with('-') {
+            } else if runs_cloudhsm(call) && !call.is_launcher() && !call.program().starts_with('-')
+            {
                 let mut indexes = (next..recorded.len()).chain(0..next);
-                match indexes.find(|at| could_be(call, &recorded[*at])) {
+                let found = indexes.find(|at| could_be(call, &recorded[*at]));
+                is_tool_unrun = found.is_none();
+                match found {
                     Some(index) => next = index,
-                    None => self.report_unreached(call, flow_doubt),
+                    None => self.check_unrun(call, reason),
                 }
             }
         }
         self.trace.preview = preview;
-        self.proofread_unused_functions();
-    }
-
-    fn report_unreached(&mut self, call: &Call, doubt: Option<usize>) {
-        let site = self.written_site(call);
-        if let Some(line) = doubt {
-            self.report_dependent(&site, "a result", line);
-        } else if !self.report_misspelling(&site) {
-            self.warn(site.line, UNREACHED);
-        }
-    }
-
-    /// Checks the spelling in the functions that the runbook defines but never calls.
-    fn proofread_unused_functions(&mut self) {
-        let text = self.trace.text.clone();
-        if syntax::functions(&text).any(|name| !self.state.overview.called.contains(&name)) {
-            for invocation in syntax::invocations(&text)
-                .into_iter()
-                .filter(Invocation::is_cloudhsm)
-            {
-                let call = Call {
-                    invocation,
-                    is_literal: true,
-                    ..Call::default()
-                };
-                if !self.report_misspelling(&self.written_site(&call)) {
-                    self.warn(self.trace.line, UNCALLED);
-                }
-            }
-        }
-    }
-
-    fn written_site(&self, call: &Call) -> Site {
-        Site {
-            line: self.trace.line,
-            written: call.words.join(" "),
-            calls: [call.invocation.clone()]
-                .into_iter()
-                .chain(syntax::wrapped(call))
-                .collect(),
-            is_cloudhsm: true,
-            is_certain: call.is_literal && call.is_cloudhsm(),
-            is_literal: true,
-            ..Site::default()
-        }
+        self.check_uncalled_functions(&self.trace.text.clone());
     }
 }

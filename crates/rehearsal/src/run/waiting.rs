@@ -1,8 +1,11 @@
-//! Warns if a runbook doesn't wait for AWS. The rehearsal itself waits after every command.
+//! Notices a missing wait for AWS. A runbook gets a warning, since its reader would wait. A script
+//! has to wait for itself, so it gets an explanation when it fails.
 
+use dojo_base::record::Operator;
+use dojo_cluster::cloudhsm_cli::Affects;
 use dojo_lab::ReplayRunner;
 
-use super::{State, StepRun, site::Site};
+use super::{Need, State, StepRun, site::Site};
 use crate::{Step, invocation::Invocation};
 
 const SLOW_OPERATIONS: [&str; 6] = [
@@ -18,16 +21,40 @@ impl State {
     /// Counts an instruction such as "Wait until the HSM is active" as a wait.
     pub(crate) fn read_wait(&mut self, step: &Step) {
         let cue = regex!(r"(?i)\b(wait\w*|until|once|minutes)\b");
-        if cue.is_match(&step.title) || cue.is_match(&step.text) {
+        if self.read_as.operator() == Operator::Person
+            && (cue.is_match(&step.title) || cue.is_match(&step.text))
+        {
             self.unawaited = None;
         }
+    }
+
+    /// Returns `true` if AWS hasn't finished something that a script started.
+    pub(super) fn is_aws_busy(&self) -> bool {
+        let world = self.lab.world();
+        let due = world
+            .account()
+            .and_then(|it| it.last_due_time().max(it.activation_due_time()));
+        self.read_as.operator() == Operator::Script && due.is_some_and(|it| it > world.clock)
     }
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {
     pub(super) fn expect_wait(&mut self, site: &Site, call: &Invocation, has_failed: bool) {
         let operation = SLOW_OPERATIONS.into_iter().find(|name| call.is_api(name));
-        if call.program() == "sleep" || call.keywords().any(|word| word.starts_with("describe-")) {
+        if self.state.read_as.operator() == Operator::Script {
+            let activates =
+                call.affects(&[Affects::Activation]) || call.has_pair("changePswd", "PRECO");
+            if let Some(name) = operation
+                .or(activates.then_some("activate"))
+                .filter(|_| !has_failed)
+            {
+                self.state.unawaited = Some((site.line, name));
+            } else if asks_to_continue(call) {
+                self.note_possible_wait(site.line);
+            }
+        } else if call.program() == "sleep"
+            || call.keywords().any(|word| word.starts_with("describe-"))
+        {
             self.state.unawaited = None;
         } else if call.is_cloudhsm() {
             // Several HSMs can be created or deleted at once.
@@ -48,4 +75,46 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 .map(|name| (site.line, name));
         }
     }
+
+    /// Takes note of an untested command that could be how a script waits.
+    pub(super) fn note_untested_wait(&mut self, site: &Site) {
+        let cue = regex!(r"(?i)wait|sleep|poll|pause|timeout|retry|\b(until|while)\b");
+        let is_own_program = !site.is_cloudhsm && site.calls.iter().any(Invocation::is_script);
+        if is_own_program || cue.is_match(&site.written) {
+            self.note_possible_wait(site.line);
+        }
+    }
+
+    fn note_possible_wait(&mut self, line: usize) {
+        if self.state.is_aws_busy() {
+            self.state.ledger.set_gaps(Some(line), [Need::Wait]);
+        }
+    }
+
+    /// Ends a statement. If a person typed it, this waits for AWS.
+    pub(super) fn finish_waiting(&mut self) {
+        self.state.lab.finish_command(self.state.read_as.operator());
+        if !self.state.is_aws_busy() {
+            self.state.ledger.set_gaps(None, [Need::Wait]);
+        }
+    }
+
+    /// Names the operation that a failed script should have waited for, if there is one.
+    pub(super) fn missing_wait(&self) -> Option<String> {
+        let (line, name) = self.state.unawaited.filter(|_| self.state.is_aws_busy())?;
+        Some(format!(
+            "AWS was still working on `{name}` from line {line}, which takes minutes. Make the \
+             script poll until that's finished."
+        ))
+    }
+}
+
+/// Returns `true` for a command that pauses until someone presses Enter.
+fn asks_to_continue(call: &Invocation) -> bool {
+    let has_option =
+        |letter| (call.arguments().iter()).any(|it| it.starts_with('-') && it.contains(letter));
+    let has_name = call.arguments().iter().any(|it| !it.starts_with('-'));
+    call.program() == "read"
+        && call.inputs.is_empty()
+        && (!has_name || (has_option('p') && !has_option('s')))
 }

@@ -12,7 +12,10 @@ use std::{
 
 pub(crate) use self::passwords::Passwords;
 pub use self::unsaved::Input;
-use crate::{Action, Launch, Plan, document::normalize};
+use crate::{
+    Action, Launch, Plan,
+    document::{EncodingProblem, normalize},
+};
 
 /// Everything that's needed to resume a rehearsal, apart from its passwords, environment, and
 /// files.
@@ -42,7 +45,10 @@ impl SavedRehearsal {
         let source = normalize(&plan.source);
         let (redacted, ends) = redactor.replace(&source, passwords.find(&source));
         if !ends.is_empty() {
-            plan.source = redacted;
+            plan.source = match EncodingProblem::find(&plan.source) {
+                Some(problem) => problem.apply(&redacted),
+                None => redacted,
+            };
             move_offsets(&mut plan.corrections, &ends);
             move_offsets(&mut self.actions, &ends);
         }

@@ -16,7 +16,7 @@ use super::{
     choices::Decisions,
     script::{Call, Script},
 };
-use crate::{Document, invocation::file_name, spelling::is_near};
+use crate::{Document, Launch, invocation::file_name, spelling::is_near};
 
 pub(super) fn host(document: &Document, decisions: &mut Decisions) -> Flavour {
     let written_for = |flavour| {
@@ -165,8 +165,9 @@ pub(super) fn set_up(
     world: &mut World,
     software: Software,
     script: &Script,
+    launch: &Launch,
     decisions: &mut Decisions,
-) {
+) -> Result<(), String> {
     let flavour = world.instance.flavour;
     let is_claimed = !world.cluster.current().nodes().is_empty();
     if software == Software::None && world.era() == Era::Y2026 && is_claimed {
@@ -179,6 +180,7 @@ pub(super) fn set_up(
     if software != Software::None && !world.effective_account().clusters.is_empty() {
         decide_configuration(world, script, decisions);
     }
+    launch.put_files(world)?;
     decide_roots(world, script, decisions);
     if is_claimed {
         decide_certificate(world, script, decisions);
@@ -199,6 +201,7 @@ pub(super) fn set_up(
     if matches!(software, Software::Sdk3 | Software::Both) {
         decide_daemon(world, script, decisions);
     }
+    Ok(())
 }
 
 fn decide_openssl_modules(world: &mut World, script: &Script, decisions: &mut Decisions) {
@@ -297,14 +300,6 @@ fn decide_configuration(world: &mut World, script: &Script, decisions: &mut Deci
     }
 }
 
-/// Returns the source and destination of a command that copies or moves a file.
-fn copied(call: &Call) -> Option<(&str, &str)> {
-    match (call.program(), call.arguments()) {
-        ("cp" | "mv" | "install" | "copy" | "Copy-Item", [.., from, to]) => Some((from, to)),
-        _ => None,
-    }
-}
-
 fn decide_certificate(world: &mut World, script: &Script, decisions: &mut Decisions) {
     let flavour = world.instance.flavour;
     let (directory, _) = flavour
@@ -315,7 +310,7 @@ fn decide_certificate(world: &mut World, script: &Script, decisions: &mut Decisi
     let installed_from = script
         .selected()
         .iter()
-        .filter_map(copied)
+        .filter_map(|call| call.copied())
         .find(|(from, to)| {
             is_installed(to)
                 && !is_installed(from)
@@ -346,26 +341,38 @@ fn decide_certificate(world: &mut World, script: &Script, decisions: &mut Decisi
     else {
         return;
     };
+    // Only a copy of the installed certificate under the same name creates it.
+    let fetches = |(from, to): (&str, &str)| {
+        let is_directory = [".", "~", "$HOME"].contains(&to.trim_end_matches('/'));
+        let name = file_name(if is_directory { from } else { to });
+        is_installed(from) && !is_installed(to) && name == file_name(source)
+    };
     let is_created = script.any(|call| {
-        let copy = copied(call).filter(|(_, to)| !is_installed(to));
-        call.outputs
-            .iter()
-            .map(String::as_str)
-            .chain(call.option("-out"))
-            .chain(
-                copy.into_iter()
-                    .flat_map(|(from, to)| [to, if is_installed(from) { from } else { to }]),
-            )
-            .any(|path| is_near(file_name(path), file_name(source)))
+        let mut created = call.created_files().filter(|path| !is_installed(path));
+        created.any(|path| is_near(file_name(path), file_name(source)))
+            || call.copied().is_some_and(fetches)
     });
+    let installs_it = |call: &Call| call.copied() == installed_from;
+    let replaces_one = (script.before(installs_it).iter()).any(|call| {
+        call.copied()
+            .is_some_and(|(from, _)| from == flavour.customer_ca())
+    });
+    let stand_in = if world
+        .home_file(source)
+        .is_some_and(|it| it != world.cluster.current().trust_anchor().as_bytes())
+    {
+        ", instead of your file"
+    } else {
+        ""
+    };
     let texts: [&str; 2] = [
-        &format!("`{source}` is the cluster's issuing certificate."),
+        &format!("`{source}` is the cluster's issuing certificate{stand_in}."),
         &format!("`{source}` doesn't exist yet."),
     ];
     if decisions.either("certificate", (!is_created).then_some(true), texts) {
         let anchor = world.cluster.current().trust_anchor().to_owned();
         add_file(world, source, &anchor);
-        if installed_from.is_some() && decisions.choices.preset().is_none() {
+        if installed_from.is_some() && !replaces_one && decisions.choices.preset().is_none() {
             _ = world.put_file(MachineId::Instance, flavour.customer_ca(), None);
         }
     }

@@ -236,6 +236,9 @@ impl StartingCluster {
                 "AWS and the client software are as of 2026, with hsm2m.medium.",
             ],
         );
+        if decisions.chosen("era").is_none() {
+            decisions.guesses.insert("era".into(), Guess::Doubtful);
+        }
         Self {
             base: match phase {
                 Phase::Active => Preset::ThreeHsms,

@@ -92,7 +92,7 @@ impl Inference {
             .ok_or("the starting cluster couldn't be created, so choose a preset")?;
         quorum::assume(&mut world, &script, &mut decisions);
         key_store::assume(&mut world, &script, &passwords, &mut decisions);
-        client::set_up(&mut world, software, &script, &mut decisions);
+        client::set_up(&mut world, software, &script, launch, &mut decisions)?;
         profiles::assume(&mut world, &script, &mut decisions);
         let setup = Setup {
             has_path: client::has_path(&script, document, &mut decisions),

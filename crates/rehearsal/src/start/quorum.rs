@@ -1,6 +1,10 @@
 //! Infers the quorum policy that a runbook takes for granted.
 
-use dojo_cluster::{cloud::ClusterState, cloudhsm_cli::table, hsm::Service};
+use dojo_cluster::{
+    cloud::ClusterState,
+    cloudhsm_cli::{Affects, table},
+    hsm::Service,
+};
 use dojo_world::World;
 
 use super::{
@@ -29,6 +33,22 @@ fn sets_quorum(call: &Call) -> bool {
     call.has("setMValue") || call.is_cli(&table::SET_QUORUM_VALUE)
 }
 
+/// Returns the service whose quorum, if there were one, would have to approve `call`.
+fn approving_service(call: &Call) -> Option<Service> {
+    let changes_user = call.has_any(&["createUser", "deleteUser", "changePswd"])
+        || call.affects(&[Affects::Password, Affects::User]);
+    if call.tool.is_none() || call.has("--help") {
+        None
+    } else if sets_quorum(call) {
+        Some(Service::Quorum)
+    } else if call.affects(&[Affects::Clients]) && !call.mentions("list-") && !call.mentions("get-")
+    {
+        Some(Service::Cluster)
+    } else {
+        changes_user.then_some(Service::Users)
+    }
+}
+
 pub(super) fn assume(world: &mut World, script: &Script, decisions: &mut Decisions) {
     if world.cluster.current().state() != ClusterState::Active {
         return;
@@ -48,10 +68,21 @@ pub(super) fn assume(world: &mut World, script: &Script, decisions: &mut Decisio
             .any(|call| sets_quorum(call) && service(call, 1) == Some(*needed))
     });
     let texts = [
-        "The changes that the runbook gets a quorum token for need two approvals.",
-        "No change needs approvals at the start.",
+        "The cluster has a quorum, so the runbook's changes need two approvals.",
+        "The cluster has no quorum, so no change needs approvals.",
     ];
-    if decisions.either("quorum", (!services.is_empty()).then_some(true), texts) {
+    let mut affected: Vec<_> = script
+        .selected()
+        .iter()
+        .filter_map(approving_service)
+        .collect();
+    // A preset can have a quorum of its own.
+    affected.retain(|it| world.hsms_mut().all(|hsm| hsm.m_value(*it) <= 1));
+    let inferred = (!services.is_empty() || !affected.is_empty()).then_some(!services.is_empty());
+    if decisions.either("quorum", inferred, texts) {
+        if services.is_empty() {
+            services = affected;
+        }
         services.extend(services.is_empty().then_some(Service::Users));
         for hsm in world.hsms_mut() {
             for &service in &services {

@@ -7,7 +7,7 @@ use regex_lite::Captures;
 
 pub(super) use crate::syntax::Call;
 use crate::{
-    Document, Launch,
+    Document, Launch, Source,
     document::Target,
     offers::Offer,
     placeholders::{self, Placeholders, Slot, names_secret},
@@ -97,7 +97,7 @@ impl Script {
             preview
                 .end()
                 .into_iter()
-                .filter(|_| document.is_bash_file()),
+                .filter(|_| document.read_as == Source::BashScript),
         );
         calls.sort_by_key(|call| call.is_on_request);
         Self { calls, values }

@@ -38,6 +38,8 @@ pub(crate) struct Call {
     pub answer: Option<String>,
     /// Whether the arguments are as written, with no function's or loop's arguments filled in.
     pub is_literal: bool,
+    /// Whether the words that are filled in are sure to be right.
+    pub is_certain: bool,
     /// Whether this runs an unknown number of times.
     pub repeats: bool,
     pub is_on_request: bool,
@@ -57,6 +59,9 @@ struct Scope {
     arguments: Vec<String>,
     depth: usize,
     repeats: bool,
+    /// Whether there's been a test or a loop, so that a `shift` might not run exactly once.
+    has_branched: bool,
+    has_guessed_arguments: bool,
     answer: Option<String>,
     /// The text that's piped to the enclosing function.
     input: Rc<str>,
@@ -70,7 +75,7 @@ pub(crate) struct Preview {
     /// The script's own arguments.
     pub arguments: Vec<String>,
     /// The functions that have been called.
-    pub called: BTreeSet<String>,
+    called: BTreeSet<String>,
     /// Whether to follow every variable, and not just those that hold a CloudHSM program.
     follows_values: bool,
     nested_words: usize,
@@ -102,6 +107,35 @@ impl Preview {
         std::mem::take(&mut self.calls)
     }
 
+    /// Like [`Self::read`], for a command that doesn't run. That includes any trap that it sets.
+    pub(crate) fn read_unrun(&mut self, text: &str, target: Target) -> Vec<Call> {
+        let trap = std::mem::take(&mut self.exit_trap);
+        let mut calls = self.read(text, target, None);
+        calls.extend(self.end());
+        self.exit_trap = trap;
+        calls
+    }
+
+    /// Returns the calls in each function that hasn't been called.
+    pub(crate) fn uncalled(mut self) -> BTreeMap<String, Vec<Call>> {
+        let mut functions = self.functions.clone();
+        functions.retain(|name, _| !self.called.contains(name));
+        let scope = Scope {
+            arguments: vec!["$@".to_owned()],
+            ..Scope::default()
+        };
+        let bodies = functions.into_iter().map(|(name, body)| {
+            self.enter(&body, &scope);
+            (name, std::mem::take(&mut self.calls))
+        });
+        bodies.collect()
+    }
+
+    /// Expands the variables in `text` that have a value.
+    pub(crate) fn value_of(&self, text: &str) -> String {
+        self.expand_text(text, &Scope::default())
+    }
+
     /// Returns the calls in the `EXIT` trap.
     pub(crate) fn end(&mut self) -> Vec<Call> {
         let trap = std::mem::take(&mut self.exit_trap);
@@ -112,6 +146,7 @@ impl Preview {
     fn walk(&mut self, mut rest: &[Invocation], scope: &mut Scope) {
         while let Some((first, after)) = rest.split_first() {
             rest = after;
+            scope.has_branched |= ["[", "[[", "case", "do", "test"].contains(&first.program());
             match (first.program(), first.arguments()) {
                 ("function", [name]) if let Some(body) = take_body(&mut rest, "{", "}") => {
                     self.functions.insert(name.clone(), body.into());
@@ -125,6 +160,7 @@ impl Preview {
                     self.walk_loop(name, &words, body, scope);
                 }
                 ("shift", count) => {
+                    scope.has_guessed_arguments |= scope.has_branched;
                     let count = count.first().and_then(|it| it.parse().ok()).unwrap_or(1);
                     scope.arguments.drain(..count.min(scope.arguments.len()));
                 }
@@ -194,18 +230,18 @@ impl Preview {
                 &Scope {
                     arguments,
                     input: call.document.into(),
+                    has_branched: false,
                     ..scope.clone()
                 },
             );
         }
 
-        if let ("trap", [handler, signals @ ..]) = (call.program(), call.arguments())
-            && self.follows_values
-            && signals
-                .iter()
-                .any(|signal| signal == "EXIT" || signal == "0")
-        {
-            self.exit_trap = outline(handler);
+        if let ("trap", [handler, signals @ ..]) = (call.program(), call.arguments()) {
+            if signals.iter().any(|it| it == "EXIT" || it == "0") {
+                self.exit_trap = outline(handler);
+            } else if !self.follows_values {
+                self.enter(&outline(handler), scope);
+            }
         }
 
         let variable = |name: &str| {
@@ -220,6 +256,7 @@ impl Preview {
             role: variable("CLOUDHSM_ROLE"),
             answer: scope.answer.clone(),
             is_literal: call.words.ends_with(written.arguments()) && !scope.repeats,
+            is_certain: call.words.ends_with(written.arguments()) || !scope.has_guessed_arguments,
             repeats: scope.repeats,
             is_on_request: false,
             invocation: call.clone(),
@@ -260,6 +297,7 @@ impl Preview {
             invocation,
             answer: scope.answer.clone(),
             is_literal: true,
+            is_certain: true,
             ..Call::default()
         });
     }

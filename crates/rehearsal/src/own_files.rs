@@ -1,0 +1,41 @@
+//! Puts the user's own files in the client instance's home directory.
+
+use dojo_machine::files::{Contents, FileError, QUOTA};
+use dojo_world::World;
+
+use crate::Launch;
+
+impl Launch {
+    /// Writes each of [`Self::files`]. A script is made executable.
+    pub(crate) fn put_files(&self, world: &mut World) -> Result<(), String> {
+        let machine = &mut world.instance;
+        let style = machine.files.style();
+        for (name, bytes) in &self.files {
+            let path = style.resolve(&machine.home, &format!("./{name}"));
+            let written = if name.contains(['/', '\\']) || name.contains(char::is_control) {
+                Err(FileError::Denied)
+            } else {
+                (machine.files).write(&path, bytes.clone(), &machine.user, world.clock)
+            };
+            let shown = name.escape_debug();
+            written.map_err(|error| match error {
+                FileError::Full => format!(
+                    "'{shown}' doesn't fit, because the lab holds only {} MB of files",
+                    QUOTA >> 20
+                ),
+                _ => format!("the home directory can't have a file named '{shown}'"),
+            })?;
+            if bytes.starts_with(b"#!") {
+                let contents = Contents::Bytes(bytes[..].into());
+                (machine.files).put(
+                    &style.display(&path),
+                    contents,
+                    &machine.user,
+                    0o755,
+                    world.clock,
+                );
+            }
+        }
+        Ok(())
+    }
+}
