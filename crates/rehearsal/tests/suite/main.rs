@@ -3,6 +3,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod built_in;
+mod callers;
 mod certificates;
 mod dependencies;
 mod in_use;
@@ -16,6 +17,8 @@ mod saved;
 mod saved_passwords;
 mod scripts;
 mod starting;
+mod unaided;
+mod unrun;
 mod values;
 mod verdicts;
 

@@ -113,6 +113,6 @@ fn other_formats_are_named() {
             "{name}"
         );
     }
-    assert_eq!(dojo_rehearsal::decode(b"\xff\xfel\0s\0").unwrap(), "ls");
+    assert_eq!(dojo_rehearsal::decode(b"\xff\xfeH\0i\0").unwrap(), "Hi");
     assert!(Document::parse("<ol><li>quit</li></ol>", &BTreeMap::new()).is_err());
 }

@@ -37,8 +37,8 @@ fn a_failure_counts_unless_the_script_tests_it() {
         ),
         (
             "set -e\nFAILS && echo added\n@cli user list",
-            Succeeded,
-            "without noticing",
+            Failed,
+            "already exists",
         ),
         (
             "FAILS || { echo oops; exit 1; }\n@cli user list",
@@ -313,9 +313,21 @@ fn the_report_mentions_commands_that_never_ran() {
             Inconclusive,
             "script's arguments",
         ),
-        ("case ${1:-ls} in rm) FAILS;; esac", Succeeded, "1 warning"),
-        ("if [ -f app.conf ]; then FAILS; fi", Succeeded, "1 warning"),
-        ("undo() { FAILS; }\ntrap undo INT", Succeeded, "1 warning"),
+        (
+            "case ${1:-ls} in rm) FAILS;; esac",
+            Succeeded,
+            "1 more CloudHSM command didn't run",
+        ),
+        (
+            "if [ -f app.conf ]; then FAILS; fi",
+            Succeeded,
+            "1 more CloudHSM command didn't run",
+        ),
+        (
+            "undo() { FAILS; }\ntrap undo INT",
+            Succeeded,
+            "1 more CloudHSM command didn't run",
+        ),
     ] {
         let script = format!("{start}\n{}", code.replace("FAILS", FAILS));
         assert_verdicts(&[(&script, PRESET, expected, phrase)]);

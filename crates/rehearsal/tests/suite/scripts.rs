@@ -21,12 +21,17 @@ fn plan(source: &str) -> Plan {
     }
 }
 
-/// Each of `options` is `--root`, `NAME=VALUE`, or an argument.
-fn rehearse(body: &str, options: &[&str]) -> Rehearsal {
-    let source = format!("#!/bin/bash\n{body}\n")
+/// Returns a script with the abbreviations in `body` expanded.
+pub(crate) fn source(body: &str) -> String {
+    format!("#!/bin/bash\n{body}\n")
         .replace("LOGIN", LOGIN)
         .replace("CREATE", CREATE)
-        .replace("@cli", "/opt/cloudhsm/bin/cloudhsm-cli");
+        .replace("@cli", "/opt/cloudhsm/bin/cloudhsm-cli")
+}
+
+/// Each of `options` is `--root`, `NAME=VALUE`, or an argument.
+fn rehearse(body: &str, options: &[&str]) -> Rehearsal {
+    let source = source(body);
     let mut launch = Launch {
         name: "job.sh".into(),
         ..Launch::default()
@@ -44,7 +49,7 @@ fn rehearse(body: &str, options: &[&str]) -> Rehearsal {
 }
 
 /// Checks each verdict with `--cloudhsm-only`, and a phrase that the report must have.
-fn check(cases: &[(&str, &[&str], Verdict, &str)]) {
+pub(crate) fn check(cases: &[(&str, &[&str], Verdict, &str)]) {
     let mut problems = Vec::new();
     for (body, options, expected, phrase) in cases {
         let rehearsal = rehearse(body, options);
@@ -110,7 +115,7 @@ fn a_script_stops_where_bash_would_and_shows_why() {
             "```text\nNo luck.",
         ),
         (
-            "die() { echo \"$1\"; exit 1; }\n[ -f x ] || die 'No x.'",
+            "die() { echo \"$1\"; exit 1; }\n[ -d x ] || die 'No x.'",
             &[],
             Failed,
             "```text\nNo x.",

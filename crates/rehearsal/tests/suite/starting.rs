@@ -288,7 +288,9 @@ fn prose_and_rollbacks_do_not_decide_the_cluster() {
     let source = format!(
         "See [PRECO](create-cluster.html).\n\n{}# Rollback\n\n{}",
         runbook("@cmu\nloginHSM CO admin Made-up-1\ndeleteUser CU app"),
-        runbook("createUser CU app Made-up-2\n@api create-cluster"),
+        runbook(
+            "createUser CU app Made-up-2\n@api create-cluster --hsm-type hsm1.medium --subnet-ids <subnet>"
+        ),
     );
     assert!(passes(&infer(&source)));
 }

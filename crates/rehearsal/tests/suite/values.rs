@@ -186,3 +186,20 @@ fn a_new_variable_makes_the_earlier_steps_pending() {
     set(&mut rehearsal, "CLOUDHSM_PIN", "app:Made-up-2");
     assert_eq!((rehearsal.position(), rehearsal.planned_position()), (0, 1));
 }
+
+#[test]
+fn a_removed_file_does_not_stay_in_a_supplied_world() {
+    let mut rehearsal = open(&block("ls"), world(Preset::Single, Flavour::Linux), &[]);
+    for names in [&["one.txt", "two.txt"][..], &["two.txt"], &[]] {
+        let files = names.iter().map(|name| ((*name).into(), b"text".into()));
+        let launch = Launch {
+            files: files.collect(),
+            ..Launch::default()
+        };
+        rehearsal.set_launch(launch).unwrap();
+        for name in ["one.txt", "two.txt"] {
+            let file = rehearsal.starting_world().home_file(name);
+            assert_eq!(file.is_some(), names.contains(&name), "{name}");
+        }
+    }
+}
