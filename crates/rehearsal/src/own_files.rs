@@ -1,11 +1,25 @@
 //! Puts the user's own files in the client instance's home directory.
 
+use std::collections::BTreeMap;
+
 use dojo_machine::files::{Contents, FileError, QUOTA};
 use dojo_world::World;
 
 use crate::Launch;
 
 impl Launch {
+    /// Returns the text of the files that `source` might run or read with `source`.
+    pub(crate) fn scripts_for(&self, source: &str) -> BTreeMap<String, String> {
+        let runs = regex!(r"(?m)(^|[;&|(\s])(source|\.|bash|sh) .*");
+        let lines: Vec<_> = runs.find_iter(source).map(|it| it.as_str()).collect();
+        let scripts = self.files.iter().filter_map(|(name, bytes)| {
+            let text = str::from_utf8(bytes).ok()?;
+            (text.starts_with("#!") || lines.iter().any(|line| line.contains(name)))
+                .then(|| (name.clone(), text.to_owned()))
+        });
+        scripts.collect()
+    }
+
     /// Writes each of [`Self::files`]. A script is made executable.
     pub(crate) fn put_files(&self, world: &mut World) -> Result<(), String> {
         let machine = &mut world.instance;

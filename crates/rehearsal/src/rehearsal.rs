@@ -51,8 +51,9 @@ pub struct Plan {
 }
 
 impl Plan {
-    fn document(&self) -> Result<Document, String> {
-        let document = Document::parse(&self.source, &self.corrections)?;
+    fn document(&self, launch: &Launch) -> Result<Document, String> {
+        let mut document = Document::parse(&self.source, &self.corrections)?;
+        document.own_scripts = Rc::new(launch.scripts_for(&self.source));
         Placeholders::check_limit(&document)?;
         Ok(document)
     }
@@ -97,7 +98,7 @@ impl Rehearsal {
     }
 
     fn in_world(plan: Plan, mut world: World, launch: Rc<Launch>) -> Result<Self, String> {
-        let document = plan.document()?;
+        let document = plan.document(&launch)?;
         let world_without_files = (!launch.files.is_empty()).then(|| Rc::new(world.clone()));
         launch.put_files(&mut world)?;
         let setup = Setup::given(world, &document);
@@ -121,7 +122,7 @@ impl Rehearsal {
         seed: u64,
         launch: Rc<Launch>,
     ) -> Result<Self, String> {
-        let document = plan.document()?;
+        let document = plan.document(&launch)?;
         let inference = Inference::new(&document, &plan.values, &launch, choices, seed)?;
         let setup = inference.setup.clone();
         let mut rehearsal = Self::with_setup(plan, Rc::new(document), setup, launch);

@@ -50,16 +50,18 @@ impl Command {
 
     /// Returns `true` if the command starts by saving or testing the previous one's exit status.
     pub(crate) fn tests_status(&self) -> bool {
-        let first = syntax::invocations(self.text.lines().next().unwrap_or_default())
-            .into_iter()
-            .next();
-        first.is_some_and(|call| {
-            let is_test = ["[", "[[", "case", "test"].contains(&call.program());
-            let values = call.assignments.iter().map(|(_, value)| value);
-            values
-                .chain(call.words.iter().filter(|_| is_test))
-                .any(|it| it == "$?")
-        })
+        let line = self.text.lines().next().unwrap_or_default();
+        let calls = syntax::invocations(line);
+        let tests_output = regex!(r"^\s*(if|case|\[|\w+=).*error_code").is_match(line)
+            && !calls.iter().any(Invocation::is_cloudhsm);
+        tests_output
+            || calls.first().is_some_and(|call| {
+                let is_test = ["[", "[[", "case", "test"].contains(&call.program());
+                let values = call.assignments.iter().map(|(_, value)| value);
+                values
+                    .chain(call.words.iter().filter(|_| is_test))
+                    .any(|it| it == "$?" || it.contains("PIPESTATUS"))
+            })
     }
 
     pub(crate) fn connects(&self) -> bool {

@@ -48,6 +48,8 @@ const STEPS_MAX: usize = 2_000;
 pub struct Document {
     pub(crate) source: Rc<str>,
     pub(crate) read_as: Source,
+    /// The text of each of the user's own files that could be a script, by name.
+    pub(crate) own_scripts: Rc<BTreeMap<String, String>>,
     /// Why Bash couldn't run the original file, if it's a script.
     pub(crate) encoding_problem: Option<EncodingProblem>,
     /// The steps, in document order.
@@ -283,6 +285,7 @@ impl Document {
         let mut document = Self {
             source: source.into(),
             read_as: Source::of(&steps),
+            own_scripts: Rc::default(),
             encoding_problem,
             steps,
         };

@@ -167,6 +167,12 @@ impl Placeholders {
                 all.assigned.extend(names.map(str::to_owned));
             }
         }
+        for text in document.own_scripts.values() {
+            let assignments = syntax::invocations(text)
+                .into_iter()
+                .flat_map(|it| it.assignments);
+            all.assigned.extend(assignments.map(|(name, _)| name));
+        }
         let mut regular_keys = BTreeSet::new();
         for step in &document.steps {
             let mut keys = Vec::new();
@@ -492,6 +498,7 @@ fn is_bracketed_name(name: &str, before: &str, after: &str, quoting: Quoting) ->
         || matches!(quoting, Quoting::Single | Quoting::Double) && after.starts_with(' ');
     let is_password = names_secret(name) && !name.starts_with("PASSED") && name != "PASS";
     !is_pattern
+        && !after.starts_with('=')
         && !is_operand
         && (!is_message || name.contains('_') && !before.is_empty() || is_password)
 }

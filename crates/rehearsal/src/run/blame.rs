@@ -91,6 +91,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         // A tool reads its commands from these.
         let scripts = tree.lineage(index).skip(1).flat_map(|at| &tree[at].inputs);
         found.extend(scripts.map(|path| needs::file(path)));
+        found.extend(call.option("--approval").map(needs::file));
         if rejection.is_some_and(|it| coach::is_always_wrong(it) && it.program != "openssl") {
             return found;
         }

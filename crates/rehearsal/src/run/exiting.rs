@@ -82,6 +82,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 self.judge();
             }
         }
+        self.check_saved_csrs();
         self.state.lab.wait_for_aws();
         Ok(())
     }

@@ -1,11 +1,6 @@
 //! Says why a command failed.
 
-use dojo_base::{
-    console::TIME_SKIPPED,
-    event::Rejection,
-    reason::Reason,
-    record::{Check, ROOT},
-};
+use dojo_base::{console::TIME_SKIPPED, event::Rejection, reason::Reason, record::ROOT};
 use dojo_cluster::service::{KMS_USER, KeyStore};
 use dojo_lab::{ReplayRunner, course::Scene};
 
@@ -57,18 +52,31 @@ impl<R: ReplayRunner> StepRun<'_, R> {
 
     /// Points out a CloudHSM command that failed without stopping the script.
     pub(super) fn report_handled(&mut self, tree: &Tree, index: usize, site: &Site) {
-        let tester = tree
-            .lineage(index)
-            .find(|at| tree.checks[*at] == Check::Condition);
-        if tester.is_some_and(|at| tree.has_failed(at)) {
-            self.outcome.note(&format!(
-                "The command on line {} failed, and the script handles that.",
+        let attempts =
+            || (0..tree.calls.len()).filter(|at| tree.calls[*at].words == tree.calls[index].words);
+        let has_succeeded = attempts().any(|at| !tree.has_failed(at));
+        if !has_succeeded && attempts().count() > 1 && self.is_too_early(tree, index) {
+            let explanation = format!("Every attempt failed. {}", self.explain(tree, index));
+            self.report_unless_caused(site, Status::Failed, explanation, &[Need::Wait]);
+        } else if has_succeeded {
+            let text = format!(
+                "The command on line {} failed, and the script tried again.",
                 site.line
-            ));
+            );
+            self.outcome.note(&text);
         } else {
-            let text = "This command failed, but the script continues without noticing, as it would in Bash.";
+            let text = "This command failed, and the script handles that.";
             self.warn(site.line, &format!("{text} {}", self.explain(tree, index)));
         }
+    }
+
+    /// Returns `true` if `index` could have failed because a script didn't wait for AWS.
+    fn is_too_early(&self, tree: &Tree, index: usize) -> bool {
+        let could_be = |it: &Rejection| {
+            needs::of_rejection(it.reason).is_none_or(|needs| needs.contains(&Need::Wait))
+                && !coach::is_misspelled(it)
+        };
+        self.missing_wait().is_some() && tree.rejection(index).is_none_or(could_be)
     }
 
     pub(super) fn explain(&self, tree: &Tree, index: usize) -> String {
@@ -98,13 +106,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .filter(|_| diagnosis.is_none() || !rejection.is_some_and(coach::is_always_wrong))
             .map(|notice| self.mask(notice));
         let hint = self.hint(tree, index).map(|text| self.mask(&text));
-        let is_too_early = |it: &Rejection| {
-            needs::of_rejection(it.reason).is_none_or(|needs| needs.contains(&Need::Wait))
-                && !coach::is_misspelled(it)
-        };
         let wait = self
             .missing_wait()
-            .filter(|_| rejection.is_none_or(is_too_early));
+            .filter(|_| self.is_too_early(tree, index));
         let parts: Vec<_> = [diagnosis, details, hint, wait]
             .into_iter()
             .flatten()

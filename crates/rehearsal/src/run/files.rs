@@ -1,6 +1,6 @@
 //! Recognizes the files that a script expects its caller to have.
 
-use dojo_base::reason::Reason;
+use dojo_base::{reason::Reason, record::Kind};
 use dojo_lab::ReplayRunner;
 
 use super::{StepRun, needs, tree::Tree};
@@ -9,6 +9,11 @@ use crate::{Source, invocation::file_name, spelling::is_near};
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Names the file that the command at `index` failed to read, if the caller has to supply it.
     pub(super) fn unread_file(&self, tree: &Tree, index: usize) -> Option<String> {
+        // A runbook's reader would see the error, unless a pipeline or `$(...)` hides it.
+        let is_hidden = |at| matches!(tree[at].kind, Kind::Stage | Kind::Substitution);
+        if self.state.read_as != Source::BashScript && !tree.lineage(index).any(is_hidden) {
+            return None;
+        }
         let output = &tree[index].output;
         let reason = tree.rejection(index).map(|it| it.reason);
         // Most Unix programs report no event when they can't open a file.
@@ -54,11 +59,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let mut created = state.overview.files.iter();
         let is_callers = supplied.any(|it| it == path)
             || !(path.starts_with("/opt/cloudhsm") || created.any(|it| is_near(it, name)));
-        if state.read_as != Source::BashScript
-            || !is_callers
-            || name.is_empty()
-            || state.exists(path)
-        {
+        if !is_callers || name.is_empty() || state.exists(path) {
             return None;
         }
         let advice = if regex!(r"^(\./|~/|/home/ec2-user/)?[^/]+$").is_match(path) {

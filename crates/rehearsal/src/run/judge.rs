@@ -74,7 +74,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         self.trace.has_failed |= has_failed && !self.trace.is_ending;
         let earlier_problems = self.state.ledger.current.problems.len();
         let record = self.state.restart_record();
-        let tree = Tree::new(&record, self.is_status_read_next);
+        let tree = Tree::new(&record, self.is_status_read_next, &self.state.source);
         let secrets = Rc::make_mut(&mut self.state.secrets);
         for secret in record.secrets() {
             secrets.add(secret);
@@ -103,7 +103,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         }
 
         self.outcome.status = self.outcome.status.max(Status::Ran);
-        self.finish_waiting();
+        self.finish_waiting(&judgment.tree);
         self.check_key_store(&judgment.tree);
         let Judgment { tree, effects, .. } = &judgment;
         let doubt = effects[ROOT].doubt;

@@ -28,8 +28,8 @@ pub(super) struct Overview {
 impl Overview {
     pub(super) fn of(document: &Document) -> Self {
         let mut overview = Self::default();
-        let mut with_values = Preview::with_values();
-        let mut as_written = Preview::default();
+        let mut with_values = Preview::with_values().with_scripts(document);
+        let mut as_written = Preview::default().with_scripts(document);
         for command in document.steps.iter().flat_map(|step| &step.commands) {
             overview.last_line = command.line;
             as_written.read(&command.text, command.target, None);

@@ -35,7 +35,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let mut calls = site
             .calls
             .iter()
-            .filter(|call| site.tool.is_some() || call.is_cloudhsm());
+            .filter(|call| site.tool.is_some() || is_meant_for_cloudhsm(call));
         let checked = &mut self.trace.proofread;
         let problem = calls.find_map(|call| {
             if checked.len() == CALLS_MAX && !checked.contains_key(&call.words) {
@@ -65,6 +65,19 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 }
 
+fn intended_program(name: &str) -> Option<&'static str> {
+    let is_typo = |known: &&str| !PROGRAMS.contains(&name) && is_near(known, name);
+    PROGRAMS.into_iter().find(is_typo)
+}
+
+/// Returns `true` for a CloudHSM command, even if its program or service is misspelled.
+pub(super) fn is_meant_for_cloudhsm(call: &Invocation) -> bool {
+    let service = call.arguments().first().filter(|_| call.program() == "aws");
+    call.is_cloudhsm()
+        || service.is_some_and(|it| is_near(it, "cloudhsmv2"))
+        || intended_program(call.program()).is_some()
+}
+
 /// Returns `true` if `word` is a variable, a placeholder, or a file that the separate lab lacks.
 fn is_unknown(word: &str) -> bool {
     word.contains(UNKNOWN) || regex!(r"YOUR[_-]|\.\.\.|…|fileb?://").is_match(word)
@@ -85,8 +98,7 @@ fn mistake_in(call: &Invocation, site: &Site, era: Era) -> Option<String> {
         }
         (None, program @ ("aws" | "cloudhsm-cli" | "configure-cli")) => (program, call.arguments()),
         (None, program) => {
-            let is_typo = |known: &&str| !PROGRAMS.contains(&program) && is_near(known, program);
-            let meant = PROGRAMS.into_iter().find(is_typo)?;
+            let meant = intended_program(program)?;
             return Some(format!(
                 "There's no program named `{program}`. Did you mean `{meant}`?"
             ));

@@ -66,7 +66,7 @@ impl Written {
 }
 
 /// What a result is reported about: one command that ran, or a statement that didn't.
-#[derive(Clone, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Site {
     pub line: usize,
     /// The command as the runbook has it.

@@ -11,7 +11,12 @@ use dojo_lab::{FIRST_TERMINAL, Lab, Start, TerminalId};
 use dojo_machine::{Flavour, MachineId, files::FileError};
 use dojo_world::{Preset, World};
 
-use super::{ledger::Ledger, overview::Overview, routing::CLIENT_BASE, site::Written};
+use super::{
+    ledger::Ledger,
+    overview::Overview,
+    routing::CLIENT_BASE,
+    site::{Site, Written},
+};
 use crate::{
     Document, Launch, Place, Source,
     document::script::has_shebang,
@@ -45,6 +50,8 @@ pub(crate) struct State {
     pub(super) functions: Rc<BTreeMap<String, Written>>,
     /// The line and name of the latest slow AWS operation, unless the runbook has waited for it.
     pub(super) unawaited: Option<(usize, &'static str)>,
+    /// The CSR files that a script wrote while AWS was busy, each with its command and what to wait for.
+    pub(super) early_csrs: BTreeMap<String, (Site, String)>,
     pub(super) read_as: Source,
     pub(super) launch: Rc<Launch>,
     /// The line of the `exit` that ended the script or block.
@@ -107,9 +114,10 @@ impl State {
             starts_active,
             guesses: Rc::new(setup.guesses),
             overview: Rc::new(Overview::of(document)),
-            preview: Rc::default(),
+            preview: Rc::new(Preview::default().with_scripts(document)),
             functions: Rc::default(),
             unawaited: None,
+            early_csrs: BTreeMap::new(),
             read_as,
             launch: Rc::clone(launch),
             exit_line: None,
@@ -186,21 +194,21 @@ impl State {
 
     /// Returns `true` if `path` is a file with something in it.
     pub(super) fn has_file(&self, path: &str) -> bool {
-        matches!(self.size(path), Ok(1..) | Err(FileError::Denied))
+        matches!(self.read(path), Ok([_, ..]) | Err(FileError::Denied))
     }
 
     pub(super) fn exists(&self, path: &str) -> bool {
-        self.size(path) != Err(FileError::Missing)
+        self.read(path) != Err(FileError::Missing)
     }
 
     pub(super) fn has_directory(&self, path: &str) -> bool {
         matches!(
-            self.size(path),
+            self.read(path),
             Err(FileError::IsADirectory | FileError::Denied)
         )
     }
 
-    fn size(&self, path: &str) -> Result<usize, FileError> {
+    pub(super) fn read(&self, path: &str) -> Result<&[u8], FileError> {
         let world = self.lab.world();
         let machine = world.machine(self.lab.machine_of(self.terminal));
         let session = self.lab.session(self.terminal);
@@ -212,6 +220,6 @@ impl State {
             }
             (in_home, _) => style.resolve(&machine.home, in_home.unwrap_or(path)),
         };
-        Ok(machine.files.read(&path, &machine.user)?.len())
+        machine.files.read(&path, &machine.user)
     }
 }

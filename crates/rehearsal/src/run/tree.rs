@@ -21,6 +21,8 @@ pub(super) struct Tree<'r> {
     pub children: Vec<Vec<usize>>,
     /// How each exit status is used, without regard to the command's ancestors.
     pub checks: Vec<Check>,
+    /// Whether a test of a pipeline can see the status of every stage.
+    sees_stages: bool,
 }
 
 impl Index<usize> for Tree<'_> {
@@ -32,19 +34,22 @@ impl Index<usize> for Tree<'_> {
 }
 
 impl<'r> Tree<'r> {
-    /// `is_status_read` says whether the next statement tests `$?`.
-    pub(super) fn new(record: &'r Record, is_status_read: bool) -> Self {
+    /// `is_status_read` says whether the next statement tests `$?`. `script` is the whole document.
+    pub(super) fn new(record: &'r Record, is_status_read: bool, script: &str) -> Self {
         let commands = record.commands();
         let mut tree = Self {
             commands,
             calls: commands.iter().map(invocation).collect(),
             children: vec![Vec::new(); commands.len()],
             checks: commands.iter().map(|command| command.check).collect(),
+            sees_stages: script.contains("PIPESTATUS"),
         };
         for (index, command) in commands.iter().enumerate().skip(1) {
             let only_prints = ["echo", "printf"].contains(&tree.calls[index].program());
             let reads = |event: &ToolEvent| matches!(event, ToolEvent::StatusRead { .. });
-            if !only_prints && (command.events.iter().any(reads) || command.source.contains("$?")) {
+            if !only_prints
+                && (command.events.iter().any(reads) || syntax::reads_status(&command.source))
+            {
                 tree.mark_status_read(command.parent);
             }
             tree.children[command.parent].push(index);
@@ -102,7 +107,9 @@ impl<'r> Tree<'r> {
                 Kind::Substitution if !self.has_failed(parent) => {
                     return self.check(at) == Check::Condition;
                 }
-                Kind::Stage => !self.has_failed(parent) && !self.tests_output(parent),
+                Kind::Stage => {
+                    !self.sees_stages && !self.has_failed(parent) && !self.tests_output(parent)
+                }
                 _ => parent != ROOT && self[parent].kind == Kind::Call && self.is_ignored(at),
             };
             if is_lost {
@@ -139,7 +146,7 @@ impl<'r> Tree<'r> {
         let siblings = &self.children[self[index].parent];
         let next = siblings.get(siblings.partition_point(|at| *at <= index));
         next.is_some_and(|at| {
-            self.calls[*at].words != ["return"] && !self[*at].source.contains("$?")
+            self.calls[*at].words != ["return"] && !syntax::reads_status(&self[*at].source)
         })
     }
 

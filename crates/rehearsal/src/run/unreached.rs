@@ -3,7 +3,7 @@
 use dojo_base::record::ROOT;
 use dojo_lab::ReplayRunner;
 
-use super::{StepRun, Unrun, needs, tree::Tree};
+use super::{StepRun, Unrun, needs, proofreading::is_meant_for_cloudhsm, tree::Tree};
 use crate::{invocation::Invocation, syntax};
 
 /// Returns `true` if `recorded` could be what `written` expands to.
@@ -20,7 +20,7 @@ fn could_be(written: &Invocation, recorded: &Invocation) -> bool {
 /// Returns `true` for a CloudHSM command, or for a program that's given one and might run it.
 pub(super) fn runs_cloudhsm(call: &Invocation) -> bool {
     let could_wrap = !call.is_simulated() || call.is_launcher() || call.program() == "ssh";
-    call.is_cloudhsm() || (could_wrap && !syntax::wrapped(call).is_empty())
+    is_meant_for_cloudhsm(call) || (could_wrap && !syntax::wrapped(call).is_empty())
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {

@@ -5,7 +5,9 @@ use std::rc::Rc;
 use dojo_lab::ReplayRunner;
 use dojo_world::Tool;
 
-use super::{StepRun, excerpt, site::Site, unreached::runs_cloudhsm};
+use super::{
+    StepRun, excerpt, proofreading::is_meant_for_cloudhsm, site::Site, unreached::runs_cloudhsm,
+};
 use crate::{
     document::{Command, Target, resembles_tool_command},
     secrets,
@@ -95,7 +97,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 .collect(),
             tool,
             is_cloudhsm: true,
-            is_certain: call.is_certain && (call.is_cloudhsm() || tool.is_some()),
+            is_certain: call.is_certain && (is_meant_for_cloudhsm(call) || tool.is_some()),
             is_literal: call.is_literal,
             ..Site::default()
         }

@@ -5,8 +5,8 @@ use dojo_base::record::Operator;
 use dojo_cluster::cloudhsm_cli::Affects;
 use dojo_lab::ReplayRunner;
 
-use super::{Need, State, StepRun, site::Site};
-use crate::{Step, invocation::Invocation};
+use super::{Need, State, StepRun, needs, site::Site, tree::Tree};
+use crate::{Status, Step, invocation::Invocation};
 
 const SLOW_OPERATIONS: [&str; 6] = [
     "create-cluster",
@@ -92,10 +92,38 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 
     /// Ends a statement. If a person typed it, this waits for AWS.
-    pub(super) fn finish_waiting(&mut self) {
+    pub(super) fn finish_waiting(&mut self, tree: &Tree) {
         self.state.lab.finish_command(self.state.read_as.operator());
         if !self.state.is_aws_busy() {
             self.state.ledger.set_gaps(None, [Need::Wait]);
+        }
+        let Some(wait) = self.missing_wait() else {
+            return;
+        };
+        for (index, call) in tree.calls.iter().enumerate() {
+            let is_csr =
+                |path: &&String| call.mentions("clustercsr") || path.to_lowercase().contains("csr");
+            for path in call.outputs.iter().filter(is_csr) {
+                let site = self.site(tree, index);
+                (self.state.early_csrs).insert(path.clone(), (site, wait.clone()));
+            }
+        }
+    }
+
+    /// Reports a CSR file that a script saved before AWS had one, and never replaced. Nothing else
+    /// fails if the script only hands the file on.
+    pub(super) fn check_saved_csrs(&mut self) {
+        for (path, (site, wait)) in std::mem::take(&mut self.state.early_csrs) {
+            let text = self.state.read(&path).map(<[u8]>::trim_ascii);
+            if matches!(text, Ok(b"None" | b"null")) {
+                let explanation = format!("`{path}` has no CSR in it. {wait}");
+                self.report_unless_caused(
+                    &site,
+                    Status::Failed,
+                    explanation,
+                    &[needs::file(&path)],
+                );
+            }
         }
     }
 

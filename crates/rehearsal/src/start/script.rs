@@ -68,7 +68,7 @@ impl Script {
         }
         let text_of = |slot: &Slot| texts.get(&slot.placeholder.key()).map(String::as_str);
 
-        let mut preview = Preview::with_values();
+        let mut preview = Preview::with_values().with_scripts(document);
         preview.arguments.clone_from(&launch.arguments);
         let exports = launch.exports(Flavour::Linux);
         let mut calls: Vec<_> = exports

@@ -39,6 +39,14 @@ pub(crate) fn functions(script: &str) -> impl Iterator<Item = String> {
         .filter_map(|mut call| call.words.pop())
 }
 
+/// Returns `true` if `text` looks at how the previous command ended, which for CloudHSM CLI is also
+/// in its output.
+pub(crate) fn reads_status(text: &str) -> bool {
+    ["$?", "PIPESTATUS", "error_code"]
+        .iter()
+        .any(|it| text.contains(it))
+}
+
 /// Returns `true` if `script` has several commands, a function, or a here-document.
 pub(crate) fn is_compound(script: &str) -> bool {
     let parts = outline(script);

@@ -11,7 +11,11 @@ use dojo_world::Tool;
 use regex_lite::Captures;
 
 use super::{BRACKETS, invocations, outline, scripts, tool_command, trailing_command};
-use crate::{document::Target, invocation::Invocation};
+use crate::{
+    Document,
+    document::Target,
+    invocation::{Invocation, file_name},
+};
 
 /// Stands for text that isn't known until the runbook runs.
 pub(crate) const UNKNOWN: &str = "$()";
@@ -72,6 +76,8 @@ struct Scope {
 pub(crate) struct Preview {
     variables: BTreeMap<String, String>,
     functions: BTreeMap<String, Rc<[Invocation]>>,
+    /// The commands in each of the user's own scripts, by file name.
+    scripts: BTreeMap<String, Rc<[Invocation]>>,
     /// The script's own arguments.
     pub arguments: Vec<String>,
     /// The functions that have been called.
@@ -90,6 +96,15 @@ impl Preview {
             follows_values: true,
             ..Self::default()
         }
+    }
+
+    /// Lets the preview look inside the user's own scripts.
+    pub(crate) fn with_scripts(mut self, document: &Document) -> Self {
+        let scripts = document.own_scripts.iter();
+        self.scripts = scripts
+            .map(|(name, text)| (name.clone(), outline(text).into()))
+            .collect();
+        self
     }
 
     /// Returns the calls in the next command. `answer` is what it enters at a password prompt.
@@ -269,7 +284,18 @@ impl Preview {
         // The options of `sudo` come first, since its own name is left out.
         let is_launcher = call.is_launcher() || call.program().starts_with('-');
         let saves_script = self.follows_values && ["cat", "tee"].contains(&call.program());
-        if let Some(tool) = call.started_tool() {
+        let start = usize::from([".", "bash", "sh", "source"].contains(&call.program()));
+        let path = call.words.get(start);
+        if let Some(body) = path.and_then(|it| self.scripts.get(file_name(it))).cloned() {
+            let arguments = call.words[start + 1..].to_vec();
+            self.enter(
+                &body,
+                &Scope {
+                    arguments,
+                    ..scope.clone()
+                },
+            );
+        } else if let Some(tool) = call.started_tool() {
             let is_piped = call.document.is_empty();
             let input: &str = if is_piped {
                 &scope.input

@@ -124,6 +124,7 @@ fn text_that_a_script_only_prints_needs_no_value() {
         ("die() { echo \"$1\"; }\ndie \"Give a <stage>\"", false),
         ("USAGE=\"$0 <stage>\"", false),
         ("X=${1:-}\nX=\"${X:?give a <stage>}\"", false),
+        ("declare -A ROLES=([svc_a]=admin)", false),
         ("NAME=\"<stage>\"", true),
         ("echo \"<stage>\" > stage.txt", true),
         ("echo '<stage>' | base64", true),
@@ -178,4 +179,26 @@ fn the_pages_advice_names_no_options() {
             assert_eq!(advice.contains("`--"), has_option, "{advice}");
         }
     }
+}
+
+#[test]
+fn a_sourced_file_supplies_variables_and_decides_the_starting_point() {
+    let library = crate::scripts::source("TEAM=app\nLOGIN\nadd() { CREATE \"$1\"; }");
+    let source = "#!/bin/bash\nset -eu\n. ./lib.inc\nadd \"$TEAM\"";
+    let rehearsal = launch(source, with_files(&[("lib.inc", &library)])).unwrap();
+    let report = Report::of(&rehearsal);
+    assert_eq!(
+        report.verdict().0,
+        Succeeded,
+        "{}",
+        report.to_markdown("", "")
+    );
+}
+
+#[test]
+fn a_runbooks_pipeline_does_not_hide_a_missing_file() {
+    let code = "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:Made-up-1\necho x > in\n\
+        S=$(openssl pkeyutl -sign -inkey officer.key -in in | base64)\necho \"$S\" > approved.token\n\
+        @cli user delete --username old --role admin --approval approved.token";
+    crate::assert_verdicts(&[(code, &[], Inconclusive, "your file officer.key")]);
 }

@@ -34,6 +34,27 @@ fn a_script_has_to_wait_for_aws_itself() {
         (&after("sleep 300"), &[], Succeeded, ""),
         (&bounded(60), &[], Succeeded, ""),
         (&retried, &[], Succeeded, ""),
+        (
+            &format!("{CREATE_CLUSTER}\nfor i in 1 2; do if {CREATE_HSM}; then break; fi; done"),
+            &[],
+            Failed,
+            "Every attempt",
+        ),
+        (
+            &format!("{}\nask Certificates.ClusterCsr > request", after(POLL)),
+            &[],
+            Failed,
+            "has no CSR",
+        ),
+        (
+            &format!(
+                "{}\nask Certificates.ClusterCsr > c.csr\n{ready}\n{csr}",
+                after(POLL)
+            ),
+            &[],
+            Succeeded,
+            "",
+        ),
         (&after(":"), &[], Failed, "create-cluster from line 3"),
         (
             &after("# Wait a few minutes\nsleep 30"),
@@ -110,6 +131,18 @@ fn an_error_that_a_script_misses_fails_it_with_or_without_errexit() {
             ("( CREATE app; echo made ) || exit 1", Failed),
             ("! CREATE app; echo exists", Succeeded),
             ("{ CREATE app; rc=$?; } || true", Succeeded),
+            (
+                "set +e\nCREATE app | tee log\nif [ $? != 0 ]; then :; fi",
+                Failed,
+            ),
+            (
+                "set +e\nCREATE app | tee log\nif [ ${PIPESTATUS[0]} != 0 ]; then :; fi",
+                Succeeded,
+            ),
+            (
+                "set +e\nout=$(CREATE app)\nif [ $(jq .error_code <<<$out) != 0 ]; then :; fi",
+                Succeeded,
+            ),
             ("CREATE app || echo exists", Succeeded),
             ("add() { CREATE app; }\nadd || echo exists", Succeeded),
             (

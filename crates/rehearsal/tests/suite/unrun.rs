@@ -24,7 +24,13 @@ const PLACES: [&str; 10] = [
 ];
 
 /// Each command, with a word in it and a misspelling of that word.
-const COMMANDS: [(&str, &str, &str); 12] = [
+const COMMANDS: [(&str, &str, &str); 14] = [
+    (
+        "CLI user list --help",
+        "/opt/cloudhsm/bin/cloudhsm-cli",
+        "cloudhsm_cli",
+    ),
+    ("aws cloudhsmv2 describe-backups", "cloudhsmv2", "cloudhsm2"),
     (
         "CLI --cluster-id $USER user delete --username a --role admin",
         "delete",
