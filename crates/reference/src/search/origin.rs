@@ -35,6 +35,9 @@ const OTHERS: &[&str] = &[
 /// Text that marks another program's error, even if a path or host in it is named after an HSM.
 const SIGNATURES: [&str; 3] = ["npm err", "s3://", "denied (publickey"];
 
+/// Git Bash puts this path in other programs' arguments, so it doesn't mark an error as Git's.
+const GIT_BASH_ROOT: &str = "program files/git/";
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Origin {
     CloudHsm,
@@ -80,12 +83,22 @@ impl Origin {
             Self::Elsewhere
         } else if OURS.iter().any(|part| line.contains(part))
             || words::split(line).any(|word| word.starts_with("ret_"))
+            || has_cluster_id(line)
         {
             Self::CloudHsm
-        } else if words::split(line).any(|word| OTHERS.contains(&word)) {
+        } else if words::split(&line.replace(GIT_BASH_ROOT, " ")).any(|word| OTHERS.contains(&word))
+        {
             Self::Elsewhere
         } else {
             Self::Unknown
         }
     }
+}
+
+fn has_cluster_id(line: &str) -> bool {
+    const ID_LEN: usize = 11;
+    line.split("cluster-").skip(1).any(|rest| {
+        let id = rest.bytes().take_while(u8::is_ascii_alphanumeric);
+        id.count() == ID_LEN
+    })
 }

@@ -18,11 +18,13 @@ const REACH: usize = 3;
 /// The most words in a query whose last word might be unfinished.
 const TYPED_WORDS_MAX: usize = 4;
 
-/// Text that the loader or the Java runtime prints for any program.
-const BOILERPLATE: [&str; 3] = [
+/// Text that the loader or the Java runtime prints for any program, and the field that holds every
+/// CloudHSM CLI message.
+const BOILERPLATE: [&str; 4] = [
     "error while loading shared libraries",
     "cannot open shared object file: No such file or directory",
     "java.lang.",
+    "\"data\": ",
 ];
 
 pub(super) struct Query {

@@ -8,6 +8,7 @@
     reason = "tests may use files, clocks, and environment variables, unlike the simulator"
 )]
 
+mod answers;
 mod diagnosis;
 mod guides;
 mod lookup;

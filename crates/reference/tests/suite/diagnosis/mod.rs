@@ -1,8 +1,9 @@
 //! Triggers each simulated cause with real commands, and checks the diagnosis.
 
 mod catalog;
+mod lines;
 mod scenarios;
-mod script;
+pub(crate) mod script;
 
 use std::fs;
 

@@ -63,8 +63,8 @@ fn expand(script: &str) -> Vec<String> {
         .collect()
 }
 
-/// Returns the diagnosis and the output of the script's last line.
-pub(super) fn run(start: &str, script: &str) -> (Option<Diagnosis>, String) {
+/// Opens `start`, and connects to the client instance.
+pub(crate) fn open(start: &str) -> Terminal {
     let mut terminal = match start.split_once(':') {
         None => Terminal::sandbox(Preset::find(start).unwrap()),
         Some((lesson, "")) => Terminal::lesson(lesson),
@@ -73,14 +73,25 @@ pub(super) fn run(start: &str, script: &str) -> (Option<Diagnosis>, String) {
     if !terminal.scene().session.unwrap().is_connected() {
         terminal.apply(Input::Connect);
     }
+    terminal
+}
+
+/// Runs `script`, and leaves only its last line's output and events.
+pub(crate) fn play(script: &str, terminal: &mut Terminal) {
     for line in expand(script) {
         terminal.lab.collect_events();
         terminal.screen.clear();
         match line.strip_prefix('!') {
-            Some(fault) => inject(fault, &mut terminal),
+            Some(fault) => inject(fault, terminal),
             None => terminal.play(&[line]),
         }
     }
+}
+
+/// Returns the diagnosis and the output of the script's last line.
+pub(super) fn run(start: &str, script: &str) -> (Option<Diagnosis>, String) {
+    let mut terminal = open(start);
+    play(script, &mut terminal);
     let events = terminal.lab.collect_events();
     (diagnose(&events, &terminal.scene()), terminal.screen)
 }

@@ -103,6 +103,28 @@ fn every_wording_finds_its_entry() {
 }
 
 #[test]
+fn a_quoted_jce_exception_finds_its_entry_first() {
+    let placeholder = Regex::new(r"\{[\w -]+\}").unwrap();
+    let mut missed = Vec::new();
+    for error in errors() {
+        let from_jce = error.wordings.iter().filter(|it| it.tool == "JCE");
+        for wording in from_jce.filter(|it| it.text.contains("Exception")) {
+            let message = placeholder.replace_all(&wording.text, "x7f3a");
+            let trace = format!(
+                "Exception in thread \"main\" {message}\n\tat com.example.App.main(App.java:12)"
+            );
+            for text in [&*message, &trace] {
+                let best = search(text, &|_| true).first().map(|it| it.path());
+                if best != Some(format!("error/{}", error.id)) {
+                    missed.push(format!("{text}: {best:?}"));
+                }
+            }
+        }
+    }
+    assert!(missed.is_empty(), "{missed:#?}");
+}
+
+#[test]
 fn only_the_line_that_names_the_cause_makes_a_match_certain() {
     let generic = "Could not read private key from customerCA.key";
     for line in [
