@@ -5,6 +5,7 @@
 //! without a lab, so it can't contain anything that a learner typed.
 
 mod entry;
+mod form;
 mod library;
 mod markdown;
 mod marks;
@@ -16,7 +17,7 @@ mod variables;
 
 pub use self::{
     entry::{Entry, Terminal},
-    marks::CHANGED_STEP,
+    marks::{CHANGED_STEP, ReplacedValues},
     resume::{RESUME_INTRODUCTION, RESUME_TITLE},
     secrets::Secret,
     variables::{Values, Variable},
@@ -46,6 +47,8 @@ pub struct Runbook {
     pub id: String,
     /// The procedure's name.
     pub title: String,
+    /// When to use the procedure, in a sentence or two.
+    pub purpose: &'static str,
     /// Increases in each release that changes the runbook.
     pub version: u32,
     /// When not to use the procedure. Like all text in a runbook, it marks code with backticks.

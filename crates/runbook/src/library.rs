@@ -23,6 +23,7 @@ static LIBRARY: LazyLock<Library> = LazyLock::new(|| {
 struct Library {
     variables: Vec<Variable>,
     runbooks: BTreeMap<String, Outline>,
+    purposes: BTreeMap<String, String>,
     steps: BTreeMap<String, StepSource>,
     unversioned_marks: BTreeMap<String, Vec<String>>,
     practice: Labs,
@@ -113,6 +114,7 @@ pub(super) fn assemble(
     Some(Runbook {
         id: id.to_owned(),
         title: own_title.clone().unwrap_or(title),
+        purpose: LIBRARY.purposes.get(name(id))?,
         version: outline.version,
         warning: outline.warning.clone(),
         prerequisites: outline.prerequisites.clone(),

@@ -1,18 +1,25 @@
-//! Identifies check marks, and decides which still apply after a cluster ID or a step changes.
+//! Identifies check marks, and decides which still apply after a value or a step changes.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_base::bytes::to_hex;
 use sha2::{Digest, Sha256};
 
-use super::{Entry, Runbook, RunbookStep, Values, migrate};
+use super::{Entry, Runbook, RunbookStep, Values, Variable, library, migrate};
 
 /// The IDs of the clusters and backups that a runbook creates along the way.
 const LATER_TARGETS: [&str; 4] = ["TEST_CLUSTER_ID", "TEST_BACKUP_ID", "COPY_ID", "STANDBY_ID"];
 
-/// Explains a check mark on a step that [has changed](RunbookStep::has_changed_since).
-pub const CHANGED_STEP: &str = "This step may have changed since you checked it, so make sure that \
-    what you did still meets it.";
+/// The variable that takes each owner's name in turn, in a step that they all do.
+const EACH_OWNER: &str = "KEY_OWNER";
+
+/// Explains a check mark on a step that [has changed](RunbookStep::has_changed_since), or that has
+/// [replaced values](ReplacedValues).
+pub const CHANGED_STEP: &str = "This step or one of its values may have changed since you checked \
+    it, so make sure that what you did still meets it.";
+
+/// The values that steps were checked with and that the reader has changed since, by step ID.
+pub type ReplacedValues = BTreeMap<String, Values>;
 
 pub(super) fn digest(text: &str) -> String {
     to_hex(&Sha256::digest(text)[..4])
@@ -47,6 +54,33 @@ impl Runbook {
         }
         marks
     }
+
+    /// Returns the values that the steps in `marks` were checked with, where the `new` ones differ.
+    /// The reader checked them with the `old` values, except for those already in `replaced`. A
+    /// blank value with no default wasn't used, so filling it in replaces nothing.
+    pub fn replaced_values(
+        &self,
+        marks: &BTreeSet<String>,
+        replaced: &ReplacedValues,
+        old: &Values,
+        new: &Values,
+    ) -> ReplacedValues {
+        let in_step = |step: &RunbookStep| {
+            let earlier = replaced.get(&step.id);
+            let values: Values = (step.variables_used())
+                .filter_map(|variable| {
+                    let used = earlier
+                        .and_then(|earlier| variable.value_in(earlier))
+                        .or_else(|| variable.value_or_default(old))?;
+                    (variable.value_or_default(new) != Some(used))
+                        .then(|| (variable.name.clone(), used.to_owned()))
+                })
+                .collect();
+            (!values.is_empty()).then(|| (step.id.clone(), values))
+        };
+        let checked = self.steps().filter(|step| marks.contains(&step.id));
+        checked.filter_map(in_step).collect()
+    }
 }
 
 impl RunbookStep {
@@ -71,6 +105,15 @@ impl RunbookStep {
             Some(approved) => approved != current,
             None => !self.unversioned_fingerprints.contains(&current),
         }
+    }
+
+    /// Iterates over the variables that a check mark on this step depends on.
+    fn variables_used(&self) -> impl Iterator<Item = &'static Variable> {
+        library::variables().iter().filter(|variable| {
+            let mut commands = self.entries.iter().filter_map(Entry::command);
+            let takes_turns = self.is_for_each_owner && variable.name == EACH_OWNER;
+            !takes_turns && commands.any(|command| variable.is_in(command))
+        })
     }
 
     fn sets(&self, name: &str) -> bool {

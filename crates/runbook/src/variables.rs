@@ -3,15 +3,12 @@
 use std::collections::BTreeMap;
 
 use dojo_base::text::escape_bidi;
-use dojo_cluster::hsm::LABEL_MAX;
 use dojo_machine::Flavour;
 use serde::Deserialize;
 
-const VALUE_LENGTH_MAX: usize = 500;
-const USERNAME_LENGTH_MAX: usize = 31;
+use super::form::{Form, is_plain_word};
 
-/// The users that a new cluster has, and the ones that AWS KMS and the build runbook need.
-const TAKEN_USERNAMES: [&str; 4] = ["admin", "app_user", "kmsuser", "restore_test"];
+const VALUE_LENGTH_MAX: usize = 500;
 
 /// What a reader has filled in, by variable name.
 pub type Values = BTreeMap<String, String>;
@@ -24,17 +21,12 @@ pub struct Variable {
     pub name: String,
     /// What to set the variable to.
     pub description: String,
+    form: Form,
     /// Whether programs read the variable from their environment.
     #[serde(default)]
     is_exported: bool,
     /// Set for a value that goes straight into the commands, where it's written `${NAME:-default}`.
     default: Option<String>,
-    /// Whether it's a key's label, which may be any text. Other values with a default are usernames.
-    #[serde(default)]
-    is_label: bool,
-    /// Whether it names a user that the runbook creates.
-    #[serde(default)]
-    is_new_user: bool,
 }
 
 impl Variable {
@@ -51,7 +43,7 @@ impl Variable {
     /// text. A blank value gets the placeholder.
     ///
     /// # Errors
-    /// Returns a message for the reader if the value can't be used safely.
+    /// Returns a message for the reader if the value has the wrong form or can't be used safely.
     pub fn assign(&self, value: &str, flavour: Flavour) -> Result<String, String> {
         let value = value.trim();
         if value.is_empty() {
@@ -66,18 +58,7 @@ impl Variable {
             );
         }
 
-        if self.is_new_user {
-            check_new_username(value)?;
-        }
-        if self.is_label && value.len() > LABEL_MAX {
-            return Err(format!("A key's label has at most {LABEL_MAX} bytes."));
-        }
-        if self.default.is_some() && !self.is_label && !is_plain_word(value) {
-            return Err(
-                "Use only letters, digits, and underscores, with periods or hyphens between them."
-                    .into(),
-            );
-        }
+        self.form.check(value)?;
 
         match flavour {
             Flavour::Linux => {
@@ -112,6 +93,11 @@ impl Variable {
     pub(super) fn value_in<'a>(&self, values: &'a Values) -> Option<&'a str> {
         let value = values.get(&self.name)?.trim();
         (!value.is_empty()).then_some(value)
+    }
+
+    /// Returns the value that the commands use, unless they have a placeholder for a blank one.
+    pub(super) fn value_or_default<'a>(&'a self, values: &'a Values) -> Option<&'a str> {
+        self.value_in(values).or(self.default_value())
     }
 
     /// Replaces this variable in `command` with the reader's value, or with its default if they
@@ -152,31 +138,7 @@ impl Variable {
     }
 }
 
-fn check_new_username(name: &str) -> Result<(), String> {
-    let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '_';
-    if name.len() > USERNAME_LENGTH_MAX || !name.chars().all(is_allowed) {
-        return Err(format!(
-            "Use up to {USERNAME_LENGTH_MAX} letters, digits, and underscores."
-        ));
-    }
-    if TAKEN_USERNAMES
-        .iter()
-        .any(|it| it.eq_ignore_ascii_case(name))
-    {
-        return Err("Another user has that name. Choose a different one.".into());
-    }
-    Ok(())
-}
-
 /// Quotes `text` for Bash or CloudHSM CLI, which have the same rules.
 fn quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
-}
-
-/// Returns `true` if neither a shell nor an HSM tool could take `text` for anything but a name.
-fn is_plain_word(text: &str) -> bool {
-    !text.starts_with(['-', '.'])
-        && text
-            .chars()
-            .all(|c| c.is_ascii_alphanumeric() || "_.-".contains(c))
 }

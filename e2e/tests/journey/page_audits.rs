@@ -243,6 +243,28 @@ const SCENES: &[Scene] = &[
         setup: |page| page.await_text("Before you start"),
     },
     Scene {
+        name: "a runbook with a changed value that's malformed",
+        route: "#/runbook/activate-linux",
+        setup: |page| {
+            let type_address = |text| {
+                page.execute(
+                    "document.querySelector('[name=CLIENT_IP]').focus()",
+                    Vec::new(),
+                );
+                page.send_keys(text);
+            };
+            page.await_button("Clear runbook");
+            type_address("10.0.0.10");
+            page.execute(
+                "document.querySelector('#runbook-connect [type=checkbox]').click()",
+                Vec::new(),
+            );
+            type_address("/32");
+            page.await_text("Enter only an IP address");
+            page.await_text("CLIENT_IP was 10.0.0.10.");
+        },
+    },
+    Scene {
         name: "the course runbook",
         route: "#/runbook/build-a-cluster",
         setup: |page| page.await_text("Related runbooks"),

@@ -22,9 +22,9 @@ fn await_cluster(page: &Page, id: &str) {
 #[test]
 fn a_second_tab_never_changes_the_cluster_without_asking() {
     let page = Page::open(ROUTE);
-    enter_cluster(&page, "cluster-a");
-    page.in_new_tab(ROUTE, |page| enter_cluster(page, "cluster-b"));
-    page.await_text("cluster-a here and cluster-b there");
+    enter_cluster(&page, "cluster-aaaaaaaaaaa");
+    page.in_new_tab(ROUTE, |page| enter_cluster(page, "cluster-bbbbbbbbbbb"));
+    page.await_text("cluster-aaaaaaaaaaa here and cluster-bbbbbbbbbbb there");
 
     page.execute(
         "document.querySelector('#runbook-connect [type=checkbox]').click()",
@@ -32,20 +32,24 @@ fn a_second_tab_never_changes_the_cluster_without_asking() {
     );
     page.await_text("The check marks differ");
     page.reload();
-    await_cluster(&page, "cluster-a");
-    assert!(page.records()[KEY].contains("cluster-b"));
+    await_cluster(&page, "cluster-aaaaaaaaaaa");
+    assert!(page.records()[KEY].contains("cluster-bbbbbbbbbbb"));
 
     page.click("Keep this version");
     page.in_other_tab(|page| {
-        page.await_text("cluster-b here and cluster-a there");
-        await_cluster(page, "cluster-b");
+        page.await_text("cluster-bbbbbbbbbbb here and cluster-aaaaaaaaaaa there");
+        await_cluster(page, "cluster-bbbbbbbbbbb");
         page.click("Load other version");
-        await_cluster(page, "cluster-a");
+        await_cluster(page, "cluster-aaaaaaaaaaa");
         assert!(!page.has_button("Keep this version"));
     });
     let records = page.records();
-    assert!(records[KEY].contains("cluster-a"));
-    assert!(records.values().any(|copy| copy.contains("cluster-b")));
+    assert!(records[KEY].contains("cluster-aaaaaaaaaaa"));
+    assert!(
+        records
+            .values()
+            .any(|copy| copy.contains("cluster-bbbbbbbbbbb"))
+    );
 }
 
 #[test]
@@ -57,11 +61,11 @@ fn a_prerequisite_that_was_saved_by_its_text_stays_checked() {
         &format!(r#"{{"format":1,"value":{{"values":{{}},"checked":["{text}"]}}}}"#),
     );
     page.reload();
-    enter_cluster(&page, "cluster-a");
+    enter_cluster(&page, "cluster-aaaaaaaaaaa");
     assert!(!page.records()[KEY].contains(text));
 
     page.reload();
-    await_cluster(&page, "cluster-a");
+    await_cluster(&page, "cluster-aaaaaaaaaaa");
     let checked = page.execute(
         "return document.querySelectorAll('.checklist :checked').length",
         Vec::new(),

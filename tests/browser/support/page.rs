@@ -29,16 +29,18 @@ pub(crate) struct TestPage {
 }
 
 impl TestPage {
-    /// Clears local storage, then opens `address`.
+    /// Clears browser storage, then opens `address`.
     pub(crate) async fn fresh(address: &str) -> Self {
         Self::with_record(address, "", "").await
     }
 
-    /// Clears local storage, stores `text` under `key` unless `key` is empty, and opens `address`.
+    /// Clears browser storage, stores `text` under `key` unless `key` is empty, and opens `address`.
     pub(crate) async fn with_record(address: &str, key: &str, text: &str) -> Self {
         // Let the previous test's page finish saving, or it could write to the cleared storage.
         wait_for_render().await;
         local_storage().clear().unwrap();
+        let tab_storage = web_sys::window().unwrap().session_storage().unwrap();
+        tab_storage.unwrap().clear().unwrap();
         storage::drop_unsaved();
 
         if !key.is_empty() {

@@ -44,7 +44,10 @@ pub(super) fn render(sheet: &Sheet) -> Option<Html> {
                 </p>
                 <ul>
                     { for sheet.runbook.variables().into_iter().filter_map(difference) }
-                    if other.checked != draft.record.checked || other.approved != draft.record.approved {
+                    if other.checked != draft.record.checked
+                        || other.approved != draft.record.approved
+                        || other.replaced != draft.record.replaced
+                    {
                         <li>{ "The check marks differ." }</li>
                     }
                 </ul>

@@ -45,9 +45,13 @@ impl Draft {
         if checked != self.record.checked {
             self.cleared_by = (checked != marked.checked).then_some(name);
         }
+        let replaced =
+            self.runbook
+                .replaced_values(&checked, &marked.replaced, &marked.values, &values);
         self.store(RunbookRecord {
             values,
             checked,
+            replaced,
             approved: self.record.approved.clone(),
         });
     }
@@ -56,16 +60,18 @@ impl Draft {
         let mut record = self.record.clone();
         if record.checked.remove(key) {
             record.approved.remove(key);
+            record.replaced.remove(key);
             self.replace(record);
         } else {
             self.approve(key);
         }
     }
 
-    /// Checks a prerequisite, or a step as it's written now.
+    /// Checks a prerequisite, or a step as it's written now and with the current values.
     pub(super) fn approve(&mut self, key: &str) {
         let mut record = self.record.clone();
         record.checked.insert(key.to_owned());
+        record.replaced.remove(key);
         if let Some(step) = self.runbook.steps().find(|step| step.id == key) {
             record.approved.insert(key.to_owned(), step.fingerprint());
         }

@@ -115,7 +115,7 @@ fn changed_steps(sheet: &Sheet) -> Option<Html> {
         .collect();
     (!numbers.is_empty()).then(|| {
         html! {
-            <Callout tone={Tone::Warning} title="This runbook has changed">
+            <Callout tone={Tone::Warning} title="Steps or values have changed">
                 <p>{ format!("Your check marks are still here, but these steps need another look: {}.", numbers.join(", ")) }</p>
             </Callout>
         }

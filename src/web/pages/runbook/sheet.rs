@@ -14,6 +14,8 @@ use crate::web::{browser, elements::bool_attribute, storage::RunbookRecord};
 const MARKS_CLEARED: &str = "The check marks for the previous value were cleared. To get them \
     back, change this value back before you leave the page or check another box.";
 
+const NOT_USED: &str = "The commands don't use this value yet.";
+
 /// A snapshot for one render. The [`Draft`] holds the current state.
 #[derive(Clone)]
 pub(super) struct Sheet {
@@ -56,6 +58,14 @@ impl Sheet {
 
     pub(crate) fn needs_another_look(&self, step: &RunbookStep) -> bool {
         self.record.needs_another_look(step)
+    }
+
+    /// Iterates over the values that `step` was checked with and that have changed since.
+    pub(super) fn replaced_values(
+        &self,
+        step: &RunbookStep,
+    ) -> impl Iterator<Item = (&String, &String)> {
+        self.record.replaced.get(&step.id).into_iter().flatten()
     }
 
     pub(super) fn code(&self, entry: &Entry) -> Option<String> {
@@ -103,7 +113,7 @@ impl Sheet {
                     {oninput}
                 />
                 if let Some(error) = error {
-                    <small role="alert">{ error }</small>
+                    <small role="alert">{ format!("{error} {NOT_USED}") }</small>
                 }
                 if has_cleared_marks {
                     <small role="alert">{ MARKS_CLEARED }</small>

@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::Sheet;
 use crate::web::{
     browser,
-    elements::{group, marked_up, text_node},
+    elements::{group, marked_up, safe_text, text_node},
     lesson::CopyableCode,
     ui::{Button, Callout, Tone},
 };
@@ -54,6 +54,16 @@ fn changed_notice(step: &RunbookStep, sheet: &Sheet) -> Option<Html> {
     if !sheet.needs_another_look(step) {
         return None;
     }
+    let replaced: Html = (sheet.replaced_values(step))
+        .map(|(name, value)| {
+            html! {
+                <p>
+                    { format!("When you checked it, {name} was ") }
+                    <code translate="no">{ safe_text(value) }</code>{ "." }
+                </p>
+            }
+        })
+        .collect();
     let name = format!("Confirm step {}", step.number);
     let (id, element) = (step.id.clone(), element_id(step));
     let sheet = sheet.clone();
@@ -64,6 +74,7 @@ fn changed_notice(step: &RunbookStep, sheet: &Sheet) -> Option<Html> {
     Some(html! {
         <Callout tone={Tone::Warning} class="runbook-changed" title="Needs another look">
             <p>{ CHANGED_STEP }</p>
+            { replaced }
             <p class="no-print"><Button label="Confirm step" {name} {onclick} /></p>
         </Callout>
     })

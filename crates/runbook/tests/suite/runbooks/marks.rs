@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use dojo_runbook::{Entry, Prerequisite, Runbook, RunbookStep, Values, migrate};
+use dojo_runbook::{Entry, Prerequisite, ReplacedValues, Runbook, RunbookStep, Values, migrate};
 use serde_json::json;
 
 use super::all_runbooks;
@@ -56,6 +56,91 @@ fn check_marks_apply_only_to_the_cluster_that_they_were_made_for() {
     }
 }
 
+/// Checks every step, gives `name` each of `values` in turn, and returns what's been replaced.
+fn replaced_after(runbook: &str, name: &str, values: &[&str]) -> ReplacedValues {
+    let runbook = Runbook::find(runbook).unwrap();
+    let marks = runbook.steps().map(|step| step.id.clone()).collect();
+    let with = |value: &str| Values::from([(name.into(), value.into())]);
+    values
+        .windows(2)
+        .fold(ReplacedValues::new(), |replaced, pair| {
+            runbook.replaced_values(&marks, &replaced, &with(pair[0]), &with(pair[1]))
+        })
+}
+
+#[test]
+fn a_step_remembers_the_value_that_it_was_checked_with() {
+    for (values, expected) in [
+        (&["a", "b"][..], Some("a")),
+        (&["a", "b", "c"], Some("a")),
+        (&["a", ""], Some("a")),
+        (&["a", "", "b"], Some("a")),
+        (&["", "a", "b"], Some("a")),
+        (&["", "a"], None),
+        (&["a", " a "], None),
+        (&["a", "b", "a"], None),
+    ] {
+        let replaced = replaced_after("build-a-cluster", "ACCOUNT_ID", values);
+        let used = replaced.get("check-account").map(|it| &*it["ACCOUNT_ID"]);
+        assert_eq!(used, expected, "{values:?}");
+        assert!(!replaced.contains_key("connect"));
+    }
+}
+
+#[test]
+fn a_value_affects_every_step_that_uses_it() {
+    for (runbook, name, values, id, is_affected) in [
+        (
+            "build-a-cluster",
+            "SUBNET_2",
+            ["a", "b"],
+            "check-subnets",
+            true,
+        ),
+        (
+            "build-a-cluster",
+            "SUBNET_2",
+            ["a", "b"],
+            "create-cluster",
+            true,
+        ),
+        (
+            "build-a-cluster",
+            "SUBNET_2",
+            ["a", "b"],
+            "check-account",
+            false,
+        ),
+        ("tear-down", "AWS_REGION", ["a", "b"], "check-target", true),
+        ("activate-windows", "CLIENT_IP", ["a", "b"], "connect", true),
+        (
+            "build-a-cluster",
+            "SECOND_ADMIN_NAME",
+            ["", "ana"],
+            "create-deputy",
+            true,
+        ),
+        (
+            "build-a-cluster",
+            "SECOND_ADMIN_NAME",
+            ["", "deputy"],
+            "create-deputy",
+            false,
+        ),
+        (
+            "tear-down",
+            "KEY_OWNER",
+            ["ana", "ben"],
+            "list-own-keys",
+            false,
+        ),
+    ] {
+        step(runbook, id);
+        let replaced = replaced_after(runbook, name, &values);
+        assert_eq!(replaced.contains_key(id), is_affected, "{name} in {id}");
+    }
+}
+
 #[test]
 fn a_mark_approves_the_commands_and_the_pass_condition() {
     let original = step("tear-down", "check-target");
@@ -94,7 +179,9 @@ fn a_mark_without_a_fingerprint_approves_the_steps_first_release() {
         ("tear-down", "take-inventory", true),
         ("back-up-and-restore", "configure-for-production", true),
         ("tear-down", "preflight", false),
-        ("tear-down", "delete-hsms", false),
+        ("tear-down", "delete-hsms", true),
+        ("tear-down", "wait-for-final-backup", true),
+        ("tear-down", "delete-cluster", false),
         ("build-a-cluster", "initialize", false),
         ("activate-linux", "start-cmu", false),
         ("activate-windows", "start-cmu", false),
