@@ -6,7 +6,9 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::Element;
 
-use crate::support::{TestPage, assert_contains, document, set_field, wait_for_render};
+use crate::support::{
+    TestPage, assert_contains, document, set_field, wait_for_render, wait_for_text,
+};
 
 fn links(parent: &Element, selector: &str) -> Vec<String> {
     let elements = parent.query_selector_all(selector).unwrap();
@@ -271,5 +273,39 @@ async fn the_activation_card_shows_a_completed_lesson() {
     assert_contains(&page.text(".activation-card"), "Completed");
     assert_eq!(page.text(".activation-card .button"), "Review lesson");
     page.choose("Windows").await;
-    assert!(!page.text(".activation-card").contains("Completed"));
+    assert_eq!(page.text(".activation-card .button"), "Start lesson");
+    assert!(
+        !page
+            .text(".activation-card > .row:first-child")
+            .contains("Completed")
+    );
+}
+
+#[wasm_bindgen_test]
+async fn the_activation_card_keeps_cmu_selected_and_names_another_finished_activation() {
+    let progress =
+        r#"{"format":1,"lessons":{"activate-cloudhsm-cli-windows":{"complete":true,"done":[]}}}"#;
+    let page = TestPage::with_record("#/", storage::PROGRESS_KEY, progress).await;
+    assert_eq!(
+        links(&page.get(".activation-card"), "[href*=lesson]"),
+        [
+            "#/lesson/activate-linux",
+            "#/lesson/activate-cloudhsm-cli-windows"
+        ]
+    );
+    assert_eq!(
+        page.text(".finished-activation"),
+        "CompletedReview CloudHSM CLI on Windows"
+    );
+}
+
+#[wasm_bindgen_test]
+async fn the_practice_page_offers_a_surprise_in_each_runbook_that_has_them() {
+    let page = TestPage::fresh("#/practice").await;
+    let hashes = links(&page.get(".surprises"), "a");
+    assert_eq!(hashes.len(), 6);
+    page.close().await;
+
+    let page = TestPage::open(&hashes[0]).await;
+    wait_for_text(&page, "Mark as failed").await;
 }

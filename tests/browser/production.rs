@@ -1,12 +1,17 @@
 //! The readiness review, the Trust tab, the glossary, and runbooks.
 
 use hsm_dojo::web::browser;
+use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
+use web_sys::HtmlInputElement;
 
 use crate::support::{
-    CMU, TestPage, assert_contains, download, fail_writes_if, focused_id, keydown_event, set_field,
-    wait_for_lab, wait_for_render, wait_for_text,
+    CMU, TestPage, assert_contains, download, fail_writes_if, focused_id, keydown_event,
+    read_record, set_field, wait_for_lab, wait_for_render, wait_for_text,
 };
+
+const BUILD: &str = "#/runbook/build-a-cluster";
+const BUILD_KEY: &str = "hsm-dojo.1.runbook.build-a-cluster";
 
 #[wasm_bindgen_test]
 async fn review_tab_updates_as_the_learner_works() {
@@ -58,7 +63,7 @@ async fn completed_activation_offers_the_review_and_the_runbook() {
         assert_contains(&text, "changePswd PRECO admin <AdminPassword>");
         assert_contains(
             &text,
-            "Version 4. This runbook was tested on HSM Dojo's simulator, not on AWS.",
+            "Version 5. This runbook was tested on HSM Dojo's simulator, not on AWS.",
         );
         assert!(!text.contains("Own-Passw0rd"), "{text}");
     }
@@ -101,15 +106,14 @@ async fn lesson_or_course_without_a_runbook_is_not_found() {
 
 #[wasm_bindgen_test]
 async fn course_and_its_lessons_link_to_the_course_runbook() {
-    let runbook = "#/runbook/build-a-cluster";
     for hash in ["#/course/build-a-cluster", "#/lesson/verify-identity"] {
         let page = TestPage::fresh(hash).await;
         let link = page.get("a[href*='runbook/']").get_attribute("href");
-        assert_eq!(link.unwrap(), runbook);
+        assert_eq!(link.unwrap(), BUILD);
         page.close().await;
     }
 
-    let page = TestPage::fresh(runbook).await;
+    let page = TestPage::fresh(BUILD).await;
     wait_for_text(&page, "Runbook: Build a production cluster").await;
     let markdown = download(&page, "Download Markdown").await;
     for text in [page.text("main"), markdown] {
@@ -124,12 +128,12 @@ async fn course_and_its_lessons_link_to_the_course_runbook() {
 #[wasm_bindgen_test]
 async fn runbook_keeps_values_and_check_marks_until_it_is_cleared() {
     let page = TestPage::fresh("#/runbook/tear-down").await;
-    set_field(&page, "[name=CLUSTER_ID]", "<b>it's $(id)");
+    set_field(&page, "[name=SSH_KEY_FILE]", "<b>it's $(id)");
     page.click_element("#runbook-connect [type=checkbox]").await;
     let page = page.reload().await;
 
-    let assignment = r"CLUSTER_ID='<b>it'\''s $(id)'";
-    assert_contains(&page.text("#runbook-preflight pre"), assignment);
+    let assignment = r"SSH_KEY_FILE='<b>it'\''s $(id)'";
+    assert_contains(&page.text("#runbook-connect pre"), assignment);
     assert!(page.find("#runbook-connect :checked").is_some());
     assert!(page.find("#runbook-check-target :checked").is_none());
     let markdown = download(&page, "Download Markdown").await;
@@ -173,15 +177,104 @@ async fn changing_the_cluster_id_clears_the_check_marks() {
     };
     page.click_element("#runbook-connect [type=checkbox]").await;
     assert!(has_marks_with("clus").await);
-    assert!(has_marks_with("cluster-a").await);
+    assert!(has_marks_with("cluster-aaaaaaaaaaa").await);
 
     page.click_element("#runbook-preflight [type=checkbox]")
         .await;
-    assert!(!has_marks_with("cluster-b").await);
+    assert!(!has_marks_with("cluster-bbbbbbbbbbb").await);
     assert_contains(&page.text("main [role=alert]"), "were cleared");
-    assert!(has_marks_with("cluster-a").await);
-    assert!(!has_marks_with("cluster-c").await);
+    assert!(has_marks_with("cluster-aaaaaaaaaaa").await);
+    assert!(!has_marks_with("cluster-ccccccccccc").await);
     assert!(page.reload().await.find("main :checked").is_none());
+}
+
+#[wasm_bindgen_test]
+async fn runbook_keeps_a_malformed_value_in_its_field_and_out_of_its_commands() {
+    let page = TestPage::fresh(BUILD).await;
+    set_field(&page, "[name=AWS_REGION]", "eu-central-1a");
+    wait_for_render().await;
+    let page = page.reload().await;
+    let field: HtmlInputElement = page.get("[aria-invalid=true]").unchecked_into();
+    assert_eq!(field.value(), "eu-central-1a");
+    assert_contains(
+        &page.text("[aria-invalid=true] + small"),
+        "That's an Availability Zone.",
+    );
+    assert!(!page.text("main").contains("eu-central-1a"));
+}
+
+#[wasm_bindgen_test]
+async fn changing_a_value_flags_the_checked_steps_that_used_it() {
+    let page = TestPage::fresh(BUILD).await;
+    page.click_element("#runbook-connect [type=checkbox]").await;
+    page.click_element("#runbook-check-account [type=checkbox]")
+        .await;
+    for typed in ["1111", "111122223333"] {
+        set_field(&page, "[name=ACCOUNT_ID]", typed);
+        wait_for_render().await;
+        assert!(page.find(".runbook-changed").is_none());
+    }
+    assert!(
+        read_record(BUILD_KEY)
+            .unwrap()
+            .starts_with(r#"{"format":1,"#)
+    );
+
+    let page = page.reload().await;
+    set_field(&page, "[name=ACCOUNT_ID]", "444455556666");
+    wait_for_render().await;
+    assert!(
+        read_record(BUILD_KEY)
+            .unwrap()
+            .starts_with(r#"{"format":2,"#)
+    );
+    let page = page.reload().await;
+    assert_contains(&page.text("main"), "need another look: 2.");
+    let markdown = download(&page, "Download Markdown").await;
+    assert_eq!(markdown.matches("Needs another look").count(), 1);
+
+    for _ in 0..2 {
+        page.click_element("#runbook-check-account [type=checkbox]")
+            .await;
+    }
+    let page = page.reload().await;
+    assert!(page.find("#runbook-check-account :checked").is_some());
+    assert!(page.find(".runbook-changed").is_none());
+}
+
+#[wasm_bindgen_test]
+async fn a_saved_runbook_keeps_the_value_that_a_step_was_checked_with() {
+    let record = include_str!("../samples/runbook-2.json");
+    let page = TestPage::with_record(BUILD, BUILD_KEY, record).await;
+    let notice = "ACCOUNT_ID was 111122223333.";
+    assert_contains(&page.text("#runbook-check-account"), notice);
+    assert_contains(&page.text("main"), "ACCOUNT_ID='444455556666'");
+    page.click("Confirm step 2").await;
+    assert!(!page.reload().await.text("main").contains(notice));
+}
+
+#[wasm_bindgen_test]
+async fn the_activation_runbooks_share_a_card_and_each_card_says_when_to_use_it() {
+    let page = TestPage::fresh("#/runbooks").await;
+    for (label, id, purpose) in [
+        ("Linux", "activate-linux", "an older cluster"),
+        ("Windows", "activate-windows", "an older cluster"),
+        (
+            "CloudHSM CLI",
+            "activate-cloudhsm-cli-windows",
+            "first admin",
+        ),
+        ("Linux", "activate-cloudhsm-cli-linux", "first admin"),
+    ] {
+        page.choose(label).await;
+        page.get(&format!(".activation-card [href='#/runbook/{id}']"));
+        assert_contains(&page.text(".activation-card .purpose"), purpose);
+    }
+    assert!(page.find(".runbook-cards [href*=activate]").is_none());
+    assert_contains(
+        &page.text("li:has([href='#/runbook/tear-down'])"),
+        "Use this when you no longer need",
+    );
 }
 
 #[wasm_bindgen_test]
@@ -189,7 +282,7 @@ async fn runbook_reports_an_unsafe_value_and_a_failed_save() {
     let page = TestPage::fresh("#/runbook/activate-windows").await;
     let full = fail_writes_if("true");
     set_field(&page, "[name=CLIENT_IP]", "10.0.0.1 & calc");
-    wait_for_text(&page, "Use only letters").await;
+    wait_for_text(&page, "Enter only an IP address").await;
     assert!(!page.text("#runbook-connect pre").contains("calc"));
     assert_contains(&page.text(".save-bar"), "Not saving");
 

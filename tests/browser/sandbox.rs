@@ -19,3 +19,25 @@ async fn dialog_links_to_every_other_preset_by_its_title() {
         assert_eq!(page.text(&link), preset.title());
     }
 }
+
+#[wasm_bindgen_test]
+async fn presets_from_2023_have_their_own_heading() {
+    let page = TestPage::fresh("#/sandbox?preset=single").await;
+    page.click("Change preset").await;
+    page.choose("Windows").await;
+    for preset in Preset::ALL {
+        let heading = match preset {
+            Preset::EmptyAccount | Preset::ActiveCluster | Preset::NonFipsCluster => {
+                "Current clusters"
+            }
+            _ => "Older clusters (2023)",
+        };
+        let group = format!("#presets section:has([href*='={}&'])", preset.id());
+        assert_eq!(
+            page.text(&format!("{group} h3")),
+            heading,
+            "{}",
+            preset.id()
+        );
+    }
+}

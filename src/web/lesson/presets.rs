@@ -13,31 +13,32 @@ use crate::web::{
 
 const DIALOG_ID: &str = "presets";
 
-/// The presets in display order, under the heading for each group.
-const GROUPS: [(&str, &[Preset]); 3] = [
+/// The presets in display order, under the heading and the description for each group.
+const GROUPS: [(&str, &str, &[Preset]); 2] = [
     (
-        "Set up a cluster",
+        "Current clusters",
+        "AWS as of 2026, with hsm2m.medium HSMs and CloudHSM CLI.",
         &[
             Preset::EmptyAccount,
-            Preset::EmptyAccount2023,
-            Preset::NewClient,
-            Preset::Activation,
+            Preset::ActiveCluster,
+            Preset::NonFipsCluster,
         ],
     ),
     (
-        "Manage users",
+        "Older clusters (2023)",
+        "AWS as of May 2023, with hsm1.medium HSMs and CloudHSM Management Utility (CMU).",
         &[
+            Preset::EmptyAccount2023,
+            Preset::NewClient,
+            Preset::Activation,
             Preset::Single,
             Preset::ThreeHsms,
             Preset::OutOfSync,
             Preset::Quorum,
             Preset::OldCluster,
             Preset::Big,
+            Preset::Keys,
         ],
-    ),
-    (
-        "Work with keys",
-        &[Preset::ActiveCluster, Preset::Keys, Preset::NonFipsCluster],
     ),
 ];
 
@@ -61,13 +62,14 @@ pub(crate) struct PresetPickerProps {
 pub(crate) fn PresetPicker(props: &PresetPickerProps) -> Html {
     let flavour = use_state_eq(|| props.flavour);
 
-    let groups = GROUPS.map(|(title, presets)| {
+    let groups = GROUPS.map(|(title, description, presets)| {
         let cards = presets
             .iter()
             .map(|&preset| preset_card(props, preset, *flavour));
         html! {
             <section class="section">
                 <h3 class="eyebrow">{ title }</h3>
+                <p class="help">{ description }</p>
                 <ul class="card-grid" role="list">{ for cards }</ul>
             </section>
         }

@@ -8,12 +8,15 @@ use std::rc::Rc;
 use dojo_lab::course::{COURSES, Exercise};
 use yew::prelude::*;
 
-use super::learning;
+use super::{
+    activation::{self, Activation},
+    learning,
+};
 use crate::web::{
     addresses::{course_hash, lesson_hash},
     lesson::earned_badge,
     storage::SavedProgress,
-    ui::{Badge, Button, Card, Icon, Segmented, Tone, Variant},
+    ui::{Badge, Button, Card, Icon, Tone, Variant},
 };
 
 const HEADLINE: &str = "Practice AWS CloudHSM before it counts";
@@ -21,17 +24,8 @@ const HEADLINE: &str = "Practice AWS CloudHSM before it counts";
 const LEAD: &str = "You activate a cluster once, with a password nobody can recover. Rehearse \
     the real commands in this simulator. It's free and needs no AWS account.";
 
-/// The tools, as `(start of the lesson ID, label)` pairs. The first is the default.
-const TOOLS: [(&str, &str); 2] = [
-    ("activate", "CMU"),
-    ("activate-cloudhsm-cli", "CloudHSM CLI"),
-];
-
-/// The operating systems, as `(end of the lesson ID, label)` pairs. The first is the default.
-const SYSTEMS: [(&str, &str); 2] = [("linux", "Linux"), ("windows", "Windows")];
-
-/// Excerpts from an activation with each of the [`TOOLS`], as `(prompt, text)` pairs. A line with
-/// no prompt is output.
+/// Excerpts from an activation with CMU and with CloudHSM CLI, as `(prompt, text)` pairs. A line
+/// with no prompt is output.
 const SESSIONS: [[(&str, &str); 8]; 2] = [
     [
         ("aws-cloudhsm>", "loginHSM PRECO admin password"),
@@ -70,9 +64,8 @@ pub(crate) fn Hero(
         progress,
     }: &HeroProps,
 ) -> Html {
-    let tool = use_state_eq(|| TOOLS[0].0);
-    let system = use_state_eq(|| SYSTEMS[0].0);
-    let id = format!("{}-{}", *tool, *system);
+    let choice = use_state_eq(Activation::default);
+    let id = choice.id();
     let lesson = Exercise::find(&id).map(|exercise| exercise.entry);
     let minutes = lesson.map_or(0, |lesson| lesson.minutes);
     let earned = lesson.and_then(|lesson| learning::version_earned(lesson, progress));
@@ -83,14 +76,13 @@ pub(crate) fn Hero(
     } else {
         "Start lesson"
     };
-    let session = &SESSIONS[usize::from(*tool != TOOLS[0].0)];
+    let session = &SESSIONS[usize::from(choice.uses_cli())];
     let (variant, aside) = match continue_card {
         Some(card) => (Variant::Secondary, card.clone()),
         None => (Variant::Primary, sample_session(session)),
     };
 
-    let set_tool = tool.setter();
-    let set_system = system.setter();
+    let button = html! { <Button {label} {variant} href={lesson_hash(&id)} /> };
     html! {
         <div class="hero">
             <div class="hero-text">
@@ -109,23 +101,10 @@ pub(crate) fn Hero(
                     <code translate="no">{ "cloudhsm_mgmt_util" }</code>
                     { ". Otherwise, choose its replacement, CloudHSM CLI." }
                 </p>
-                <div class="activation-choices">
-                    <Segmented
-                        id="tool"
-                        name="Tool"
-                        options={TOOLS.to_vec()}
-                        value={*tool}
-                        on_change={move |value| set_tool.set(value)}
-                    />
-                    <Segmented
-                        id="system"
-                        name="Operating system"
-                        options={SYSTEMS.to_vec()}
-                        value={*system}
-                        on_change={move |value| set_system.set(value)}
-                    />
-                    <Button {label} {variant} href={lesson_hash(&id)} />
-                </div>
+                { activation::switches(&choice, button) }
+                if earned.is_none() {
+                    { finished_activation(progress) }
+                }
                 <p class="no-cluster">
                     <strong>{ "No cluster yet?" }</strong>
                     <a href={course_hash(&COURSES[0])}>
@@ -135,6 +114,22 @@ pub(crate) fn Hero(
             </Card>
         </div>
     }
+}
+
+/// Names the activation with the learner's best result, whichever one the switches select.
+fn finished_activation(progress: &SavedProgress) -> Option<Html> {
+    let (earned, activation) = Activation::all()
+        .filter_map(|activation| {
+            let lesson = Exercise::find(&activation.id())?.entry;
+            Some((learning::version_earned(lesson, progress)?, activation))
+        })
+        .max_by_key(|(earned, _)| *earned)?;
+    Some(html! {
+        <p class="row finished-activation">
+            { earned_badge(earned) }
+            <a href={lesson_hash(&activation.id())}>{ format!("Review {}", activation.label()) }</a>
+        </p>
+    })
 }
 
 fn sample_session(lines: &[(&'static str, &'static str)]) -> Html {

@@ -6,6 +6,7 @@
 //! only through [`deferred`], because a direct call would pull their pages into
 //! the first download.
 
+mod activation;
 mod auto_connect;
 mod course;
 mod course_result;
@@ -28,6 +29,7 @@ pub(super) mod runbook;
 mod runbooks;
 mod shortcuts;
 mod splitters;
+mod surprises;
 mod takeaways;
 mod tasks;
 mod worksheet;

@@ -1,11 +1,11 @@
-//! The Practice page: troubleshooting scenarios listed by their error message, drills, and a link
-//! to the learner's tasks.
+//! The Practice page: troubleshooting scenarios listed by their error message, drills,
+//! surprises, and a link to the learner's tasks.
 
 use dojo_lab::course::{self, Achievement, Entry};
 use dojo_reference::guides::HelpTopic;
 use yew::prelude::*;
 
-use super::{ScenarioSearch, drills::Drills, footer::footer};
+use super::{ScenarioSearch, drills::Drills, footer::footer, surprises::Surprises};
 use crate::web::{
     addresses::{self, lesson_hash},
     browser,
@@ -46,6 +46,7 @@ pub fn Practice() -> Html {
     let contents = html! {
         <>
             <Drills progress={progress.clone()} />
+            <Surprises />
             <section class="section">
                 <div class="section-header">
                     <h2>{ "Troubleshooting scenarios" }</h2>

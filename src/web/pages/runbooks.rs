@@ -5,6 +5,7 @@ use dojo_lab::course::{COURSES, catalog};
 use dojo_runbook::Runbook;
 use yew::prelude::*;
 
+use super::activation::{self, Activation};
 use crate::web::{
     addresses,
     elements::{link_button, page, page_header},
@@ -22,13 +23,11 @@ pub(super) fn runbooks() -> Html {
         .iter()
         .map(|course| course.id)
         .chain(catalog().iter().map(|entry| entry.id));
-    let cards = ids.filter_map(Runbook::find).map(|runbook| {
+    let others = ids.filter(|id| Activation::all().all(|it| it.id() != *id));
+    let cards = others.filter_map(Runbook::find).map(|runbook| {
         html! {
             <Card tag="li" title={runbook.title.clone()} href={addresses::runbook_hash(&runbook.id)}>
-                <p class="help">
-                    { pluralize(runbook.steps().count(), "step") }
-                    { format!(", version {}", runbook.version) }
-                </p>
+                { summary(&runbook) }
             </Card>
         }
     });
@@ -46,11 +45,44 @@ pub(super) fn runbooks() -> Html {
         <section class="section">
             <h2>{ "Built-in runbooks" }</h2>
             <p>{ "These were tested on HSM Dojo's simulator, not on AWS." }</p>
-            <ul class="card-grid" role="list">{ for cards }</ul>
+            <ActivationCard />
+            <ul class="card-grid runbook-cards" role="list">{ for cards }</ul>
         </section>
     };
     page(
         "page-wide",
         vec![page_header("Runbooks", LEAD), own, built_in],
     )
+}
+
+/// One card for the four activation runbooks.
+#[function_component]
+fn ActivationCard() -> Html {
+    let choice = use_state_eq(Activation::default);
+    let id = choice.id();
+    let button = link_button(
+        Variant::Secondary,
+        &addresses::runbook_hash(&id),
+        "Open runbook",
+    );
+    html! {
+        <Card class="activation-card" title="Activate a cluster">
+            { activation::switches(&choice, button) }
+            <div class="runbook-summary" aria-live="polite">
+                { Runbook::find(&id).as_ref().map(summary) }
+            </div>
+        </Card>
+    }
+}
+
+fn summary(runbook: &Runbook) -> Html {
+    html! {
+        <>
+            <p class="purpose">{ runbook.purpose }</p>
+            <p class="help">
+                { pluralize(runbook.steps().count(), "step") }
+                { format!(", version {}", runbook.version) }
+            </p>
+        </>
+    }
 }
