@@ -212,7 +212,9 @@ impl<H: Host> Library<H> {
         if !has_warned {
             self.0.log(&[Entry::warning(
                 "HSM Dojo writes the GCM IV during C_EncryptInit, but CloudHSM probably writes it \
-                 later. Keep the pIv buffer alive, and read it only after C_Encrypt.",
+                 later. Keep the pIv buffer alive, and read it only after C_Encrypt. \
+                 In Java, use the CloudHSM JCE provider, because SunPKCS11 loses the IV and the \
+                 data can't be decrypted.",
             )]);
         }
         Ok(())
