@@ -43,7 +43,10 @@ pub(super) fn exist(account: &Account, cluster: &Cluster) -> Finding {
                 backup.id,
                 region_option(record)
             )),
-        None => finding.fix("Add an HSM, which makes AWS take a backup."),
+        None => finding.fix(
+            "Add an HSM, which makes AWS take a backup. If you don't need that HSM, delete it \
+             afterward.",
+        ),
     }
 }
 

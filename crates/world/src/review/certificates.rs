@@ -155,7 +155,10 @@ fn key_of(world: &World, cluster: &Cluster, certificate: &CertificateInfo) -> Fi
         let files = list_names(&on_laptop.unencrypted);
         return Finding::warning("Your CA's private key is on your local computer, unencrypted")
             .risk(format!("The key is in {files}, with no passphrase. {RISK}"))
-            .fix("Encrypt the key with a passphrase, and store it offline.");
+            .fix(
+                "Encrypt the key with a passphrase, and store it offline. Once you've opened that \
+                 copy, delete the unencrypted one.",
+            );
     }
 
     // A preset's built-in CA has no private key, so any encrypted key is for something else.

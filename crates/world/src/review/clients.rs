@@ -140,7 +140,10 @@ pub(super) fn private_keys(world: &World, cluster: &Cluster) -> Finding {
              trusted client. This affects {}.",
             list_names(exposed)
         ))
-        .fix("Make the account that runs the client the file's owner, and then run `chmod 600` on it.")
+        .fix(
+            "Make the account that runs the client the file's owner, and then run `chmod 600` on \
+             it. If a client runs as another account, give it a private copy first.",
+        )
 }
 
 /// Returns why some client couldn't be examined, as the title for a skipped finding.
@@ -213,7 +216,11 @@ pub(super) fn fix_client(finding: Finding, client: &Client, problem: &Problem) -
             client.world.instance.user
         ),
         Problem::UnreadableFile(_) | Problem::Connect(ConnectError::WrongTrustAnchor) => {
-            format!("Copy the cluster's CA certificate to `{trust_anchor}`, and make it readable.")
+            format!(
+                "Copy the cluster's CA certificate to `{trust_anchor}`, and make it readable. If \
+                 another cluster's clients use that file, leave it, and configure this client \
+                 with a different path."
+            )
         }
         Problem::Connect(ConnectError::ClientCertificateRejected)
             if Component::SDK_5.contains(&client.component) =>

@@ -44,9 +44,9 @@ pub(super) fn region_option(record: &ClusterRecord) -> String {
 
 fn replace_subnets(record: &ClusterRecord) -> &'static str {
     if record.cluster.state() == ClusterState::Active {
-        "You can't change a cluster's subnets. Create a new cluster with private subnets in \
-         three Availability Zones. To keep your users and keys, create it from a backup of \
-         this one."
+        "You can't change a cluster's subnets. Create a new cluster with private subnets in three \
+         Availability Zones. To keep your users and keys, create it from a backup of this one. \
+         Delete this one after every client has moved."
     } else {
         "You can't change a cluster's subnets. Delete this cluster now, and create one with \
          private subnets in three Availability Zones."
@@ -97,9 +97,10 @@ pub(super) fn private_subnets(account: &Account, cluster: &Cluster) -> Finding {
         < 2
     {
         Finding::must_fix(title).risk(risk).fix(format!(
-            "On AWS, make the subnet private by removing its route to the internet gateway and \
-                 turning off `MapPublicIpOnLaunch`. If other resources need it to stay public, as \
-                 with this lab's `public-a`, you have to move the cluster. {}",
+            "On AWS, make the subnet private by giving it a separate route table with no route to \
+             an internet gateway, and turning off `MapPublicIpOnLaunch`. Don't edit its current \
+             table, which other subnets may share. If other resources need it to stay public, as \
+             with this lab's `public-a`, you have to move the cluster. {}",
             replace_subnets(record)
         ))
     } else if has_hsm {
@@ -252,7 +253,11 @@ fn remote_access(account: &Account) -> Option<Finding> {
         .risk(format!(
             "Whoever gets into the client instance can reach the HSMs. {ZEROIZE_RISK}"
         ))
-        .fix("Remove the rule, and allow SSH or Remote Desktop only from your own network.")
+        .fix(
+            "Allow SSH or Remote Desktop from your own network first, and then remove the rule. \
+             Check who else connects through it, because it applies to every instance in the \
+             security group.",
+        )
         .command(revoke_command(group, rule));
     Some(finding)
 }
@@ -286,8 +291,9 @@ fn too_open(finding: Finding, record: &ClusterRecord, group: &str, rule: &Rule) 
             rule.source
         ))
         .fix(
-            "Remove that rule, and attach the cluster's security group to your client instances \
-             instead.",
+            "Attach the cluster's security group to every client that relies on that rule, and \
+             then remove the rule. A client that can't join the group needs a rule for its own IP \
+             address.",
         )
         .command(revoke_command(group, rule) + &region_option(record))
 }

@@ -95,7 +95,10 @@ pub(super) fn check(salt: &Salt, cluster: &Cluster) -> Finding {
              and common words. This affects {}.",
         list_names(names)
     ))
-    .fix("Set a long, random password with `user change-password` (`changePswd` in CMU).")
+    .fix(
+        "Set a long, random password with `user change-password` (`changePswd` in CMU). Stop any \
+         application that logs in as that user until it has the new password.",
+    )
 }
 
 /// Returns the guesses of `length` characters that apply to every user.

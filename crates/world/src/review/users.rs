@@ -88,8 +88,9 @@ pub(super) fn passwords(world: &World, cluster: &Cluster) -> Finding {
         list_names(names)
     ))
     .fix(
-        "Set a long, random password with `user change-password` (`changePswd` in CMU). Record \
-             it before you enter it.",
+        "Set a long, random password with `user change-password` (`changePswd` in CMU). Record it \
+         before you enter it. Stop any application that logs in as that user until it has the new \
+         password.",
     )
 }
 
@@ -150,7 +151,8 @@ pub(super) fn locked(cluster: &Cluster) -> Finding {
         ))
         .fix(
             "Stop whatever is sending the wrong password. Then have an admin reset it with `user \
-             change-password` (`changePswd` in CMU).",
+             change-password` (`changePswd` in CMU), and update everything that logs in as that \
+             user.",
         )
 }
 
@@ -283,9 +285,10 @@ pub(super) fn in_sync(cluster: &Cluster) -> Finding {
         return Finding::of(problems, "Users differ between HSMs")
             .risk(format!("{RISK} This affects {}.", list_names(names)))
             .fix(
-                "Create each missing user again, and reset each password that differs. If a user's \
-                 IDs differ, delete the HSM that's wrong and then add a new one, which is copied \
-                 from the others.",
+                "Create each missing user again, or finish deleting one who should be gone, and \
+                 reset each password that differs to the one that's in use. If a user's IDs \
+                 differ, make sure that the HSM that's wrong doesn't have the only copy of a user \
+                 or key. Then delete it and add a new one, which is copied from the others.",
             );
     }
 
