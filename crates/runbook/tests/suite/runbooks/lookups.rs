@@ -17,17 +17,23 @@ const ERRORS: &[(&str, &str)] = &[
     ("cmu-mistyped-second-password", "login-failure"),
     ("cmu-wrong-anchor", "e2e-failed"),
     ("degraded-hsm", "hsm-degraded"),
+    ("git-bash-ca-subject", "openssl-subject"),
+    ("git-bash-client-ca-subject", "openssl-subject"),
     ("mistyped-test-password", "login-failure"),
+    ("key-differs-in-production", "not-replicated"),
     ("miswritten-passphrase", "wrong-passphrase"),
     ("old-maker-root", "certificate-chain"),
     ("replaced-hsm", "files-differ"),
+    ("standby-rule-exists", "ec2-request"),
     ("standby-unreachable", "cannot-connect"),
+    ("unreadable-anchor", "referenced-file"),
     ("unreadable-client-key", "referenced-file"),
     ("wrong-package", "checksum-mismatch"),
 ];
 
-/// The problems that show only as an ordinary user list, or as no output at all.
+/// The problems that show only as an ordinary user list, an empty list, or no output at all.
 const NO_ERROR: &[&str] = &[
+    "aws-cli-1",
     "cli-already-activated",
     "cli-interrupted",
     "cmu-already-activated",

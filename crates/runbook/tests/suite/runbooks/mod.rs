@@ -1,7 +1,10 @@
 //! Follows each runbook in the simulated shell, both correctly and with one thing wrong.
 
+mod final_backup;
+mod forms;
 mod inputs;
 mod learner;
+mod leftovers;
 mod lookups;
 mod marks;
 mod mistakes;

@@ -7,10 +7,12 @@ use dojo_runbook::{
     RunbookStep,
     practice::{Action, Problem, Response, problems},
 };
-use dojo_world::review::Review;
+use dojo_world::{World, review::Review};
 
-use super::{BUILD, all_runbooks, learner::Learner, lookups, set_fault, stage};
+use super::{BUILD, all_runbooks, learner::Learner, leftovers, lookups, set_fault, stage};
 use crate::support::assert_contains;
+
+const STANDBY: &str = "recover-in-another-region";
 
 pub(super) fn act(learner: &mut Learner, actions: &[Action]) {
     for action in actions {
@@ -59,14 +61,15 @@ fn run_into(problem: &Problem, learner: &mut Learner) -> RunbookStep {
     panic!("no step failed");
 }
 
-fn check(problem: &Problem, mut learner: Learner) {
+/// Follows the advice, and returns the world at the end of the runbook unless the advice is to stop.
+fn follow_advice(problem: &Problem, mut learner: Learner) -> Option<World> {
     let remedy = problem.remedy(learner.runbook.flavour);
     let failed = run_into(problem, &mut learner);
     assert_contains(failed.on_failure.as_ref().unwrap(), &problem.advice);
     if problem.outcome == Response::Stop {
         assert_contains(&problem.advice.to_lowercase(), "stop");
         assert!(remedy.is_empty() && problem.continue_at.is_none());
-        return;
+        return None;
     }
 
     act(&mut learner, remedy);
@@ -77,25 +80,33 @@ fn check(problem: &Problem, mut learner: Learner) {
     if learner.runbook.id == BUILD {
         assert!(Review::of(learner.lab.world()).is_ready());
     }
+    Some(learner.lab.world().clone())
 }
 
-/// Checks each of the runbook's problems, starting from one run in which nothing goes wrong.
+/// Checks each of the runbook's problems against one run in which nothing goes wrong.
 fn check_all(id: &str) {
     let mut learner = Learner::new(id);
+    let start = learner.lab.world().clone();
     let mut remaining: Vec<_> = problems().iter().collect();
     remaining.retain(|problem| problem.runbooks.iter().any(|it| it == id));
+    let mut recovered = Vec::new();
     for step in steps_from(&learner, "connect") {
         for problem in remaining.extract_if(.., |problem| problem.at == step.id) {
             // This identifies the problem if it panics.
             println!("{id}: {}", problem.id);
-            check(problem, learner.clone());
-        }
-        if remaining.is_empty() {
-            return;
+            recovered.extend(follow_advice(problem, learner.clone()).map(|end| (problem, end)));
         }
         learner.pass(&step);
     }
-    panic!("{id} has no step {}", remaining[0].at);
+    assert!(remaining.is_empty(), "{id} has no step {}", remaining[0].at);
+
+    let clean = leftovers::describe(&start, learner.lab.world());
+    let mut differences = Vec::new();
+    for (problem, end) in recovered {
+        let found = leftovers::differences(&clean, &leftovers::describe(&start, &end));
+        differences.extend(found.iter().map(|it| format!("{id}: {} {it}", problem.id)));
+    }
+    assert!(differences.is_empty(), "{}", differences.join("\n"));
 }
 
 #[test]
@@ -104,9 +115,26 @@ fn the_build_runbook_handles_its_problems() {
 }
 
 #[test]
+fn the_standby_runbook_handles_its_problems() {
+    check_all(STANDBY);
+}
+
+#[test]
 fn the_other_runbooks_handle_their_problems() {
-    for runbook in all_runbooks().iter().filter(|it| it.id != BUILD) {
-        check_all(&runbook.id);
+    for runbook in all_runbooks() {
+        if ![BUILD, STANDBY].contains(&&*runbook.id) {
+            check_all(&runbook.id);
+        }
+    }
+}
+
+#[test]
+fn a_trust_anchor_with_a_private_mode_is_installed_readable() {
+    let mut learner = Learner::new("activate-cloudhsm-cli-linux");
+    learner.pass(&learner.find("connect"));
+    learner.type_lines("chmod 700 ~/customerCA.crt");
+    for step in steps_from(&learner, "confirm-cluster") {
+        learner.pass(&step);
     }
 }
 

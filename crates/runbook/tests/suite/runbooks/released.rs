@@ -28,8 +28,8 @@ fn open(sample: &Value) -> Learner {
     learner
 }
 
-/// Finishes the runbook. Version 3 of the build runbook created the CA key on the instance, so a
-/// lab from then may need the advice for that.
+/// Finishes the runbook. Version 3 of the build runbook created the CA key on the instance, and
+/// version 4 saved no list of backups, so a lab from then may need the advice for that.
 fn finish(learner: &mut Learner) {
     while let Some(step) = learner.step() {
         if let Err(output) = learner.attempt(&step) {
@@ -41,6 +41,10 @@ fn finish(learner: &mut Learner) {
             } else if says("Delete it from the instance only after") {
                 assert_contains(&output, "customerCA.key");
                 learner.type_lines("rm customerCA.key");
+            } else if says("If the saved list is missing") {
+                assert_contains(&output, "earlier-backups.json: No such file");
+                learner.apply(Input::CheckOff);
+                continue;
             } else {
                 panic!("{}: {output}", step.id);
             }

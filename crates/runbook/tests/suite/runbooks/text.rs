@@ -279,7 +279,7 @@ fn markdown_has_the_warnings_values_and_check_marks() {
     let markdown = runbook.to_markdown(&values, &|key| key == "connect", &|_| false);
     for expected in [
         "# Runbook: Activate a cluster with CMU from Linux\n",
-        "> Version 4. This runbook was tested on HSM Dojo's simulator, not on AWS.",
+        "> Version 5. This runbook was tested on HSM Dojo's simulator, not on AWS.",
         "> **Warning:** New AWS clusters need CloudHSM CLI",
         "SSH_KEY_FILE=\"<path to the instance's private key>\"\nCLIENT_IP='192.0.2.7'\n",
         "- [x] Done\n\n## 2. Confirm the cluster",
