@@ -14,6 +14,7 @@ mod change;
 mod client;
 pub mod damage;
 pub mod extension;
+mod import;
 pub mod keys;
 mod migrate;
 mod passwords;
@@ -37,6 +38,7 @@ pub use client::{
     ClientFiles, ClientPaths, StandaloneDaemon,
     install::{KEY_FILE, cli_package_version, cli_release},
 };
+pub use import::{Basis, Import};
 pub use passwords::{
     may_hold_password,
     positions::{option_values, password_arguments},

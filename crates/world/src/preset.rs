@@ -378,6 +378,7 @@ fn cluster_world(flavour: Flavour, seed: u64, spec: &ClusterSpec, software: Soft
         salt,
         whole: true,
         kmu_wording: Wording::default(),
+        import: None,
         unsupported: UnsupportedCalls::default(),
     }
 }
@@ -412,6 +413,7 @@ fn empty_account_world(flavour: Flavour, era: Era, seed: u64, software: Software
         instance,
         whole: true,
         kmu_wording: Wording::default(),
+        import: None,
         unsupported: UnsupportedCalls::default(),
         certificates: None,
         real_time: None,

@@ -13,7 +13,7 @@ use dojo_cluster::{
 use dojo_machine::{Machine, MachineId, files::FileError};
 use serde::{Deserialize, Serialize};
 
-use super::UnsupportedCalls;
+use super::{Import, UnsupportedCalls};
 
 /// A lab's simulated environment: two machines, the AWS account with its clusters, and a clock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,6 +36,8 @@ pub struct World {
     pub unsupported: UnsupportedCalls,
     /// The version of its messages that KMU prints.
     pub kmu_wording: Wording,
+    /// Set if this world is a copy of a real cluster.
+    pub import: Option<Rc<Import>>,
     /// The HSMs' certificates. This field is set only while programs run, and it isn't saved.
     pub certificates: Option<Rc<Certificates>>,
     /// The real Unix time in seconds, from `Lab::set_real_time`.
@@ -62,6 +64,8 @@ struct SavedWorld {
     unsupported: UnsupportedCalls,
     #[serde(default, skip_serializing_if = "saved::is_default")]
     kmu_wording: Wording,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    import: Option<Rc<Import>>,
 }
 
 impl From<World> for SavedWorld {
@@ -78,6 +82,7 @@ impl From<World> for SavedWorld {
             whole: world.whole,
             unsupported: world.unsupported,
             kmu_wording: world.kmu_wording,
+            import: world.import,
         }
     }
 }
@@ -95,6 +100,7 @@ impl From<SavedWorld> for World {
             whole,
             unsupported,
             kmu_wording,
+            import,
         } = saved;
 
         // Built-in certificates and keys are saved by name only, so restore their contents.
@@ -114,6 +120,7 @@ impl From<SavedWorld> for World {
             whole,
             unsupported,
             kmu_wording,
+            import,
             certificates: None,
             real_time: None,
         }

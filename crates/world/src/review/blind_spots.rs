@@ -1,13 +1,62 @@
-//! Says why a check that found nothing wrong still can't be reported as passed.
+//! Skips a check whose result depends on something that the simulator never saw.
 
 use dojo_cluster::{aws_cli::NetworkChange, cloud::Cluster};
-use dojo_lesson::ReviewCheck;
+use dojo_lesson::{ReviewCheck, ReviewStatus};
 
-use super::{clients, network::live_record, resilience};
-use crate::World;
+use super::{Finding, clients, network::live_record, resilience};
+use crate::{Basis, Import, World};
+
+/// Replaces `finding` with a skipped one if it depends on something that `check` couldn't see.
+pub(super) fn apply(
+    mut finding: Finding,
+    check: ReviewCheck,
+    world: &World,
+    cluster: &Cluster,
+) -> Finding {
+    if finding.status == ReviewStatus::Passed
+        && let Some(reason) = find(check, world, cluster)
+    {
+        finding = Finding::not_applicable(reason);
+    }
+    let Some(import) = &world.import else {
+        return finding;
+    };
+    let Some(basis) = basis_of(check, import) else {
+        return Finding::not_applicable("This copy was imported before the check was added")
+            .fix("Import the files again.");
+    };
+    if basis.doubts.is_some_and(|status| status <= finding.status) {
+        // A warning that might be an understatement is still worth reading.
+        let is_understated = finding.is_problem() && !sees_only_stand_ins(check, world);
+        finding = Finding::not_applicable(if is_understated {
+            format!(
+                "{}, and there might be a worse problem. {}",
+                finding.title, basis.gap
+            )
+        } else {
+            basis.gap.clone()
+        });
+    }
+    if finding.status == ReviewStatus::NotApplicable {
+        finding.fix.clone_from(&basis.advice);
+    }
+    finding.evidence.clone_from(&basis.evidence);
+    finding
+}
+
+/// Returns `true` if whatever `check` finds would be about made-up parts of a real cluster's copy.
+pub(super) fn sees_only_stand_ins(check: ReviewCheck, world: &World) -> bool {
+    world.import.as_ref().is_some_and(|import| {
+        basis_of(check, import).is_none_or(|basis| basis.doubts == Some(ReviewStatus::MustFix))
+    })
+}
+
+fn basis_of(check: ReviewCheck, import: &Import) -> Option<&Basis> {
+    import.checks.iter().find(|basis| basis.check == check)
+}
 
 /// Returns what `check` couldn't see, as the title for a skipped finding.
-pub(super) fn find(check: ReviewCheck, world: &World, cluster: &Cluster) -> Option<&'static str> {
+fn find(check: ReviewCheck, world: &World, cluster: &Cluster) -> Option<&'static str> {
     let is_guessed = || {
         live_record(&world.effective_account(), cluster)
             .is_some_and(|record| record.placement.is_placeholder(&world.salt))

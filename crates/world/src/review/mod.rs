@@ -16,7 +16,7 @@ pub(crate) mod problems;
 mod resilience;
 mod users;
 
-use dojo_base::text::pluralize;
+use dojo_base::{clock::LabTime, text::pluralize};
 use dojo_cluster::cloud::{Cluster, ClusterState};
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 pub use problems::new_findings;
@@ -38,12 +38,15 @@ pub struct Finding {
     pub title: String,
     /// What can go wrong. Empty unless there's a problem.
     pub risk: String,
-    /// How to fix the problem. Empty unless there's a problem.
+    /// How to fix the problem. In a copy of a real cluster, a skipped finding says how to make the
+    /// check instead. Otherwise, this is empty.
     pub fix: String,
     /// A shell command that fixes the problem or starts to, if there's a suitable one.
     pub command: Option<String>,
     /// Whether this cluster can't be fixed, so it has to be replaced.
     pub needs_new_cluster: bool,
+    /// The names of the files that the finding is based on, in a copy of a real cluster.
+    pub evidence: Vec<String>,
     /// Empty unless there's a problem.
     problems: Vec<Problem>,
 }
@@ -59,6 +62,7 @@ impl Finding {
             fix: String::new(),
             command: None,
             needs_new_cluster: false,
+            evidence: Vec::new(),
             problems,
         }
     }
@@ -143,6 +147,7 @@ pub struct Review {
     subject: Option<String>,
     /// Whether a check was skipped because the simulator never saw its data.
     has_blind_spot: bool,
+    imported_at: Option<LabTime>,
 }
 
 impl Review {
@@ -160,11 +165,13 @@ impl Review {
         findings.sort_by_key(|(_, finding)| finding.status);
         let has_blind_spot = findings.iter().any(|(check, finding)| {
             finding.status == ReviewStatus::NotApplicable
-                && examine(*check, world, cluster).status == ReviewStatus::Passed
+                && (world.import.is_some()
+                    || examine(*check, world, cluster).status == ReviewStatus::Passed)
         });
         Self {
             findings,
             has_blind_spot,
+            imported_at: world.import.as_ref().map(|import| import.at),
             state: cluster.state(),
             subject: network::live_record(&world.effective_account(), cluster).map(|record| {
                 format!(
@@ -182,6 +189,11 @@ impl Review {
         self.subject.as_deref()
     }
 
+    /// Returns when the files were imported, if this is a review of a real cluster's copy.
+    pub fn imported_at(&self) -> Option<LabTime> {
+        self.imported_at
+    }
+
     /// Returns how many checks have `status`.
     pub fn count(&self, status: ReviewStatus) -> usize {
         self.findings
@@ -196,7 +208,17 @@ impl Review {
     }
 
     /// Returns the review's conclusion, with no final period.
-    pub fn headline(&self) -> &'static str {
+    pub fn headline(&self) -> String {
+        let verdict = self.verdict();
+        if self.imported_at.is_none() {
+            return verdict.to_owned();
+        }
+        let total = self.findings.len();
+        let made = total - self.count(ReviewStatus::NotApplicable);
+        format!("{verdict}. Your files were enough for {made} of the {total} checks")
+    }
+
+    fn verdict(&self) -> &'static str {
         if !self.is_ready() && self.state == ClusterState::Active {
             "Your cluster is ACTIVE, but it isn't ready for production"
         } else if !self.is_ready() {
@@ -271,12 +293,7 @@ pub const fn check_label(check: ReviewCheck) -> &'static str {
 pub fn run(check: ReviewCheck, world: &World, cluster: &Cluster) -> Finding {
     let finding = examine(check, world, cluster);
     debug_assert!(!check.only_warns() || finding.status != ReviewStatus::MustFix);
-    if finding.status == ReviewStatus::Passed
-        && let Some(reason) = blind_spots::find(check, world, cluster)
-    {
-        return Finding::not_applicable(reason);
-    }
-    finding
+    blind_spots::apply(finding, check, world, cluster)
 }
 
 fn examine(check: ReviewCheck, world: &World, cluster: &Cluster) -> Finding {

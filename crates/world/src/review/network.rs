@@ -99,8 +99,8 @@ pub(super) fn private_subnets(account: &Account, cluster: &Cluster) -> Finding {
         Finding::must_fix(title).risk(risk).fix(format!(
             "On AWS, make the subnet private by giving it a separate route table with no route to \
              an internet gateway, and turning off `MapPublicIpOnLaunch`. Don't edit its current \
-             table, which other subnets may share. If other resources need it to stay public, as \
-             with this lab's `public-a`, you have to move the cluster. {}",
+             table, which other subnets may share. If other resources need it to stay public, you \
+             have to move the cluster. {}",
             replace_subnets(record)
         ))
     } else if has_hsm {

@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 
 use dojo_cluster::cloud::Cluster;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
+use strum::VariantArray;
 
 pub(crate) use super::users::with_known_passwords;
-use super::{Finding, Review, examine};
+use super::{Finding, blind_spots::sees_only_stand_ins, examine};
 use crate::World;
 
 /// One thing that has to be fixed, or that gets a warning.
@@ -61,7 +62,11 @@ impl Problem {
 /// urgent first. If only part of a finding is new, each new problem gets a finding of its own.
 pub fn new_findings(before: &World, after: &World) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for (check, finding) in Review::of(after).findings {
+    for &check in <ReviewCheck as VariantArray>::VARIANTS {
+        if sees_only_stand_ins(check, after) {
+            continue;
+        }
+        let finding = examine(check, after, after.cluster.current());
         if !finding.is_problem() {
             continue;
         }
@@ -91,6 +96,9 @@ pub fn new_findings(before: &World, after: &World) -> Vec<Finding> {
 
 /// Lists the problems that make `check` a must-fix finding for `cluster`.
 pub(crate) fn must_fix(check: ReviewCheck, world: &World, cluster: &Cluster) -> Vec<Problem> {
+    if sees_only_stand_ins(check, world) {
+        return Vec::new();
+    }
     let mut problems = examine(check, world, cluster).problems;
     problems.retain(|problem| problem.status == ReviewStatus::MustFix);
     problems

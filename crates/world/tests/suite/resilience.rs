@@ -146,7 +146,7 @@ fn client_that_cannot_be_tested_does_not_pass() {
         let mut terminal = Terminal::before("tear-down", "inventory");
         terminal.play(&[format!("{command} /opt/cloudhsm/etc/cloudhsm-cli.cfg")]);
         assert_eq!(finding(&terminal).status, ReviewStatus::NotApplicable);
-        assert_contains(Review::of(terminal.lab.world()).headline(), headline);
+        assert_contains(&Review::of(terminal.lab.world()).headline(), headline);
     }
 }
 
