@@ -32,10 +32,8 @@ pub const NOTICE: &str = "This runbook was tested on HSM Dojo's simulator, not o
     or any other vendor. Never write a password on this runbook.";
 
 /// Introduces [`Runbook::iam_policy`].
-pub const IAM_POLICY_NOTICE: &str = "This IAM policy wasn't tested on AWS. It has the actions in the \
-    AWS CloudHSM User Guide's power user policy, plus two that attach a security group to the \
-    instance. It allows them on every resource, so keep only cloudhsm:DescribeClusters when you \
-    finish. If a failed step needs another action, its advice names it.";
+pub const IAM_POLICY_NOTICE: &str = "This IAM policy wasn't tested on AWS. If a failed step needs \
+    another action, its advice names it.";
 
 /// The labels of the lines to fill in at the end of a runbook.
 pub const SIGN_OFF: [&str; 4] = ["Cluster ID", "Performed by", "Witnessed by", "Date"];
@@ -123,6 +121,9 @@ pub struct RunbookStep {
 
 /// Returns the name that a lesson's Linux and Windows runbooks share. A course's is its ID.
 fn name(id: &str) -> &str {
+    if let Some(name) = library::name_for_lesson(id) {
+        return name;
+    }
     let lesson = catalog().iter().find(|entry| entry.id == id);
     lesson.map_or(id, |entry| entry.name())
 }
@@ -135,8 +136,10 @@ impl Runbook {
             || Course::find(id).is_some_and(Course::has_runbook)
     }
 
-    /// Returns the runbook for the built-in lesson or course `id`, if it has one.
+    /// Returns the runbook for the built-in lesson or course `id`, if it has one. A runbook that
+    /// has a name of its own, such as `check-a-cluster`, is also found by that name.
     pub fn find(id: &str) -> Option<Self> {
+        let id = library::lesson_for_name(id).unwrap_or(id);
         let (title, flavour) = match Exercise::find(id) {
             Some(it) => (it.title().into_owned(), Flavour::find(it.entry.host)?),
             None => (Course::find(id)?.title.to_owned(), Flavour::Linux),

@@ -33,6 +33,8 @@ struct Library {
 #[serde(deny_unknown_fields)]
 struct Outline {
     version: u32,
+    /// The ID of the lesson that teaches the procedure, if the runbook isn't named after it.
+    lesson: Option<String>,
     /// Replaces the title of the lesson or course.
     title: Option<String>,
     title_on_windows: Option<String>,
@@ -76,6 +78,15 @@ struct StepSource {
 
 pub(super) fn variables() -> &'static [Variable] {
     &LIBRARY.variables
+}
+
+pub(super) fn lesson_for_name(name: &str) -> Option<&'static str> {
+    LIBRARY.runbooks.get(name)?.lesson.as_deref()
+}
+
+pub(super) fn name_for_lesson(id: &str) -> Option<&'static str> {
+    let mut names = LIBRARY.runbooks.keys().map(String::as_str);
+    names.find(|name| lesson_for_name(name) == Some(id))
 }
 
 pub(super) fn practice_labs() -> &'static Labs {

@@ -106,7 +106,7 @@ impl<T: Terminals> Reader<T> {
         if !step.is_for_each_owner {
             return self.perform_once(step);
         }
-        if step.id == "list-own-keys" {
+        if ["list-own-keys", "save-owner-keys"].contains(&step.id.as_str()) {
             self.find_owners();
         }
         let mut output = String::new();

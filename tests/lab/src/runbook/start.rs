@@ -86,7 +86,7 @@ fn prepare(id: &str, terminal: &mut Terminal) -> Values {
             ]);
             add_user_and_key(terminal, "billing", "invoices");
         }
-        "pause-cluster" | "tear-down" => {
+        "pause-cluster" | "review-cluster" | "tear-down" => {
             terminal.play(&["^connect"]);
             if id == "pause-cluster" {
                 terminal.play(&[

@@ -280,6 +280,40 @@ pub(super) const MISTAKES: &[(&str, &str, Mistake)] = &[
         "list-own-keys",
         Typo("Daitokuji2", "Daitokuji3"),
     ),
+    ("save-aws-responses", "create-check-directory", Skip),
+    (
+        "save-aws-responses",
+        "save-aws-responses",
+        Typo("INSTANCE_ID='i-0", "INSTANCE_ID='i-1"),
+    ),
+    (
+        "save-aws-responses",
+        "save-aws-responses",
+        Before("mkdir other-check; CLUSTER_ID=other"),
+    ),
+    (
+        "save-client-responses",
+        "save-client-responses",
+        Lists("10.0.9.9"),
+    ),
+    (
+        "save-client-responses",
+        "save-client-responses",
+        Typo("hsm_ca_file", "no_such_file"),
+    ),
+    ("save-backup-copies", "create-check-directory", Skip),
+    (
+        "save-admin-keys",
+        "save-admin-keys",
+        Typo("Kiyomizu7", "Kiyomizu8"),
+    ),
+    ("save-admin-keys", "save-admin-keys", Typo("20000", "1")),
+    (
+        "save-owner-keys",
+        "save-owner-keys",
+        Typo("Daitokuji2", "Daitokuji3"),
+    ),
+    ("save-owner-keys", "save-owner-keys", Typo("20000", "1")),
     ("take-inventory", "list-own-keys", Skip),
     (
         "take-inventory",

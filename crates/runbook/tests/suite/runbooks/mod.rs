@@ -28,6 +28,7 @@ use self::mistakes::{MISTAKES, Mistake};
 use crate::support::runbook::{Reader, Terminals, all_runbooks, starting_point};
 
 const BUILD: &str = "build-a-cluster";
+const CHECK: &str = "check-a-cluster";
 
 #[derive(Clone)]
 struct LabTerminals {
@@ -257,6 +258,7 @@ fn other_runbooks_do_their_jobs() {
                 assert_eq!(status(ReviewCheck::SurvivesFailure), ReviewStatus::Passed);
                 assert!(lab.progress().unwrap().done().contains("use-key"));
             }
+            "review-cluster" => assert_eq!(status(ReviewCheck::Activated), ReviewStatus::Passed),
             id => {
                 assert!(lab.is_complete(), "{id}");
                 assert_eq!(status(ReviewCheck::DistinctPasswords), ReviewStatus::Passed);

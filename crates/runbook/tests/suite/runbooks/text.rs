@@ -8,12 +8,12 @@ use dojo_machine::Flavour;
 use dojo_runbook::{Runbook, Secret, Terminal, Values};
 use sha2::{Digest, Sha256};
 
-use super::{BUILD, all_runbooks, learner::Learner, new_reader};
+use super::{BUILD, CHECK, all_runbooks, learner::Learner, new_reader};
 use crate::support::{assert_contains, runbook::unmarked_markdown};
 
 #[test]
 fn only_the_documented_procedures_have_runbooks() {
-    assert_eq!(all_runbooks().len(), 11);
+    assert_eq!(all_runbooks().len(), 12);
     for id in ["users", "work-with-keys", "activate", "tear-down-windows"] {
         assert_eq!(Runbook::find(id), None, "{id}");
     }
@@ -217,6 +217,20 @@ fn the_iam_policy_allows_every_aws_command_in_the_build_runbook() {
     for action in used {
         assert_contains(&policy.to_lowercase(), &format!("\"{action}\""));
     }
+}
+
+#[test]
+fn the_policy_for_checking_a_cluster_allows_its_commands_and_only_reads() {
+    let runbook = Runbook::find(CHECK).unwrap();
+    let policy: serde_json::Value = serde_json::from_str(runbook.iam_policy.unwrap()).unwrap();
+    let allowed: BTreeSet<_> = (policy["Statement"][0]["Action"].as_array().unwrap().iter())
+        .map(|action| action.as_str().unwrap().to_lowercase())
+        .collect();
+    assert!(allowed.iter().all(|action| action.contains(":describe")));
+
+    let mut used = actions_in(&unmarked_markdown(&runbook, &Values::new()));
+    used.insert("kms:describecustomkeystores".into());
+    assert_eq!(used, allowed);
 }
 
 #[test]
