@@ -93,6 +93,7 @@ fn clap_arg(flag: &Flag) -> Arg {
         Value::None => arg.action(ArgAction::SetTrue),
         Value::Number => with_value(arg, "NUMBER"),
         Value::File => with_value(arg, "FILE").value_hint(ValueHint::FilePath),
+        Value::Directory => with_value(arg, "DIR").value_hint(ValueHint::DirPath),
         Value::Choice(name, _) | Value::Text(name) => with_value(arg, name),
         Value::OptionalChoice(name, choices) => with_value(arg, name)
             .num_args(0..=1)
@@ -293,9 +294,10 @@ fn parse_subcommand(
     let command = Subcommand::from_name(name).expect("clap should only accept known subcommands");
     let init = InitOptions {
         force: is_set(matches, "force"),
+        from: raw_value(matches, "from").map(Into::into),
         subnets: raw_values(matches, "subnets").map(Into::into).collect(),
         unconfigured: is_set(matches, "unconfigured"),
-        kmu_wording: parse_value(matches, "kmu-wording", lookup::kmu_wording)?.unwrap_or_default(),
+        kmu_wording: parse_value(matches, "kmu-wording", lookup::kmu_wording)?,
         trust_anchor: raw_value(matches, "trust-anchor").map(Into::into),
         cluster_id: parse_value(matches, "cluster-id", parse_cluster_id)?,
     };
@@ -763,7 +765,9 @@ mod tests {
         for flag in &FLAGS {
             let option = match flag.value {
                 Value::None => format!("--{}", flag.name),
-                Value::Number | Value::File | Value::Text(_) => format!("--{}=1", flag.name),
+                Value::Number | Value::File | Value::Directory | Value::Text(_) => {
+                    format!("--{}=1", flag.name)
+                }
                 Value::Choice(_, choices) | Value::OptionalChoice(_, choices) => {
                     format!("--{}={}", flag.name, choices()[0])
                 }

@@ -156,6 +156,7 @@ pub(crate) enum Value {
     None,
     Number,
     File,
+    Directory,
     /// Free-form text. Holds the placeholder shown in the help, such as `ID`.
     Text(&'static str),
     /// One of a fixed set of values. Holds the placeholder shown in the help and a function that
@@ -243,7 +244,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 42] = [
+pub(crate) const FLAGS: [Flag; 43] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -323,6 +324,12 @@ pub(crate) const FLAGS: [Flag; 42] = [
         INIT,
         "Overwrite an existing state file",
     ),
+    flag(
+        "from",
+        Value::Directory,
+        INIT,
+        "Build a copy of a real cluster from the command output that you saved in DIR",
+    ),
     repeatable(
         "subnets",
         Value::File,
@@ -353,8 +360,9 @@ pub(crate) const FLAGS: [Flag; 42] = [
         "cluster-id",
         Value::Text("ID"),
         CLUSTER_COMMANDS,
-        "With 'init', set the new cluster's ID. With 'audit', 'check', 'fault', 'review', or \
-         'users', use this cluster instead of the most recently active one",
+        "With 'init', set the new cluster's ID, or choose the cluster that --from copies. With \
+         'audit', 'check', 'fault', 'review', or 'users', use this cluster instead of the most \
+         recently active one",
     ),
     flag(
         "aws",
@@ -576,9 +584,11 @@ pub(crate) struct ServeOptions {
 pub(crate) struct InitOptions {
     /// Whether to overwrite an existing state file.
     pub force: bool,
+    /// The directory of files that describe a real cluster.
+    pub from: Option<PathBuf>,
     pub subnets: Vec<PathBuf>,
     pub unconfigured: bool,
-    pub kmu_wording: kmu::Wording,
+    pub kmu_wording: Option<kmu::Wording>,
     pub trust_anchor: Option<PathBuf>,
     pub cluster_id: Option<String>,
 }
@@ -691,7 +701,7 @@ impl Subcommand {
             Self::Audit => "hsm-dojo audit FILE [ADDRESS] [--json]",
             Self::Fault => "hsm-dojo fault FILE [ADDRESS CHANGE | api CHANGE | add] [--json]",
             Self::Users => "hsm-dojo users FILE [ADDRESS] [--json]",
-            Self::Init => "hsm-dojo init FILE [OPTIONS]",
+            Self::Init => "hsm-dojo init FILE [--from DIR] [OPTIONS]",
             Self::Run => "hsm-dojo run [--check CONDITION]... [OPTIONS] -- COMMAND",
             Self::Serve => "hsm-dojo serve FILE [--port NUMBER] [OPTIONS]",
             Self::Status => "hsm-dojo status FILE [--json]",
@@ -716,7 +726,7 @@ impl Subcommand {
             Self::Audit => "Print the HSM audit logs",
             Self::Fault => "List, inject, or clear HSM and API faults",
             Self::Users => "List the users on each HSM",
-            Self::Init => "Create a state file with a new simulated environment",
+            Self::Init => "Create a simulated environment, or copy a real cluster",
             Self::Install => "Install the simulated tools under their real names",
             Self::Run => "Run a script or test suite in a temporary lab",
             Self::Serve => "Serve the CloudHSM API to AWS SDKs and Terraform",

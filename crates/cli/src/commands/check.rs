@@ -12,7 +12,7 @@ use dojo_base::text::escape_control;
 use dojo_cluster::{cloud::Cluster, hsm::is_valid_user_name};
 use dojo_lab::course::Scene;
 use dojo_lesson::{FACTS, Fact, FactKind, Quantifier, UserKind};
-use dojo_world::{UnsupportedCalls, World, keys};
+use dojo_world::{UnsupportedCalls, World, keys, review::Review};
 use strum::VariantNames;
 
 use self::words::Word;
@@ -21,7 +21,7 @@ use crate::{
         lookup,
         options::{CommandArgs, Subcommand},
     },
-    commands::{client_files::with_real_files, target::Target},
+    commands::{client_files::with_real_files, review, target::Target},
     failure::Failure,
     terminal::screen::{self, CODE_INDENT, Screen},
 };
@@ -87,7 +87,8 @@ pub(crate) const FORMS: &[(&str, &str)] = &[
     ),
     (
         "production-ready",
-        "The 'review' command finds nothing that must be fixed",
+        "The 'review' command finds nothing that must be fixed. If it couldn't make every check on \
+         a copy of a real cluster, the exit status is 3",
     ),
     (
         "hsms COUNT [zone ZONE]",
@@ -161,7 +162,7 @@ const SERVICES: [&str; 2] = ["3", "4"];
 /// Exit status if any condition isn't met.
 const EXIT_FAILED: i32 = 1;
 
-/// Exit status if every condition is met, but a call wasn't simulated.
+/// Exit status if every condition is met, but a call wasn't simulated or the review is inconclusive.
 const EXIT_INCONCLUSIVE: i32 = 3;
 
 /// A fact's field names and values, as [`Fact::parse`] expects them.
@@ -194,14 +195,18 @@ pub(crate) fn evaluate(target: &Target, mut allow_unsimulated: bool) -> Result<i
     screen::print_notice(&describe_unsupported(&world.unsupported));
 
     let mut failures = Vec::new();
+    let mut relies_on_review = false;
     for text in &target.operands {
         let condition = Condition::parse(text, cluster)
             .map_err(|reason| Failure::Usage(format!("{text:?}: {reason}")))?;
         // An explicit condition decides whether skipped calls are acceptable.
         allow_unsimulated |= matches!(condition.facts.as_slice(), [Fact::AllSimulated]);
-        let world = match condition.facts.as_slice() {
-            [Fact::ProductionReady] => &with_real_files(&world, directory.as_ref()),
-            _ => &world,
+        let is_review = matches!(condition.facts.as_slice(), [Fact::ProductionReady]);
+        relies_on_review |= is_review && !condition.is_negated;
+        let world = if is_review {
+            &with_real_files(&world, directory.as_ref())
+        } else {
+            &world
         };
         if let Some(problem) = names::find_unknown(&condition, world, cluster) {
             failures.push((format!("{text} ({problem})"), None));
@@ -214,6 +219,10 @@ pub(crate) fn evaluate(target: &Target, mut allow_unsimulated: bool) -> Result<i
         }
     }
 
+    let is_review_inconclusive = relies_on_review
+        && world.import.is_some()
+        && review::is_inconclusive(&Review::of_cluster(&world, cluster));
+
     target.ensure_intact()?;
     for (failure, found) in &failures {
         Screen::new().print(&format!("check failed: {}\n", escape_control(failure)))?;
@@ -224,6 +233,13 @@ pub(crate) fn evaluate(target: &Target, mut allow_unsimulated: bool) -> Result<i
     }
     if !failures.is_empty() {
         return Ok(EXIT_FAILED);
+    }
+    if is_review_inconclusive {
+        screen::print_notice(
+            "The result is inconclusive, because the review couldn't make every check on this copy \
+             of a real cluster. To see which ones it skipped, run 'hsm-dojo review'.",
+        );
+        return Ok(EXIT_INCONCLUSIVE);
     }
     if world.unsupported.is_empty() || allow_unsimulated {
         return Ok(0);

@@ -16,7 +16,8 @@ const OTHERS_ENTER: u16 = 0o001;
 /// read. The copy can hold real private keys, so it must never be saved.
 pub(crate) fn with_real_files(world: &World, directory: Option<&ClientDirectory>) -> World {
     let mut copy = world.clone();
-    if world.real_time.is_none() {
+    // A copy of a real cluster is judged only by the files that it was built from.
+    if world.real_time.is_none() || world.import.is_some() {
         return copy;
     }
     for &component in Component::ALL {

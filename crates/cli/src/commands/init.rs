@@ -2,9 +2,11 @@
 //! creates links and a configuration directory so that scripts can run the simulated tools against
 //! that file.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
+use dojo_base::text::escape_control;
 use dojo_cluster::service::network::SubnetList;
+use dojo_import::Imported;
 use dojo_machine::Flavour;
 use dojo_store::{
     Origin, SharedWorld, State, StateError, StateFile,
@@ -14,9 +16,9 @@ use dojo_store::{
     settings::{Settings, describe_state},
 };
 
-use super::{certificate, input_file};
+use super::{certificate, import, input_file};
 use crate::{
-    args::options::{CommandArgs, Subcommand, link_names},
+    args::options::{CommandArgs, InitOptions, Subcommand, link_names},
     failure::Failure,
     interactive::daemon,
     terminal::screen,
@@ -38,10 +40,67 @@ pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
         return Err(Subcommand::Init.usage_error(&format!("unexpected argument {extra:?}")));
     }
 
+    let has_host = world_options.flavour.is_some();
     let settings = Settings::new(world_options, None)?;
     let Some(path) = &settings.state else {
         return Err(Subcommand::Init.usage_error("missing the name of the state file to create"));
     };
+    if let Some(directory) = &init.from {
+        reject_options_that_define_a_world(&init, &settings, has_host)?;
+        let (cluster_id, seed) = (init.cluster_id.as_deref(), settings.seed_or_random());
+        let Imported { world, summary } = import::build(directory, path, cluster_id, seed)?;
+        let state = save(path, SharedWorld::new(world, None), init.force)?;
+        screen::print_notice(&import::describe(&summary));
+        screen::print_notice(&escape_control(&format!(
+            "Created a copy of {} in {}.",
+            state.world().cluster.current().id(),
+            path.display()
+        )));
+        screen::print_notice(&import::next_steps(path));
+        return Ok(0);
+    }
+
+    let origin = origin(&init, &settings)?;
+    let state = save(
+        path,
+        SharedWorld::new(origin.world(), Some(origin)),
+        init.force,
+    )?;
+    let cluster = match state.world().cluster.current().id() {
+        "" => "The environment doesn't have a cluster yet".to_owned(),
+        id => format!("The cluster ID is {id}"),
+    };
+    screen::print_notice(&format!(
+        "Created {} in {}. {cluster}.",
+        describe_state(&state),
+        path.display()
+    ));
+    Ok(0)
+}
+
+/// Fails if an option would decide something that `--from` takes from the files.
+fn reject_options_that_define_a_world(
+    init: &InitOptions,
+    settings: &Settings,
+    has_host: bool,
+) -> Result<(), Failure> {
+    let options = [
+        ("--preset or HSM_DOJO_PRESET", settings.preset.is_some()),
+        ("--host", has_host),
+        ("--subnets", !init.subnets.is_empty()),
+        ("--unconfigured", init.unconfigured),
+        ("--kmu-wording", init.kmu_wording.is_some()),
+        ("--trust-anchor", init.trust_anchor.is_some()),
+    ];
+    match options.into_iter().find(|&(_, is_given)| is_given) {
+        Some((name, _)) => Err(Subcommand::Init.usage_error(&format!(
+            "--from can't be used with {name}, because the files determine the environment"
+        ))),
+        None => Ok(()),
+    }
+}
+
+fn origin(init: &InitOptions, settings: &Settings) -> Result<Origin, Failure> {
     let needs_cluster =
         init.unconfigured || init.trust_anchor.is_some() || init.cluster_id.is_some();
     if needs_cluster
@@ -53,35 +112,36 @@ pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
             "--unconfigured, --trust-anchor, and --cluster-id require a preset that has a cluster",
         ));
     }
-    let origin = Origin {
+    Ok(Origin {
         subnets: read_subnets(&init.subnets)?,
         unconfigured: init.unconfigured,
-        kmu_wording: init.kmu_wording,
+        kmu_wording: init.kmu_wording.unwrap_or_default(),
         trust_anchor: init
             .trust_anchor
             .as_deref()
             .map(certificate::read)
             .transpose()?,
-        cluster_id: init.cluster_id,
+        cluster_id: init.cluster_id.clone(),
         ..settings.origin(Flavour::default())
-    };
+    })
+}
 
+/// Saves a new environment at `path`, and resets the configuration directory of the one it replaces.
+fn save(path: &Path, shared: SharedWorld, force: bool) -> Result<State, Failure> {
     let file = StateFile::open(path)?.recent_records_only();
     let lock = file.lock()?;
-    let previous = if init.force {
+    let previous = if force {
         lock.read().unwrap_or_default()
     } else {
         lock.read()?
     };
-    if !init.force
-        && let Some(previous) = &previous
-    {
+    if !force && let Some(previous) = &previous {
         return Err(file
             .error(StateError::AlreadyInitialized(describe_state(previous)))
             .into());
     }
 
-    let mut state = State::World(Box::new(SharedWorld::new(origin.world(), Some(origin))));
+    let mut state = State::World(Box::new(shared));
     if let Some(previous) = &previous
         && let Some(directory) = ClientDirectory::find(file.path(), Some(previous), None)
     {
@@ -90,17 +150,7 @@ pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
         report_preexisting_files(&directory);
     }
     lock.replace(&state)?;
-
-    let cluster = match state.world().cluster.current().id() {
-        "" => "The environment doesn't have a cluster yet".to_owned(),
-        id => format!("The cluster ID is {id}"),
-    };
-    screen::print_notice(&format!(
-        "Created {} in {}. {cluster}.",
-        describe_state(&state),
-        path.display()
-    ));
-    Ok(0)
+    Ok(state)
 }
 
 fn read_subnets(paths: &[PathBuf]) -> Result<Option<SubnetList>, Failure> {

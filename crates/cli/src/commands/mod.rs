@@ -12,6 +12,7 @@ pub(crate) mod client_files;
 mod course_report;
 pub(crate) mod explain;
 pub(crate) mod fault;
+mod import;
 pub(crate) mod init;
 pub(crate) mod input_file;
 pub(crate) mod lesson;

@@ -19,6 +19,12 @@ use crate::{
 /// Exit status if a finding is at least as serious as `--fail-on`.
 const EXIT_FAILED: i32 = 1;
 
+/// Exit status if nothing failed, but the review is inconclusive.
+const EXIT_INCONCLUSIVE: i32 = 3;
+
+/// How many file names the text lists for a finding before it only counts the rest.
+const LISTED_FILES_MAX: usize = 8;
+
 /// The width of the column that holds each finding's status.
 const STATUS_WIDTH: usize = 10;
 
@@ -35,6 +41,7 @@ pub(super) struct Row<'a> {
     fix: Option<&'a str>,
     command: Option<&'a str>,
     needs_new_cluster: bool,
+    evidence: &'a [String],
 }
 
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
@@ -53,6 +60,10 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
 
     let mut screen = Screen::new();
     let lines = if json {
+        // Every line of the JSON is a check, so the date and the conclusion go to standard error.
+        if let Some(source) = describe_source(&review) {
+            print_notice(&format!("{}.\n{source}", review.headline()));
+        }
         review
             .findings
             .iter()
@@ -66,7 +77,32 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         .findings
         .iter()
         .any(|(_, finding)| finding.status <= fail_on);
-    Ok(if has_failed { EXIT_FAILED } else { 0 })
+    Ok(if has_failed {
+        EXIT_FAILED
+    } else if is_inconclusive(&review) {
+        EXIT_INCONCLUSIVE
+    } else {
+        0
+    })
+}
+
+/// Returns `true` if `review` is of a copy of a real cluster and couldn't make every check.
+pub(super) fn is_inconclusive(review: &Review) -> bool {
+    review.imported_at().is_some() && review.count(ReviewStatus::NotApplicable) > 0
+}
+
+/// Returns `true` for a skipped finding that says how to make the check another way.
+fn is_unmade(finding: &Finding) -> bool {
+    finding.status == ReviewStatus::NotApplicable && !finding.fix.is_empty()
+}
+
+/// Says when the copy was made, or returns `None` if the review isn't of a copy.
+fn describe_source(review: &Review) -> Option<String> {
+    let date = review.imported_at()?.format("%F %H:%M UTC");
+    Some(format!(
+        "This is a copy of a real cluster, imported on {date}. The review includes any changes \
+         that you've made to the copy."
+    ))
 }
 
 pub(super) fn row((check, finding): &(ReviewCheck, Finding)) -> Row<'_> {
@@ -76,9 +112,10 @@ pub(super) fn row((check, finding): &(ReviewCheck, Finding)) -> Row<'_> {
         status: finding.status,
         title: &finding.title,
         risk: is_problem.then_some(&finding.risk),
-        fix: is_problem.then_some(&finding.fix),
+        fix: (is_problem || is_unmade(finding)).then_some(&finding.fix),
         command: finding.command.as_deref(),
         needs_new_cluster: finding.needs_new_cluster,
+        evidence: &finding.evidence,
     }
 }
 
@@ -92,38 +129,58 @@ pub(crate) fn text_lines(review: &Review, width: usize) -> Vec<String> {
             .subject()
             .map(|subject| escape_control(subject).into_owned()),
     );
+    if let Some(source) = describe_source(review) {
+        lines.extend(prose::wrap(&source, "", width));
+    }
     lines.push(String::new());
 
     let indent = " ".repeat(STATUS_WIDTH);
     for (check, finding) in &review.findings {
         let status = format!("{:STATUS_WIDTH$}", status_label(finding.status));
         lines.extend(prose::wrap(&escape_control(&finding.title), &status, width));
-        if !finding.is_problem() {
+        let detail = |text: &str| prose::wrap(&escape_control(text), &indent, width);
+        if !finding.evidence.is_empty() {
+            lines.extend(detail(&format!(
+                "Evidence: {}",
+                list_files(&finding.evidence)
+            )));
+        }
+        if is_unmade(finding) {
+            lines.extend(detail(&format!("To check: {}", finding.fix)));
+        } else if !finding.is_problem() {
             continue;
         }
-        let fix_label = if finding.needs_new_cluster {
-            "Fix (requires a new cluster)"
-        } else {
-            "Fix"
-        };
-        for text in [
-            format!("Risk: {}", finding.risk),
-            format!("{fix_label}: {}", finding.fix),
-        ] {
-            lines.extend(prose::wrap(&escape_control(&text), &indent, width));
+        if finding.is_problem() {
+            let fix_label = if finding.needs_new_cluster {
+                "Fix (requires a new cluster)"
+            } else {
+                "Fix"
+            };
+            lines.extend(detail(&format!("Risk: {}", finding.risk)));
+            lines.extend(detail(&format!("{fix_label}: {}", finding.fix)));
         }
         lines.extend(
             finding
                 .command
                 .iter()
-                .map(|command| format!("{indent}  {command}")),
+                .map(|command| format!("{indent}  {}", escape_control(command))),
         );
         lines.extend(
             check
                 .lesson()
+                .filter(|_| finding.is_problem())
                 .map(|id| format!("{indent}Practice: hsm-dojo --lesson {id}")),
         );
         lines.push(String::new());
     }
     lines
+}
+
+fn list_files(names: &[String]) -> String {
+    match names.split_at_checked(LISTED_FILES_MAX) {
+        Some((listed, rest)) if !rest.is_empty() => {
+            format!("{}, and {} more", listed.join(", "), rest.len())
+        }
+        _ => names.join(", "),
+    }
 }

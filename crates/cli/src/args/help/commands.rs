@@ -56,6 +56,29 @@ fn command_page(synopsis: &str, description: Page, options: Block, example: &str
     page
 }
 
+fn init_description() -> Page {
+    vec![
+        Block::text(
+            "Create a simulated environment and save it in the state file FILE. The simulated \
+             tools, the shell, and other hsm-dojo commands can all use this file, even at the same \
+             time.",
+        ),
+        Block::text(
+            "If a later command uses this state file and also specifies --preset, --seed, or \
+             --host (or the equivalent environment variables), those values must match the values \
+             that the file was created with.",
+        ),
+        Block::text(
+            "With --from, the environment is a copy of a real cluster, with made-up passwords and \
+             key material. DIR has the output that the 'Check a cluster' runbook saves, under any \
+             file names. Only the JSON from 'aws cloudhsmv2 describe-clusters' is required, and \
+             the command lists what else you can add. It never contacts AWS. The files determine \
+             the environment, so you can't add --preset, --host, --subnets, --unconfigured, \
+             --kmu-wording, or --trust-anchor.",
+        ),
+    ]
+}
+
 fn install_description() -> Page {
     vec![
         Block::text(format!(
@@ -90,18 +113,7 @@ fn install_description() -> Page {
 
 pub(super) fn description(command: Subcommand) -> Page {
     match command {
-        Subcommand::Init => vec![
-            Block::text(
-                "Create a simulated environment and save it in the state file FILE. The simulated \
-                 tools, the shell, and other hsm-dojo commands can all use this file, even at the \
-                 same time.",
-            ),
-            Block::text(
-                "If a later command uses this state file and also specifies --preset, --seed, or \
-                 --host (or the equivalent environment variables), those values must match the \
-                 values that the file was created with.",
-            ),
-        ],
+        Subcommand::Init => init_description(),
         Subcommand::Run => run_description(),
         Subcommand::Serve => serve_description(),
         Subcommand::Rehearse => rehearse_description(),
@@ -136,12 +148,19 @@ pub(super) fn description(command: Subcommand) -> Page {
             Block::Heading("Conditions"),
             Block::table(check::FORMS.iter().copied()),
         ],
-        Subcommand::Review => vec![Block::text(
-            "Check the cluster in the state file FILE against the AWS CloudHSM best practices for \
+        Subcommand::Review => vec![
+            Block::text(
+                "Check the cluster in the state file FILE against the AWS CloudHSM best practices for \
              production, such as using private subnets and keeping a second admin. Each finding \
              explains the risk and the fix. The exit status is 1 if anything must be fixed. \
              Warnings don't affect the exit status unless you specify --fail-on warning.",
-        )],
+            ),
+            Block::text(
+                "On a copy of a real cluster (see 'hsm-dojo help init'), a check is skipped unless \
+             your files decide it. If nothing fails but a check couldn't be made, the exit status \
+             is 3.",
+            ),
+        ],
         Subcommand::Explain => vec![Block::text(EXPLAIN)],
         Subcommand::Audit => vec![Block::text(
             "Print the audit records of every HSM in the state file FILE, in chronological order. \

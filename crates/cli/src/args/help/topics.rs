@@ -174,7 +174,8 @@ pub(super) fn exit_status() -> Page {
                 "The 'verify' command found no problems, but it couldn't fully check one of the \
                  result files because this version of HSM Dojo can't replay it. For 'rehearse', \
                  the result is inconclusive. For 'check' and 'run', HSM Dojo skipped a call that \
-                 it doesn't simulate",
+                 it doesn't simulate. For 'review' and the 'production-ready' condition, a check \
+                 couldn't be made on a copy of a real cluster",
             ),
             (
                 "69",

@@ -1,0 +1,189 @@
+//! `hsm-dojo init --from`: reads the files that describe a real cluster, and reports what the copy
+//! of that cluster is based on.
+
+use std::{
+    fs::{self, File},
+    io::{self, Read},
+    path::{Path, PathBuf},
+};
+
+use dojo_base::text::{escape_control, pluralize};
+use dojo_import::{BYTES_MAX, FILES_MAX, ImportError, Imported, Importer, Summary};
+use dojo_store::lab_clock::unix_now;
+
+use crate::{failure::Failure, terminal::screen::CODE_INDENT};
+
+/// Builds a copy of the cluster that the files in `directory` describe. `state` is the state file's
+/// path, which can be in that directory.
+pub(super) fn build(
+    directory: &Path,
+    state: &Path,
+    cluster_id: Option<&str>,
+    seed: u64,
+) -> Result<Imported, Failure> {
+    let Listing { files, skipped } = Listing::of(directory, state)?;
+    let mut importer = Importer::default();
+    for (name, path) in &files {
+        let bytes = read(path).map_err(|error| unreadable(directory, name, &error))?;
+        importer
+            .add(name, &bytes)
+            .map_err(|error| failure(directory, &error))?;
+    }
+    let mut imported = importer
+        .build(cluster_id, seed, unix_now())
+        .map_err(|error| failure(directory, &error))?;
+    imported.summary.skipped.extend(skipped);
+    Ok(imported)
+}
+
+/// A directory's entries, sorted by name.
+#[derive(Default)]
+struct Listing {
+    /// The name and path of each file to read.
+    files: Vec<(String, PathBuf)>,
+    /// The name of every other entry, with the reason for skipping it.
+    skipped: Vec<(String, String)>,
+}
+
+impl Listing {
+    /// Lists `directory` without opening its files. Fails as soon as they exceed a limit.
+    fn of(directory: &Path, state: &Path) -> Result<Self, Failure> {
+        let unlistable =
+            |error| rejected(directory, &format!("can't read the directory: {error}."));
+        let state = state.canonicalize().ok();
+        let mut listing = Self::default();
+        let mut bytes = 0_u64;
+        for (index, entry) in fs::read_dir(directory).map_err(unlistable)?.enumerate() {
+            if index == FILES_MAX {
+                return Err(over_limit(directory, &format!("{FILES_MAX} files")));
+            }
+            let entry = entry.map_err(unlistable)?;
+            let path = entry.path();
+            let name = entry.file_name().to_string_lossy().into_owned();
+            let reason = match fs::metadata(&path) {
+                Err(error) if error.kind() == io::ErrorKind::NotFound => {
+                    "It's a link to a file that doesn't exist."
+                }
+                Err(error) => return Err(unreadable(directory, &name, &error)),
+                Ok(metadata) if metadata.is_dir() => "Subdirectories aren't read.",
+                // Reading anything but a regular file could block.
+                Ok(metadata) if !metadata.is_file() => "It's a pipe or a device.",
+                Ok(metadata) if metadata.len() == 0 && is_lock_file(&name) => continue,
+                Ok(_) if state.is_some() && path.canonicalize().ok() == state => {
+                    "It's the state file."
+                }
+                Ok(metadata) => {
+                    bytes = bytes.saturating_add(metadata.len());
+                    if bytes > BYTES_MAX as u64 {
+                        let limit = format!("{} MiB of files", BYTES_MAX >> 20);
+                        return Err(over_limit(directory, &limit));
+                    }
+                    listing.files.push((name, path));
+                    continue;
+                }
+            };
+            listing.skipped.push((name, reason.to_owned()));
+        }
+
+        if listing.files.is_empty() {
+            return Err(rejected(
+                directory,
+                "there are no files directly in this directory. Save at least the output of 'aws \
+                 cloudhsmv2 describe-clusters' there.",
+            ));
+        }
+        listing.files.sort();
+        listing.skipped.sort();
+        Ok(listing)
+    }
+}
+
+/// Recognizes the locks that HSM Dojo leaves next to a state file. They're empty, so the importer
+/// would take them for the output of a failed command.
+fn is_lock_file(name: &str) -> bool {
+    name.ends_with(".lock") || (name.starts_with('.') && name.contains(".hsm-dojo-"))
+}
+
+/// Reads a file. If it has grown past the limit since it was listed, this reads just enough for the
+/// importer to reject it.
+fn read(path: &Path) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    File::open(path)?
+        .take(BYTES_MAX as u64 + 1)
+        .read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
+fn failure(directory: &Path, error: &ImportError) -> Failure {
+    let ImportError::SeveralClusters(ids) = error else {
+        return rejected(directory, &error.to_string());
+    };
+    let mut lines = vec![format!(
+        "The files describe {} clusters. To choose one, add one of these options:",
+        ids.len()
+    )];
+    lines.extend(
+        ids.iter()
+            .map(|id| format!("{CODE_INDENT}--cluster-id {}", escape_control(id))),
+    );
+    Failure::Usage(lines.join("\n"))
+}
+
+fn over_limit(directory: &Path, limit: &str) -> Failure {
+    let reason = format!(
+        "the directory has more than {limit}. Move anything that doesn't describe the cluster out \
+         of it."
+    );
+    rejected(directory, &reason)
+}
+
+fn unreadable(directory: &Path, name: &str, error: &io::Error) -> Failure {
+    rejected(directory, &format!("can't read {name}: {error}."))
+}
+
+fn rejected(directory: &Path, reason: &str) -> Failure {
+    let message = format!("--from {}: {reason}", directory.display());
+    Failure::Input(format!(
+        "{}\nNothing was written.",
+        escape_control(&message)
+    ))
+}
+
+/// Says what was read, skipped, missing, and made up. The result has no final newline.
+pub(super) fn describe(summary: &Summary) -> String {
+    let mut lines = Vec::new();
+    for (verb, files) in [("Read", &summary.read), ("Skipped", &summary.skipped)] {
+        if !files.is_empty() {
+            lines.push(format!("{verb} {}:", pluralize(files.len(), "file")));
+            lines.extend(files.iter().map(|(name, text)| format!("  {name}: {text}")));
+        }
+    }
+    if !summary.missing.is_empty() {
+        lines.push("Missing, so the review may skip some checks:".to_owned());
+        for (what, command) in &summary.missing {
+            lines.extend([format!("  {what}"), format!("{CODE_INDENT}{command}")]);
+        }
+    }
+    if !summary.stand_ins.is_empty() {
+        lines.push("Made up for the copy:".to_owned());
+        lines.extend(summary.stand_ins.iter().map(|text| format!("  {text}")));
+    }
+    // Escaping each line keeps a newline in a name from starting a line of its own.
+    let escaped: Vec<_> = lines.iter().map(|line| escape_control(line)).collect();
+    escaped.join("\n")
+}
+
+/// Suggests commands to run on the copy in the state file at `state`.
+pub(super) fn next_steps(state: &Path) -> String {
+    let needs_no_quotes = |c: char| c.is_ascii_alphanumeric() || "/._-".contains(c);
+    let file = state
+        .to_str()
+        .filter(|path| path.chars().all(needs_no_quotes))
+        .unwrap_or("FILE");
+    format!(
+        "Next, review the copy, open a shell on it, or rehearse a runbook:\n\
+         {CODE_INDENT}hsm-dojo review {file}\n\
+         {CODE_INDENT}hsm-dojo --state {file}\n\
+         {CODE_INDENT}hsm-dojo rehearse RUNBOOK --state {file} --dry-run"
+    )
+}
