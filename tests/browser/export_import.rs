@@ -263,7 +263,7 @@ async fn invalid_file_is_rejected_without_changes() {
             "isn't an HSM Dojo file",
         ),
         (edited("\"format\":1", "\"format\":2"), "only part of a lab"),
-        (edited("\"format\":1", "\"format\":6"), "a newer version"),
+        (edited("\"format\":1", "\"format\":8"), "a newer version"),
         (
             "{\"program\":\"hsm-dojo\",\"format\":2,\"records\":{}}".to_owned(),
             "a newer version",

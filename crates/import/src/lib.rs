@@ -1,42 +1,119 @@
 //! Builds a working copy of a real cluster from the saved output of read-only commands.
+//!
+//! An [`Importer`] recognizes each file by its shape, picks out what the files say about one
+//! cluster, and fills in the rest with stand-ins. It also records what each check in the readiness
+//! review has to go on, so that the review passes only what the files show. It does no I/O.
 
-use std::fmt;
+mod aws;
+mod backups;
+mod basis;
+mod certificates;
+mod cli;
+mod client;
+mod copy;
+mod facts;
+mod hsms;
+mod keys;
+mod material;
+mod network;
+mod recognize;
+mod summary;
 
+use std::{collections::BTreeMap, fmt};
+
+use dojo_base::text::{escape_bidi, escape_control};
 use dojo_world::World;
+
+use self::{
+    cli::ListedKey,
+    facts::Facts,
+    recognize::{Document, Recognized},
+};
 
 /// The most bytes that all of the files can have together. Check this before reading them.
 pub const BYTES_MAX: usize = 256 << 20;
 
-/// The most files that can be imported together.
+/// The most files that can be imported together, which allows for a key list from every user.
 pub const FILES_MAX: usize = 1_100;
+
+/// Every user's made-up password in a copy.
+pub const PASSWORD: &str = "DojoCopy1";
 
 /// Collects the files that describe a cluster, and builds a copy from them.
 #[derive(Default)]
-pub struct Importer {}
+pub struct Importer {
+    documents: Vec<Sourced<Document>>,
+    /// The keys from every detailed list, by reference. Lists overlap, so they're merged on arrival.
+    keys: BTreeMap<u64, ListedKey>,
+    skipped: Vec<(String, String)>,
+    file_count: usize,
+    byte_count: usize,
+}
+
+/// A value and the name of the file that it came from.
+struct Sourced<T> {
+    file: String,
+    value: T,
+}
 
 impl Importer {
-    /// Recognizes one file by its shape.
+    /// Recognizes one file by its shape. An unrelated file is skipped.
     ///
     /// # Errors
-    /// Fails if the file is truncated, has a private key, or is a failed command's output.
-    pub fn add(&mut self, _name: &str, _bytes: &[u8]) -> Result<(), ImportError> {
+    /// Fails if the file is truncated, has a private key, is a failed command's output, comes from
+    /// Client SDK 3, or exceeds a limit.
+    pub fn add(&mut self, name: &str, bytes: &[u8]) -> Result<(), ImportError> {
+        let file = plain(name);
+        self.file_count += 1;
+        self.byte_count = self.byte_count.saturating_add(bytes.len());
+        if self.file_count > FILES_MAX || self.byte_count > BYTES_MAX {
+            return Err(ImportError::Other(format!(
+                "You can import at most {FILES_MAX} files, with a total size of {} MB.",
+                BYTES_MAX >> 20
+            )));
+        }
+
+        match recognize::file(name, bytes).map_err(|cause| ImportError::in_file(&file, &cause))? {
+            Recognized::Unrelated(reason) => self.skipped.push((file, reason.to_owned())),
+            Recognized::Documents(documents) => {
+                for mut value in documents {
+                    if let Document::Keys(page) = &mut value {
+                        keys::merge(&mut self.keys, page)
+                            .map_err(|cause| ImportError::in_file(&file, &cause))?;
+                    }
+                    let file = file.clone();
+                    self.documents.push(Sourced { file, value });
+                }
+            }
+        }
         Ok(())
     }
 
-    /// Builds the copy. `now` is the real Unix time in seconds.
+    /// Builds the copy. `now` is the real Unix time in seconds, which becomes the lab's clock.
     ///
     /// # Errors
-    /// Fails unless the files describe exactly one cluster, or `cluster_id` picks one.
+    /// Fails if the files contradict each other. Also fails unless they describe exactly one
+    /// cluster, or `cluster_id` picks one.
     pub fn build(
         &self,
-        _cluster_id: Option<&str>,
-        _seed: u64,
-        _now: u64,
+        cluster_id: Option<&str>,
+        seed: u64,
+        now: u64,
     ) -> Result<Imported, ImportError> {
-        Err(ImportError::Other(
-            "No file describes a cluster.".to_owned(),
-        ))
+        let facts = Facts::gather(self, cluster_id)?;
+        let (world, stand_ins) = copy::build(&facts, seed, now);
+        let summary = summary::of(self, &facts, stand_ins);
+        Ok(Imported { world, summary })
     }
+}
+
+/// Makes text from a file safe to show in a message that marks code with backticks.
+fn plain(text: &str) -> String {
+    const CHARACTERS_MAX: usize = 255;
+    let text: String = text.chars().take(CHARACTERS_MAX).collect();
+    escape_bidi(&escape_control(&text))
+        .replace('`', "'")
+        .replace(['\n', '\t'], " ")
 }
 
 /// A copy of a real cluster.
@@ -68,6 +145,25 @@ pub enum ImportError {
     SeveralClusters(Vec<String>),
     /// A message that names the file and the cause.
     Other(String),
+}
+
+impl ImportError {
+    /// `cause` is the rest of a sentence that starts with the file's name.
+    fn in_file(file: &str, cause: &str) -> Self {
+        Self::Other(format!("`{file}` {cause}"))
+    }
+
+    /// Reports a file that can't be about the same cluster as the others.
+    fn mismatch(file: &str, detail: &str) -> Self {
+        Self::in_file(file, &mismatch(detail))
+    }
+}
+
+fn mismatch(detail: &str) -> String {
+    format!(
+        "{detail}, so the files are from different clusters or were saved at different times. \
+         Remove it, or save all of the files again."
+    )
 }
 
 impl fmt::Display for ImportError {

@@ -14,6 +14,9 @@ const PROGRAM: &str = "hsm-dojo";
 const WORLD_KIND: &str = "world";
 /// The format version of a world that's saved as a single JSON document.
 const WORLD_FORMAT: u32 = 1;
+/// Like [`WORLD_FORMAT`], for a copy of a real cluster. An earlier release would review its stand-ins
+/// as if they were real. The versions in between are journals.
+const IMPORT_FORMAT: u32 = 6;
 
 /// The contents of a state file.
 #[derive(Debug)]
@@ -54,7 +57,11 @@ impl SharedWorld {
         saved::write(&SavedWorld {
             program: PROGRAM.to_owned(),
             kind: WORLD_KIND.to_owned(),
-            format: WORLD_FORMAT,
+            format: if world.import.is_some() {
+                IMPORT_FORMAT
+            } else {
+                WORLD_FORMAT
+            },
             origin: self.origin.clone(),
             installation: self.installation.clone(),
             world,
@@ -145,7 +152,7 @@ fn kind_of_tree(tree: &saved::Value) -> Result<Kind, StateError> {
     }
     match header.kind.as_deref() {
         None => Ok(Kind::Lab),
-        Some(WORLD_KIND) if header.format > WORLD_FORMAT => {
+        Some(WORLD_KIND) if header.format > WORLD_FORMAT && header.format != IMPORT_FORMAT => {
             Err(StateError::NewerFormat(header.format))
         }
         Some(WORLD_KIND) => Ok(Kind::World),

@@ -693,8 +693,8 @@ mod tests {
                 "choose \"Export this lab\" in Settings",
             ),
             (
-                br#"{"program":"hsm-dojo","format":6}"#,
-                "saved by a newer version of HSM Dojo (format 6)",
+                br#"{"program":"hsm-dojo","format":8}"#,
+                "saved by a newer version of HSM Dojo (format 8)",
             ),
         ] {
             fs::write(&path, bytes).unwrap();

@@ -312,8 +312,8 @@ fn missing_or_damaged_chunk_is_an_error() {
 
     let foreign = head.replace("hsm-dojo", "other");
     assert!(matches!(store.read(&foreign), Err(LoadError::NotALab)));
-    let newer = head.replacen("\"format\":2", "\"format\":6", 1);
-    assert!(matches!(store.read(&newer), Err(LoadError::NewerFormat(6))));
+    let newer = head.replacen("\"format\":2", "\"format\":8", 1);
+    assert!(matches!(store.read(&newer), Err(LoadError::NewerFormat(8))));
 }
 
 #[test]

@@ -172,15 +172,17 @@ impl Client {
                 .iter()
                 .any(|backup| backup.region == region && backup.source_id().is_some())
         };
+        let lab_region = context.home.lab_region();
         // A script picks its Region on purpose, but a learner may have mistyped the setting.
-        if region != REGION
+        if region != lab_region
             && context.home.in_lab_shell
             && operation.service != Service::Sts
             && !operation.name.contains("Backup")
             && !is_recovery_region()
         {
             console.notice(format!(
-                "This request went to the {region} Region, but the client instance is in {REGION}."
+                "This request went to the {region} Region, but the client instance is in \
+                 {lab_region}."
             ));
         }
         if before.allowed_remote_access && !context.account.allows_remote_access() {

@@ -35,6 +35,8 @@ pub struct Home {
     pub variables: Vec<(&'static str, String)>,
     /// Whether the machine has an IAM role, so that requests don't need an access key.
     pub has_role: bool,
+    /// The machine's Region, if it isn't the usual one.
+    pub machine_region: Option<String>,
     /// Whether `aws` is running in a lab's emulated shell. If `false`, it was started directly by
     /// `hsm-dojo`, and the caller's credentials may be real.
     pub in_lab_shell: bool,
@@ -86,7 +88,11 @@ impl Home {
     /// Returns the configured Region. Outside a lab's shell, falls back to the lab's Region.
     pub(super) fn region(&self, profile: &str) -> Option<String> {
         self.setting(profile, "region")
-            .or_else(|| (!self.in_lab_shell).then(|| REGION.to_owned()))
+            .or_else(|| (!self.in_lab_shell).then(|| self.lab_region().to_owned()))
+    }
+
+    pub(super) fn lab_region(&self) -> &str {
+        self.machine_region.as_deref().unwrap_or(REGION)
     }
 
     /// Returns a setting from the environment. An empty variable counts as unset, except that an
@@ -120,7 +126,8 @@ impl Home {
         if !self.in_lab_shell && !["region", "output", "cli_pager"].contains(&name) {
             // Create the profile anyway, because a script's later commands may select it.
             if !self.has_profile(profile) {
-                self.write_setting(profile, "region", REGION);
+                let region = self.lab_region().to_owned();
+                self.write_setting(profile, "region", &region);
             }
             return;
         }

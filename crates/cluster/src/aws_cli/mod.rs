@@ -60,7 +60,6 @@ use crate::{
     secret::Salt,
     service::{
         Account,
-        network::REGION,
         table::{FILTER_LOG_EVENTS, Operation},
     },
 };
@@ -366,7 +365,7 @@ fn check_profile(profile: &str, line: &CommandLine, context: &mut Context) -> Re
     let region = line
         .global("region")
         .or(context.home.variable("region"))
-        .unwrap_or(REGION);
+        .unwrap_or(context.home.lab_region());
     context.console.notice_once(format!(
         "Using the Region {region} for the profile {profile}, because {SIMULATOR} doesn't read the \
          AWS CLI profiles on this computer. To set the profile's Region, run: hsm-dojo aws \

@@ -130,7 +130,7 @@ pub enum HsmType {
 
 impl HsmType {
     /// Returns how many keys this type of HSM can store (`docs/reference/hsm-model.md` §11).
-    pub(crate) const fn keys_max(self) -> usize {
+    pub const fn keys_max(self) -> usize {
         if matches!(self, Self::Hsm1) {
             3_300
         } else {

@@ -9,8 +9,8 @@ use std::rc::Rc;
 use dojo_base::clock::LabTime;
 
 use super::{
-    AuditLog, AuditResponse, Card, Client, FIRST_SESSION, Hsm, HsmError, Opcode, Operation,
-    PublicKey, SETUP_SESSION, Service, Session, User, UserType,
+    AuditLog, AuditResponse, Card, Client, FIRST_SESSION, Hsm, HsmError, Key, MutualTls, Opcode,
+    Operation, PublicKey, SETUP_SESSION, Service, Session, User, UserType,
     perform::{AuditSubject, audit_identity},
 };
 use crate::secret::Secret;
@@ -68,6 +68,25 @@ impl Hsm {
         };
         user.register_quorum_key(key);
         true
+    }
+
+    /// Turns on two-factor authentication for a user, if they exist, without requiring a signature.
+    pub fn register_two_factor_key(&mut self, user_type: UserType, name: &str, key: PublicKey) {
+        if let Some(user) = self.user_mut(user_type, name) {
+            user.register_two_factor_key(key);
+        }
+    }
+
+    /// Replaces all of the keys without checking their owners. `keys` must be sorted by handle, and
+    /// new keys get handles above `last_handle`.
+    pub fn replace_keys(&mut self, keys: Vec<Rc<Key>>, last_handle: u32) {
+        self.keys = keys.into();
+        self.last_key = last_handle;
+    }
+
+    /// Replaces the mutual TLS settings without any authorization checks.
+    pub fn replace_mutual_tls(&mut self, settings: MutualTls) {
+        self.mutual_tls = Rc::new(settings);
     }
 
     /// Sets a service's M value without checking that there are enough approvers.

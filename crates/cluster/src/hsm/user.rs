@@ -277,6 +277,10 @@ impl User {
         self.quorum_key = Some(key);
     }
 
+    pub(super) fn register_two_factor_key(&mut self, key: PublicKey) {
+        self.two_factor = Some(key);
+    }
+
     /// Turns off two-factor authentication and unregisters the quorum key. Does nothing if
     /// two-factor authentication is already off.
     pub(super) fn end_two_factor(&mut self) {

@@ -26,7 +26,8 @@ use crate::{
     CustomLesson, Lab, Start,
     course::Tally,
     save::{
-        BACKUPS_FORMAT, CHUNKED_FORMAT, CHUNKED_LESSON_FORMAT, LoadError, SavedHeader, SavedLab,
+        BACKUPS_FORMAT, CHUNKED_FORMAT, CHUNKED_IMPORT_FORMAT, CHUNKED_LESSON_FORMAT, LoadError,
+        SavedHeader, SavedLab,
     },
     state::State,
     undo::UndoHistory,
@@ -97,6 +98,7 @@ impl<S, T> Head<S, T> {
             sealed: std::mem::take(&mut self.sealed),
             keys: std::mem::take(&mut self.keys),
             accounts: std::mem::take(&mut self.accounts),
+            is_import: false,
         }
     }
 }
@@ -108,6 +110,8 @@ struct Detached {
     sealed: Vec<Vec<Option<ChunkKey>>>,
     keys: Vec<Vec<Vec<ChunkKey>>>,
     accounts: Vec<Option<AccountChunks>>,
+    /// Whether a state that was added is a copy of a real cluster.
+    is_import: bool,
 }
 
 impl Detached {
@@ -124,6 +128,7 @@ impl Detached {
                     .collect(),
             );
         }
+        self.is_import |= state.world.import.is_some();
         self.sealed.push(sealed);
         self.keys.push(keys);
 
@@ -151,6 +156,7 @@ impl Detached {
             sealed,
             mut keys,
             mut accounts,
+            is_import,
         } = self;
         if keys.iter().flatten().all(Vec::is_empty) {
             keys.clear();
@@ -161,7 +167,9 @@ impl Detached {
 
         Head {
             program: PROGRAM.to_owned(),
-            format: if start.lesson.is_some() {
+            format: if is_import {
+                CHUNKED_IMPORT_FORMAT
+            } else if start.lesson.is_some() {
                 CHUNKED_LESSON_FORMAT
             } else if accounts.is_empty() {
                 CHUNKED_FORMAT
@@ -383,7 +391,13 @@ pub fn is_chunked(head: &str) -> bool {
 fn is_head(tree: &Value) -> bool {
     saved::from_value::<SavedHeader>(tree).is_ok_and(|header| {
         header.program == PROGRAM
-            && [CHUNKED_FORMAT, BACKUPS_FORMAT, CHUNKED_LESSON_FORMAT].contains(&header.format)
+            && [
+                CHUNKED_FORMAT,
+                BACKUPS_FORMAT,
+                CHUNKED_LESSON_FORMAT,
+                CHUNKED_IMPORT_FORMAT,
+            ]
+            .contains(&header.format)
     })
 }
 

@@ -36,8 +36,15 @@ pub(crate) const BACKUPS_FORMAT: u32 = 3;
 /// Like [`SAVE_FORMAT`], for a lab with a lesson, whose matched events are saved by content.
 const LESSON_FORMAT: u32 = 4;
 
-/// Like [`BACKUPS_FORMAT`], for a lab with a lesson. This is the latest version.
+/// Like [`BACKUPS_FORMAT`], for a lab with a lesson.
 const CHUNKED_LESSON_FORMAT: u32 = 5;
+
+/// Like [`SAVE_FORMAT`], for a copy of a real cluster. An earlier release would review its stand-ins
+/// as if they were real.
+const IMPORT_FORMAT: u32 = 6;
+
+/// Like [`BACKUPS_FORMAT`], for a copy of a real cluster. This is the latest version.
+const CHUNKED_IMPORT_FORMAT: u32 = 7;
 
 /// A lab saved as a single document, with no separate chunks. `T` is either one state or an undo
 /// history.
@@ -89,8 +96,10 @@ impl LoadError {
     /// Returns `None` if that version doesn't use chunks.
     pub fn for_format(format: u64) -> Option<Self> {
         match u32::try_from(format).unwrap_or(u32::MAX) {
-            0..=SAVE_FORMAT | LESSON_FORMAT => None,
-            CHUNKED_FORMAT | BACKUPS_FORMAT | CHUNKED_LESSON_FORMAT => Some(Self::MissingChunks),
+            0..=SAVE_FORMAT | LESSON_FORMAT | IMPORT_FORMAT => None,
+            CHUNKED_FORMAT | BACKUPS_FORMAT | CHUNKED_LESSON_FORMAT | CHUNKED_IMPORT_FORMAT => {
+                Some(Self::MissingChunks)
+            }
             newer => Some(Self::NewerFormat(newer)),
         }
     }
@@ -112,7 +121,7 @@ impl fmt::Display for LoadError {
                 write!(
                     f,
                     "this lab was saved by a newer version of HSM Dojo (it uses format {format}, \
-                     and this version reads up to format {CHUNKED_LESSON_FORMAT})"
+                     and this version reads up to format {CHUNKED_IMPORT_FORMAT})"
                 )
             }
             Self::Corrupted(problem) => write!(f, "this lab is corrupted ({problem})"),
@@ -274,6 +283,7 @@ impl Lab {
     pub fn save_undo_history(&self, steps_max: usize) -> String {
         write(
             &self.start,
+            self.world().import.is_some(),
             &self.history.truncated(steps_max),
             &self.tally,
             None,
@@ -333,19 +343,28 @@ fn write_lab(
     if chunked::needs_bundle(&state.world) {
         chunked::write_bundle(start, state, tally, custom_lesson)
     } else {
-        write(start, state, tally, custom_lesson)
+        write(
+            start,
+            state.world.import.is_some(),
+            state,
+            tally,
+            custom_lesson,
+        )
     }
 }
 
 fn write(
     start: &Start,
+    is_import: bool,
     state: &impl Serialize,
     tally: &Tally,
     custom_lesson: Option<Rc<CustomLesson>>,
 ) -> String {
     let saved = Saved {
         program: PROGRAM.to_owned(),
-        format: if start.lesson.is_some() {
+        format: if is_import {
+            IMPORT_FORMAT
+        } else if start.lesson.is_some() {
             LESSON_FORMAT
         } else {
             SAVE_FORMAT

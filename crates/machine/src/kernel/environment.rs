@@ -22,7 +22,9 @@ type DefaultValue = fn(&ProgramContext) -> String;
 
 /// The default environment variables on Linux (`docs/reference/host.md` §2).
 const LINUX_DEFAULTS: [(&str, DefaultValue); 9] = [
-    (REGION_VARIABLE, |_| "us-west-2".to_owned()),
+    (REGION_VARIABLE, |context| {
+        context.machine().aws_region().to_owned()
+    }),
     ("HOME", |context| {
         let home = context.machine().home_of(&context.user);
         context.files().style().display(&home)

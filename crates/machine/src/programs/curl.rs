@@ -108,8 +108,8 @@ fn instance_metadata(path: &str, context: &ProgramContext) -> String {
         "api/token" => format!("AQAEA{}==", SIMULATOR.replace(' ', "").repeat(7)),
         "local-ipv4" => machine.address.clone(),
         "hostname" | "local-hostname" => machine.full_host_name(),
-        "placement/region" => "us-west-2".to_owned(),
-        "placement/availability-zone" => "us-west-2a".to_owned(),
+        "placement/region" => machine.aws_region().to_owned(),
+        "placement/availability-zone" => format!("{}a", machine.aws_region()),
         "instance-id" => "i-0c5d9e2a7b1f4836d".to_owned(),
         "instance-type" => "t2.micro".to_owned(),
         "meta-data" | "" => {

@@ -63,6 +63,9 @@ pub struct Machine {
     /// When the lab started. System services also report this as their start time.
     #[serde(rename = "began", default, skip_serializing_if = "is_default")]
     pub start_time: LabTime,
+    /// The AWS Region that the machine works in, if it isn't the usual one.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub region: Option<String>,
 }
 
 /// The IP address of the Linux client instance (`docs/reference/host.md` §2).
@@ -88,6 +91,11 @@ impl Machine {
             (Flavour::Windows, MachineId::Laptop) => windows::laptop(),
             (Flavour::Windows, MachineId::Instance) => windows::instance(),
         }
+    }
+
+    /// Returns the machine's default AWS Region.
+    pub fn aws_region(&self) -> &str {
+        self.region.as_deref().unwrap_or("us-west-2")
     }
 
     /// Sets the machine's era. If that era uses Amazon Linux 2023, this also upgrades the Linux
@@ -133,13 +141,16 @@ impl Machine {
             services: Services::default(),
             era: Era::default(),
             start_time: LabTime::default(),
+            region: None,
         }
     }
 
     /// Returns the fully qualified host name. The laptop has no domain.
     pub(crate) fn full_host_name(&self) -> String {
         match self.id {
-            MachineId::Instance => format!("{}.us-west-2.compute.internal", self.host_name),
+            MachineId::Instance => {
+                format!("{}.{}.compute.internal", self.host_name, self.aws_region())
+            }
             MachineId::Laptop => self.host_name.clone(),
         }
     }

@@ -79,7 +79,7 @@ pub(super) const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"
 /// Overwrites [`HEADER`] before a file gets an amendment, which older releases would discard.
 pub(super) const AMENDED_HEADER: &str =
     "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":5}\n";
-/// The newest format version.
+/// The newest journal format version.
 pub(super) const FORMAT: u32 = 5;
 /// How many of each audit log's newest chunks are kept during compaction (32,768 records).
 const LOG_CHUNKS_KEPT: usize = 512;

@@ -70,7 +70,8 @@ impl Component {
         }
     }
 
-    pub(crate) fn config_path(self, flavour: Flavour) -> &'static str {
+    /// Returns the path of the client's configuration file.
+    pub fn config_path(self, flavour: Flavour) -> &'static str {
         match self {
             Self::Cli => flavour.cli_config(),
             Self::Pkcs11 => dojo_pkcs11::config::PATH,

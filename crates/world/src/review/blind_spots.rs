@@ -26,13 +26,10 @@ pub(super) fn apply(
             .fix("Import the files again.");
     };
     if basis.doubts.is_some_and(|status| status <= finding.status) {
-        // A warning that might be an understatement is still worth reading.
-        let is_understated = finding.is_problem() && !sees_only_stand_ins(check, world);
-        finding = Finding::not_applicable(if is_understated {
-            format!(
-                "{}, and there might be a worse problem. {}",
-                finding.title, basis.gap
-            )
+        // A warning is worth reading even if its urgency is uncertain.
+        let is_lead = finding.is_problem() && !sees_only_stand_ins(check, world);
+        finding = Finding::not_applicable(if is_lead {
+            format!("{}. Possible problem: {}", basis.gap, finding.title)
         } else {
             basis.gap.clone()
         });
@@ -76,7 +73,10 @@ fn find(check: ReviewCheck, world: &World, cluster: &Cluster) -> Option<&'static
         ReviewCheck::ClientsConnect | ReviewCheck::ClientKeys => {
             clients::blind_spot(world, cluster)?
         }
-        ReviewCheck::PrivateSubnets if has_imported_subnet(world, cluster) => {
+        // A copy's own record says whether its route tables were imported.
+        ReviewCheck::PrivateSubnets
+            if world.import.is_none() && has_imported_subnet(world, cluster) =>
+        {
             "No subnet assigns public IP addresses, but their route tables weren't imported"
         }
         ReviewCheck::PrivateSubnets if world.unsupported.includes(NetworkChange::Routing) => {

@@ -72,7 +72,11 @@ fn differing(cluster: &Cluster) -> Vec<&str> {
     copies(cluster)
         .iter()
         .filter_map(|copies| copies.split_first())
-        .filter(|(first, others)| !others.iter().all(|other| is_same(first, other)))
+        .filter(|(first, others)| {
+            !others
+                .iter()
+                .all(|other| Rc::ptr_eq(first, other) || is_same(first, other))
+        })
         .map(|(first, _)| first.label.as_str())
         .collect()
 }

@@ -208,6 +208,14 @@ fn quorums(hsm: &Hsm) -> Vec<Quorum> {
         approvers: approvers.iter().filter(|user| is_admin(user)).count(),
         status_without_spare: ReviewStatus::MustFix,
     });
+    let names: BTreeSet<_> = approvers
+        .iter()
+        .map(|user| (user.name().to_ascii_lowercase(), user.id()))
+        .collect();
+    let with_name = |name: &String| {
+        let name = name.to_ascii_lowercase();
+        names.range((name.clone(), 0)..=(name, u32::MAX))
+    };
     let protected_keys = hsm
         .keys()
         .iter()
@@ -215,10 +223,10 @@ fn quorums(hsm: &Hsm) -> Vec<Quorum> {
     let for_keys = protected_keys.map(|key| Quorum {
         subject: format!("the key `{}`", key.label),
         required: key.quorum.usage.max(key.quorum.management) as usize,
-        approvers: approvers
-            .iter()
-            .filter(|user| key.is_owned_by(user.name()) || key.is_shared_with(user.name()))
-            .count(),
+        approvers: (key.shared_with.iter().chain([&key.owner]))
+            .flat_map(with_name)
+            .collect::<BTreeSet<_>>()
+            .len(),
         status_without_spare: ReviewStatus::Warning,
     });
     for_services

@@ -7,9 +7,8 @@ use dojo_base::{
     event::ToolEvent,
     program::{Event, InputKind, Outcome, Waiting},
 };
-use dojo_cluster::{
-    aws_cli::{self, AwsCli, Context, Home, VARIABLES, Version, expand_home, take_variables},
-    service::network::REGION,
+use dojo_cluster::aws_cli::{
+    self, AwsCli, Context, Home, VARIABLES, Version, expand_home, take_variables,
 };
 use dojo_machine::{
     Flavour, Interactive, Machine, MachineId, PartialCommand, ProgramContext, Run, View,
@@ -170,12 +169,13 @@ fn read_aws_file(name: &str, context: &ProgramContext) -> String {
 /// real AWS CLI gets from the instance metadata.
 fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) -> Home {
     let mut home = read_settings(context, caller_variables);
+    let region = context.machine().aws_region();
     // When a script runs `aws` directly, default to the lab's Region.
     if home.config.is_empty() && context.is_standalone() {
-        home.config = format!("[default]\nregion = {REGION}\n");
+        home.config = format!("[default]\nregion = {region}\n");
     }
     if context.user != context.machine().user && home.default_region().is_none() {
-        home.variables.push(("region", REGION.to_owned()));
+        home.variables.push(("region", region.to_owned()));
     }
     home
 }
@@ -199,6 +199,7 @@ fn read_settings(context: &ProgramContext, caller_variables: &[(String, String)]
         .filter_map(|(variable, setting)| Some((*setting, value(variable)?)));
 
     Home {
+        machine_region: context.machine().region.clone(),
         config: read_aws_file("config", context),
         credentials: read_aws_file("credentials", context),
         variables: variables.collect(),

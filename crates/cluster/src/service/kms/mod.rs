@@ -77,6 +77,30 @@ enum ConnectionState {
 }
 
 impl KeyStore {
+    /// Creates a stand-in for a real key store, with no KMS keys. `names` has the key store's ID and
+    /// name, then its Region and its cluster's ID.
+    pub fn copy(names: [&str; 4], is_connected: bool, password: Secret, created: LabTime) -> Self {
+        let [id, name, region, cluster] = names.map(str::to_owned);
+        Self {
+            id,
+            state: if is_connected {
+                ConnectionState::Connected
+            } else {
+                ConnectionState::Disconnected
+            },
+            due: None,
+            name,
+            region,
+            trust_anchor: None,
+            cluster,
+            password,
+            created,
+            keys_created: 0,
+            kms_keys: Some(Vec::new()),
+            lineage: None,
+        }
+    }
+
     /// Returns the name that the user gave the key store.
     pub fn name(&self) -> &str {
         &self.name

@@ -193,7 +193,7 @@ pub(crate) fn regions<'a>() -> impl Iterator<Item = &'a str> {
 }
 
 /// Returns the Region that an Availability Zone such as `us-east-1a` belongs to.
-pub(super) fn region_of(zone: &str) -> Option<&str> {
+pub fn region_of(zone: &str) -> Option<&str> {
     zone.strip_suffix(|letter: char| letter.is_ascii_lowercase())
         .filter(|region| is_region(region))
 }

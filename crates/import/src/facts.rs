@@ -1,0 +1,412 @@
+//! Picks out what the files say about one cluster, and rejects files that contradict each other.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::Ipv4Addr,
+};
+
+use dojo_base::crypto::x509::Certificate;
+use dojo_cluster::{
+    cloud::{ClusterState, HSMS_MAX},
+    cloudhsm_cli::ADDRESS_PLACEHOLDER,
+    hsm::{TrustAnchor, USERS_MAX},
+    service::network::region_of,
+};
+use dojo_world::probe::Component;
+
+use crate::{
+    ImportError, Importer, Sourced,
+    aws::{self, Page, is_id},
+    backups::Backups,
+    certificates::{self, Issuer},
+    cli::{self, ConfigEntry, Extent, QuorumValue, QuorumValues, Role},
+    keys::Keys,
+    network::Network,
+    plain,
+    recognize::{Document, SDK_3},
+};
+
+/// Iterates over the documents of one variant, as `(file name, contents)`.
+macro_rules! documents {
+    ($importer:expr, $variant:ident) => {
+        $importer.documents.iter().filter_map(|it| match &it.value {
+            $crate::recognize::Document::$variant(value) => Some((it.file.as_str(), value)),
+            _ => None,
+        })
+    };
+}
+pub(crate) use documents;
+
+/// A value from a file, with that file's name.
+pub(crate) type Found<'a, T> = (&'a str, &'a T);
+
+/// A file of CA certificates, and how well it accounts for the cluster's certificate.
+type Ca<'a> = (Found<'a, Vec<Certificate>>, Issuer);
+
+/// The items from every response to one AWS command.
+pub(crate) struct Listing<'a, T> {
+    pub items: BTreeMap<&'a str, Found<'a, T>>,
+    pub files: Vec<&'a str>,
+    /// Whether there's a response, and none that's only one page of several.
+    pub is_complete: bool,
+}
+
+impl<'a, T: PartialEq> Listing<'a, T> {
+    pub(crate) fn new(
+        pages: impl Iterator<Item = Found<'a, Page<T>>>,
+        id: fn(&T) -> &str,
+    ) -> Result<Self, ImportError> {
+        let (mut items, mut files, mut has_more) = (BTreeMap::new(), Vec::new(), false);
+        for (file, page) in pages {
+            files.push(file);
+            has_more |= page.has_more;
+            for item in &page.items {
+                let (other_file, other) = *items.entry(id(item)).or_insert((file, item));
+                if other != item {
+                    let detail = format!("and `{other_file}` disagree about `{}`", plain(id(item)));
+                    return Err(ImportError::mismatch(file, &detail));
+                }
+            }
+        }
+        Ok(Self {
+            is_complete: !files.is_empty() && !has_more,
+            items,
+            files,
+        })
+    }
+
+    pub(crate) fn get(&self, id: &str) -> Option<&'a T> {
+        Some(self.items.get(id)?.1)
+    }
+
+    pub(crate) fn values(&self) -> impl Iterator<Item = &'a T> + Clone {
+        self.items.values().map(|(_, item)| *item)
+    }
+}
+
+/// One client's settings for the cluster.
+pub(crate) struct Client<'a> {
+    pub file: &'a str,
+    pub component: Option<Component>,
+    pub entry: &'a ConfigEntry,
+    pub has_other_clusters: bool,
+}
+
+/// Everything that the files say about one cluster.
+pub(crate) struct Facts<'a> {
+    pub cluster: &'a aws::Cluster,
+    pub cluster_file: &'a str,
+    pub region: &'a str,
+    pub state: ClusterState,
+    pub certificate: Option<Certificate>,
+    pub ca: Option<Ca<'a>>,
+    pub backups: Backups<'a>,
+    pub network: Network<'a>,
+    pub key_stores: Listing<'a, aws::KeyStore>,
+    pub clients: Vec<Client<'a>>,
+    pub users: Option<Found<'a, Vec<cli::User>>>,
+    pub quorums: Option<Found<'a, QuorumValues>>,
+    pub enforcement: Option<Found<'a, Extent>>,
+    pub anchors: Option<Found<'a, Vec<TrustAnchor>>>,
+    /// The `hsm-info` response that has the fewest HSMs.
+    pub responding: Option<Found<'a, Vec<String>>>,
+    pub keys: Keys<'a>,
+    /// Whether CloudHSM CLI's responses, which don't name their cluster, might be about another one.
+    pub is_cli_ambiguous: bool,
+}
+
+impl<'a> Facts<'a> {
+    pub(crate) fn gather(importer: &'a Importer, id: Option<&str>) -> Result<Self, ImportError> {
+        reject_sdk_3(importer)?;
+        let clusters = Listing::new(documents!(importer, Clusters), |it| &it.cluster_id)?;
+        let (cluster_file, cluster) = choose(&clusters, id)?;
+        let region =
+            validate(cluster).map_err(|cause| ImportError::in_file(cluster_file, &cause))?;
+        let pem = cluster.certificates.cluster_certificate.as_deref();
+        let certificate = pem.and_then(|pem| certificates::read(pem)?.into_iter().next());
+        let clients = clients(importer, cluster)?;
+        let users = only(documents!(importer, Users))?;
+        let is_pinned = (clients.iter())
+            .any(|it| it.component == Some(Component::Cli) && !it.has_other_clusters);
+
+        Ok(Self {
+            state: state(cluster, users)?,
+            ca: certificate
+                .as_ref()
+                .map_or(Ok(None), |it| ca(importer, it))?,
+            backups: Backups::gather(importer, cluster, region)?,
+            network: Network::gather(importer, cluster, region)?,
+            key_stores: Listing::new(documents!(importer, KeyStores), |it| {
+                &it.custom_key_store_id
+            })?,
+            quorums: only(documents!(importer, QuorumValues))?,
+            enforcement: only(documents!(importer, Enforcement))?,
+            anchors: only(documents!(importer, TrustAnchors))?,
+            responding: responding(importer, cluster)?,
+            keys: Keys::gather(importer, users)?,
+            is_cli_ambiguous: clusters.values().filter(|it| is_live(it)).count() > 1 && !is_pinned,
+            cluster,
+            cluster_file,
+            region,
+            certificate,
+            clients,
+            users,
+        })
+    }
+
+    /// Returns the listed users, or none if there's no list.
+    pub(crate) fn users(&self) -> &'a [cli::User] {
+        self.users.map_or(&[], |(_, users)| users)
+    }
+
+    /// Returns `true` if CloudHSM CLI reported any difference between HSMs.
+    pub(crate) fn has_drift(&self) -> bool {
+        self.users().iter().any(cli::User::has_drift)
+            || self.keys.tokens().any(cli::ListedKey::has_drift)
+            || self
+                .quorums
+                .is_some_and(|(_, it)| it.contains(&QuorumValue::Inconsistent))
+            || self.enforcement() == Some(Extent::Somewhere)
+    }
+
+    pub(crate) fn key_stores(&self) -> impl Iterator<Item = &'a aws::KeyStore> {
+        let id = Some(&self.cluster.cluster_id);
+        (self.key_stores.values()).filter(move |store| store.cloud_hsm_cluster_id.as_ref() == id)
+    }
+
+    pub(crate) fn enforcement(&self) -> Option<Extent> {
+        let found = self.enforcement.filter(|_| !self.cluster.is_hsm1());
+        found.map(|(_, extent)| *extent)
+    }
+}
+
+/// Rejects Client SDK 3's configuration files, unless the client has Client SDK 5 too.
+fn reject_sdk_3(importer: &Importer) -> Result<(), ImportError> {
+    let find = |test: fn(&Document) -> bool| importer.documents.iter().find(|it| test(&it.value));
+    let sdk_5 = find(|it| matches!(it, Document::Config(_) | Document::Users(_)));
+    match find(|it| matches!(it, Document::Sdk3Config)) {
+        Some(Sourced { file, .. }) if sdk_5.is_none() => Err(ImportError::in_file(file, SDK_3)),
+        _ => Ok(()),
+    }
+}
+
+fn is_live(cluster: &aws::Cluster) -> bool {
+    !cluster.state.starts_with("DELETE")
+}
+
+fn choose<'a>(
+    clusters: &Listing<'a, aws::Cluster>,
+    id: Option<&str>,
+) -> Result<Found<'a, aws::Cluster>, ImportError> {
+    let Some(file) = clusters.files.first() else {
+        return Err(ImportError::Other(
+            "None of the files describes a cluster. Add the output of `aws cloudhsmv2 \
+             describe-clusters --output json`."
+                .to_owned(),
+        ));
+    };
+    let live: Vec<_> = (clusters.items.values().copied())
+        .filter(|(_, it)| is_live(it) && id.is_none_or(|id| id == it.cluster_id))
+        .collect();
+    match (live.as_slice(), id) {
+        ([found], _) => Ok(*found),
+        ([], Some(id)) => Err(ImportError::in_file(
+            file,
+            &format!(
+                "doesn't describe `{}`, or that cluster was deleted.",
+                plain(id)
+            ),
+        )),
+        ([], None) => Err(ImportError::in_file(
+            file,
+            "has no clusters, or only deleted ones. Check the Region, and save it again.",
+        )),
+        _ => Err(ImportError::SeveralClusters(
+            live.iter().map(|(_, it)| plain(&it.cluster_id)).collect(),
+        )),
+    }
+}
+
+/// Checks every value that can end up in a suggested command, and returns the cluster's Region.
+fn validate(cluster: &aws::Cluster) -> Result<&str, String> {
+    let require = |is_valid: bool, what: &str, value: &str| {
+        let error = || format!("has an invalid {what}: `{}`.", plain(value));
+        is_valid.then_some(()).ok_or_else(error)
+    };
+    let require_id = |id: &str, kind| require(is_id(id, kind), "ID", id);
+    if cluster.hsms.len() > HSMS_MAX {
+        return Err(format!(
+            "has more than {HSMS_MAX} HSMs, which is AWS's limit."
+        ));
+    }
+    require_id(&cluster.cluster_id, "cluster")?;
+    require_id(&cluster.vpc_id, "vpc")?;
+    cluster
+        .security_group
+        .iter()
+        .try_for_each(|id| require_id(id, "sg"))?;
+    let is_known_type = matches!(cluster.hsm_type.as_str(), "hsm1.medium" | "hsm2m.medium");
+    require(is_known_type, "HSM type", &cluster.hsm_type)?;
+    let mode = cluster.mode.as_deref().unwrap_or("FIPS");
+    require(matches!(mode, "FIPS" | "NON_FIPS"), "mode", mode)?;
+
+    let first_zone = cluster.subnet_mapping.keys().next();
+    let region = region_of(first_zone.ok_or("has a cluster with no subnets.")?);
+    for (zone, subnet) in &cluster.subnet_mapping {
+        require(
+            region.is_some() && region_of(zone) == region,
+            "Availability Zone",
+            zone,
+        )?;
+        require_id(subnet, "subnet")?;
+    }
+    let mut seen = BTreeSet::new();
+    for hsm in &cluster.hsms {
+        require(
+            is_id(&hsm.hsm_id, "hsm") && seen.insert(&*hsm.hsm_id),
+            "HSM ID",
+            &hsm.hsm_id,
+        )?;
+        hsm.eni_id.iter().try_for_each(|id| require_id(id, "eni"))?;
+        let zone = &hsm.availability_zone;
+        require(
+            cluster.subnet_mapping.contains_key(zone),
+            "Availability Zone",
+            zone,
+        )?;
+        if hsm.is_active() || hsm.eni_ip.is_some() {
+            let address = hsm.eni_ip.as_deref().unwrap_or_default();
+            let is_valid = address.parse::<Ipv4Addr>().is_ok() && seen.insert(address);
+            require(is_valid, "IP address", address)?;
+        }
+    }
+    Ok(region.unwrap_or_default())
+}
+
+/// Returns the one value that all of `found` agree on.
+fn only<'a, T: PartialEq>(
+    mut found: impl Iterator<Item = Found<'a, T>>,
+) -> Result<Option<Found<'a, T>>, ImportError> {
+    let Some((first_file, first)) = found.next() else {
+        return Ok(None);
+    };
+    match found.find(|(_, other)| *other != first) {
+        Some((file, _)) => Err(ImportError::mismatch(
+            file,
+            &format!("contradicts `{first_file}`"),
+        )),
+        None => Ok(Some((first_file, first))),
+    }
+}
+
+fn state(
+    cluster: &aws::Cluster,
+    users: Option<Found<Vec<cli::User>>>,
+) -> Result<ClusterState, ImportError> {
+    let reported = match cluster.state.as_str() {
+        "CREATE_IN_PROGRESS" | "UNINITIALIZED" | "INITIALIZE_IN_PROGRESS" => {
+            ClusterState::Uninitialized
+        }
+        "INITIALIZED" => ClusterState::Initialized,
+        _ => ClusterState::Active,
+    };
+    let Some((file, users)) = users else {
+        return Ok(reported);
+    };
+    if users.len() > USERS_MAX {
+        let cause = format!("has more than {USERS_MAX} users, which is AWS's limit.");
+        return Err(ImportError::in_file(file, &cause));
+    }
+    let is_unactivated = users.iter().any(|it| it.role == Role::UnactivatedAdmin);
+    match (reported, is_unactivated) {
+        (ClusterState::Initialized, true) => Ok(reported),
+        // AWS takes a minute or two to report an activation.
+        (ClusterState::Initialized | ClusterState::Active, false) => Ok(ClusterState::Active),
+        _ => {
+            let detail = format!("doesn't fit a cluster that's `{}`", plain(&cluster.state));
+            Err(ImportError::mismatch(file, &detail))
+        }
+    }
+}
+
+fn ca<'a>(
+    importer: &'a Importer,
+    certificate: &Certificate,
+) -> Result<Option<Ca<'a>>, ImportError> {
+    let mut files: Vec<_> = documents!(importer, Certificates)
+        .map(|found| (found, certificates::issuer(certificate, found.1)))
+        .collect();
+    // If a CA's certificate was reissued, assume that the cluster has the one that expires first.
+    let expires = |link: &Certificate| link.issuance.as_ref().map(|it| it.not_after);
+    files.sort_by_key(|((_, chain), issuer)| {
+        (std::cmp::Reverse(*issuer), chain.iter().map(expires).min())
+    });
+    if let Some(best) = files
+        .first()
+        .filter(|(_, issuer)| *issuer != Issuer::Unrelated)
+    {
+        return Ok(Some(*best));
+    }
+    let mut roots = files.iter().map(|(found, _)| found);
+    match roots.find(|(_, chain)| chain.iter().any(|link| link.is_self_signed)) {
+        Some((file, _)) => Err(ImportError::mismatch(
+            file,
+            "didn't sign the cluster's certificate",
+        )),
+        None => Ok(None),
+    }
+}
+
+fn clients<'a>(
+    importer: &'a Importer,
+    cluster: &aws::Cluster,
+) -> Result<Vec<Client<'a>>, ImportError> {
+    let mut clients = Vec::new();
+    for (file, config) in documents!(importer, Config) {
+        let entries = || config.entries.iter();
+        let entry = entries()
+            .find(|entry| entry.hosts.iter().any(|host| cluster.has_hsm_at(host)))
+            .or_else(|| entries().find(|it| it.cluster_id.as_ref() == Some(&cluster.cluster_id)));
+        // Another cluster's HSM can have the same private IP address.
+        let entry = entry.filter(|it| it.cluster_id.iter().all(|id| *id == cluster.cluster_id));
+        let is_configured = entries()
+            .flat_map(|it| &it.hosts)
+            .any(|it| it != ADDRESS_PLACEHOLDER);
+        let has_responses = importer.documents.iter().any(|it| it.value.is_from_cli());
+        let names_another = entries().any(|it| it.cluster_id.is_some());
+        match entry {
+            Some(entry) => clients.push(Client {
+                file,
+                component: config.component,
+                entry,
+                has_other_clusters: config.entries.len() > 1,
+            }),
+            None if config.component == Some(Component::Cli)
+                && is_configured
+                && (has_responses || names_another) =>
+            {
+                let detail = format!("isn't configured for `{}`", cluster.cluster_id);
+                return Err(ImportError::mismatch(file, &detail));
+            }
+            None => {}
+        }
+    }
+    Ok(clients)
+}
+
+fn responding<'a>(
+    importer: &'a Importer,
+    cluster: &aws::Cluster,
+) -> Result<Option<Found<'a, Vec<String>>>, ImportError> {
+    let mut serial_numbers = BTreeSet::new();
+    for (file, hsms) in documents!(importer, HsmInfo) {
+        serial_numbers.extend(hsms);
+        if serial_numbers.len().max(hsms.len()) > cluster.hsms.len() {
+            return Err(ImportError::mismatch(
+                file,
+                "lists HSMs that the cluster doesn't have",
+            ));
+        }
+    }
+    Ok(documents!(importer, HsmInfo).min_by_key(|(_, hsms)| hsms.len()))
+}

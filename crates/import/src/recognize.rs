@@ -1,0 +1,274 @@
+//! Works out what a file is from its contents.
+
+use dojo_base::{crypto::x509::Certificate, text_file::decode_lossy};
+use dojo_cluster::hsm::TrustAnchor;
+use serde::{Deserialize, de::DeserializeOwned};
+use serde_json::{Deserializer, Value};
+
+use crate::{
+    aws::{self, Page},
+    certificates,
+    cli::{self, Config, Extent, KeyPage, QuorumValue, QuorumValues, Role},
+    plain,
+};
+
+pub(crate) const SDK_3: &str = "is from CloudHSM Management Utility (CMU) or another Client SDK 3 \
+    tool. Only Client SDK 5 is supported, so save the files with CloudHSM CLI.";
+
+const TRUNCATED: &str = "is truncated or corrupted. Save it again.";
+
+/// One command's response, or one configuration or certificate file.
+pub(crate) enum Document {
+    Clusters(Page<aws::Cluster>),
+    Backups(Page<aws::Backup>),
+    Subnets(Page<aws::Subnet>),
+    Vpcs(Page<aws::Vpc>),
+    RouteTables(Page<aws::RouteTable>),
+    SecurityGroups(Page<aws::SecurityGroup>),
+    Instances(Page<aws::Instance>),
+    KeyStores(Page<aws::KeyStore>),
+    Users(Vec<cli::User>),
+    /// The serial number of each HSM that responded.
+    HsmInfo(Vec<String>),
+    QuorumValues(QuorumValues),
+    Enforcement(Extent),
+    TrustAnchors(Vec<TrustAnchor>),
+    Keys(KeyPage),
+    Config(Config),
+    Sdk3Config,
+    Certificates(Vec<Certificate>),
+}
+
+pub(crate) enum Recognized {
+    Documents(Vec<Document>),
+    /// Holds the reason that the file is skipped.
+    Unrelated(&'static str),
+}
+
+/// Recognizes a file. An error is the rest of a sentence that starts with the file's name.
+pub(crate) fn file(name: &str, bytes: &[u8]) -> Result<Recognized, String> {
+    let (text, _) = decode_lossy(bytes);
+    let text = text.trim();
+    let is_key =
+        |line: &str| line.trim_start().starts_with("-----BEGIN") && line.contains("PRIVATE KEY");
+    if text.contains("PRIVATE KEY") && text.lines().any(is_key) {
+        return Err(
+            "has a private key, which an import never needs. Remove it from the files that \
+                    you import."
+                .to_owned(),
+        );
+    }
+    if text.is_empty() && !name.starts_with('.') {
+        return Err(
+            "is empty, so the command that saved it probably failed. Save it again, or \
+                    remove it."
+                .to_owned(),
+        );
+    }
+
+    let is_json = text.starts_with('{');
+    if !is_json && (text.contains('\0') || text.contains("```")) {
+        return Ok(Recognized::Unrelated("It isn't a command's output."));
+    }
+    let documents = responses(name, text)?;
+    if !documents.is_empty() {
+        return Ok(Recognized::Documents(documents));
+    }
+    if is_json || text.starts_with('[') {
+        return Ok(Recognized::Unrelated(
+            "It isn't a response that the review uses. If it should be, save it without `--query`.",
+        ));
+    }
+    other_text(text)
+}
+
+fn other_text(text: &str) -> Result<Recognized, String> {
+    const SDK_3_OUTPUT: [&str; 6] = [
+        "aws-cloudhsm>",
+        "Users on server",
+        "Number of users found",
+        "Keys on server",
+        "Total number of keys present",
+        "Cfm3",
+    ];
+    const FAILURES: [&str; 7] = [
+        "An error occurred",
+        "Unable to locate credentials",
+        "You must specify a region",
+        "Could not connect to the endpoint",
+        "aws: ",
+        "error: ",
+        "command not found",
+    ];
+
+    let mut lines = text.lines().map(str::trim_start);
+    if lines.any(|line| SDK_3_OUTPUT.iter().any(|start| line.starts_with(start))) {
+        return Err(SDK_3.to_owned());
+    }
+    if text.contains("-----BEGIN CERTIFICATE-----") {
+        let chain = certificates::read(text).ok_or(TRUNCATED)?;
+        return Ok(Recognized::Documents(vec![Document::Certificates(chain)]));
+    }
+    let first = text.lines().next().unwrap_or_default();
+    if FAILURES.iter().any(|failure| first.contains(failure)) {
+        return Err(failed(first));
+    }
+    Ok(Recognized::Unrelated(
+        "It isn't JSON or a certificate. If it's from the AWS CLI, save it with `--output json`.",
+    ))
+}
+
+fn failed(message: &str) -> String {
+    format!(
+        "has a failed command's output (`{}`). Fix the error and save it again, or remove it.",
+        plain(message)
+    )
+}
+
+/// Reads each JSON document in `text`, which may be a transcript of an interactive session.
+fn responses(name: &str, mut text: &str) -> Result<Vec<Document>, String> {
+    #[derive(Deserialize)]
+    struct KeyList {
+        error_code: u32,
+        data: KeyPage,
+    }
+
+    let mut documents = Vec::new();
+    let mut viewer = None;
+    while let Some(start) = next_response(text) {
+        let (typed, rest) = text.split_at(start);
+        // A key list can be huge, so it's read one key at a time instead of as one JSON value.
+        if let Ok((
+            KeyList {
+                error_code: 0,
+                mut data,
+            },
+            rest,
+        )) = first_document(rest)
+        {
+            data.viewer.clone_from(&viewer);
+            data.is_filtered = typed.contains("--filter");
+            documents.push(Document::Keys(data));
+            text = rest;
+            continue;
+        }
+
+        let json: Value;
+        (json, text) = first_document(rest).map_err(|_| TRUNCATED)?;
+        let data = &json["data"];
+        let document = match json.get("error_code") {
+            Some(code) if code != 0 => return Err(failed(data.as_str().unwrap_or("error"))),
+            Some(_) if data["role"].is_string() => {
+                viewer = cli::username(data).zip(Role::deserialize(&data["role"]).ok());
+                continue;
+            }
+            Some(_) => cli_response(data),
+            None => other_json(name, &json),
+        };
+        documents.extend(document.map_err(|error| {
+            format!(
+                "isn't in the expected format ({}). Save the command's full output, with no \
+                 `--query` or edits.",
+                plain(&error.to_string())
+            )
+        })?);
+    }
+    Ok(documents)
+}
+
+/// Returns the offset of the next document, skipping any prompts and typed commands.
+fn next_response(text: &str) -> Option<usize> {
+    let first = text.len() - text.trim_start().len();
+    let mut braces = text.match_indices('{').map(|(index, _)| index);
+    braces.find(|&index| {
+        index == first || text[index + 1..].trim_start().starts_with("\"error_code\"")
+    })
+}
+
+fn first_document<T: DeserializeOwned>(text: &str) -> serde_json::Result<(T, &str)> {
+    let mut stream = Deserializer::from_str(text).into_iter();
+    let document = stream.next().unwrap_or_else(|| serde_json::from_str(""))?;
+    Ok((document, &text[stream.byte_offset()..]))
+}
+
+fn cli_response(data: &Value) -> serde_json::Result<Option<Document>> {
+    Ok(Some(if let Some(users) = data.get("users") {
+        Document::Users(Deserialize::deserialize(users)?)
+    } else if data.get("matched_keys").is_some() {
+        // This reports why the list couldn't be read the first time.
+        Document::Keys(KeyPage::deserialize(data)?)
+    } else if let Some(hsms) = data["hsms"].as_array() {
+        Document::HsmInfo(
+            hsms.iter()
+                .map(|hsm| hsm["serial-number"].to_string())
+                .collect(),
+        )
+    } else if let Some(anchors) = data["trust_anchors"].as_array() {
+        let anchor = |row: &Value| {
+            Some(TrustAnchor {
+                reference: cli::reference(&row["certificate-reference"])?
+                    .try_into()
+                    .ok()?,
+                pem: certificates::to_pem(&certificates::read(row["certificate"].as_str()?)?),
+            })
+        };
+        Document::TrustAnchors(anchors.iter().filter_map(anchor).take(2).collect())
+    } else if let Some(level) = data["mtls-enforcement-level"].as_str() {
+        Document::Enforcement(match level.to_ascii_lowercase().as_str() {
+            "none" => Extent::Nowhere,
+            "cluster" => Extent::Everywhere,
+            cli::INCONSISTENT => Extent::Somewhere,
+            _ => return Ok(None),
+        })
+    } else if QuorumValue::read(&data["user"]) != QuorumValue::Unlisted {
+        Document::QuorumValues(["user", "quorum", "cluster"].map(|it| QuorumValue::read(&data[it])))
+    } else {
+        return Ok(None);
+    }))
+}
+
+fn other_json(name: &str, json: &Value) -> serde_json::Result<Option<Document>> {
+    fn page<T: DeserializeOwned>(items: &Value, json: &Value) -> serde_json::Result<Page<T>> {
+        Ok(Page {
+            items: Deserialize::deserialize(items)?,
+            has_more: json["NextToken"].is_string() || json["Truncated"] == true,
+        })
+    }
+
+    for (member, items) in json.as_object().into_iter().flatten() {
+        return Ok(Some(match member.as_str() {
+            "Clusters" => Document::Clusters(page(items, json)?),
+            "Backups" => Document::Backups(page(items, json)?),
+            "Subnets" => Document::Subnets(page(items, json)?),
+            "Vpcs" => Document::Vpcs(page(items, json)?),
+            "RouteTables" => Document::RouteTables(page(items, json)?),
+            "SecurityGroups" => Document::SecurityGroups(page(items, json)?),
+            "CustomKeyStores" => Document::KeyStores(page(items, json)?),
+            "Reservations" => {
+                let Page { items, has_more } = page::<aws::Reservation>(items, json)?;
+                let items = items.into_iter().flat_map(|it| it.instances).collect();
+                Document::Instances(Page { items, has_more })
+            }
+            "clusters" if items[0]["cluster"]["servers"].is_array() => {
+                Document::Config(Config::read(name, json))
+            }
+            "scard" | "loadbalance" => Document::Sdk3Config,
+            _ => continue,
+        }));
+    }
+    Ok(None)
+}
+
+impl Document {
+    pub(crate) fn is_from_cli(&self) -> bool {
+        matches!(
+            self,
+            Self::Users(_)
+                | Self::HsmInfo(_)
+                | Self::QuorumValues(_)
+                | Self::Enforcement(_)
+                | Self::TrustAnchors(_)
+                | Self::Keys(_)
+        )
+    }
+}
