@@ -25,7 +25,7 @@ use yew::prelude::*;
 
 use super::{
     addresses::{InstructorPage, LabAddress, Route},
-    effects, guides, lesson, pages, panel, platform, rehearse, runbook_practice,
+    check, effects, guides, lesson, pages, panel, platform, rehearse, runbook_practice,
     settings::{self, SettingsDialog},
     state::{self, LabHandle, panel::PanelTab},
     storage::{self, BrowserStorage, OpenedLab, OpenedRecord},
@@ -49,8 +49,8 @@ pub enum Chunk {
     Cli,
     /// All remaining programs and learner pages, and the code that reads saved labs.
     Rest,
-    /// The instructor pages, the user guides, and runbook rehearsal and practice. This chunk loads
-    /// only on demand, and loading it also loads all the others.
+    /// The instructor pages, the user guides, the Check page, and runbook rehearsal and practice.
+    /// This chunk loads only on demand, and loading it also loads all the others.
     Teaching,
 }
 
@@ -69,6 +69,7 @@ pub(super) struct LearnerPages {
     pub ask_before: fn(&LabHandle, Html) -> Html,
     pub ending: fn(&LabHandle) -> Html,
     pub preset_picker: fn(&LabHandle, bool) -> Html,
+    pub copy_section: fn(&LabHandle) -> Html,
     pub search_bar: fn(&LabHandle, Callback<()>) -> Html,
     pub why: fn(&LabHandle) -> Html,
     pub with_terms: fn(&[Inline], &mut Vec<&'static Term>) -> Html,
@@ -88,6 +89,7 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
     ask_before: lesson::ask_before,
     ending: lesson::ending,
     preset_picker: lesson::preset_picker,
+    copy_section: lesson::copy_section,
     search_bar: terminal::search_bar,
     why: lesson::why,
     with_terms: lesson::with_terms,
@@ -110,10 +112,12 @@ static SAVED_LABS: SavedLabs = SavedLabs {
 };
 
 /// The entry points into `Chunk::Teaching`: the instructor pages, the lesson loader, the user
-/// guides, and runbook rehearsal and practice. The learner's tasks page also uses the loader.
+/// guides, the Check page, and runbook rehearsal and practice. The learner's tasks page also uses
+/// the loader.
 pub(super) struct InstructorPages {
     pub page: fn(InstructorPage, Option<Rc<Certificates>>) -> Html,
     pub rehearse: fn(Option<Rc<Certificates>>) -> Html,
+    pub check: fn() -> Html,
     pub guide: fn(&str) -> Html,
     pub matching_sentences: fn(&str, &[Match]) -> Vec<Option<String>>,
     pub task_editor: fn(&LabHandle) -> Html,
@@ -126,6 +130,7 @@ pub(super) struct InstructorPages {
 static INSTRUCTOR_PAGES: InstructorPages = InstructorPages {
     page: teaching::page,
     rehearse: rehearse::page,
+    check: check::page,
     guide: guides::page,
     matching_sentences: dojo_reference::matching_sentences,
     task_editor: teaching::task_editor,

@@ -80,7 +80,7 @@ pub fn fetch(chunk: Chunk, on_done: Box<dyn FnOnce()>) {
 /// needs it, because the lab could have been saved while any program was running.
 pub(crate) fn needs_rest_chunk(route: &Route) -> bool {
     match route {
-        Route::Lab(LabAddress::Custom { .. }) => true,
+        Route::Lab(LabAddress::Custom { .. } | LabAddress::ClusterCopy { .. }) => true,
         Route::Lab(address) => address.exam().is_some() || storage::has_saved_state(*address),
         Route::Home | Route::Course(_) | Route::Practice | Route::Unknown(_) => false,
         _ => true,
@@ -95,9 +95,14 @@ pub(crate) fn blocking_chunk(
     lesson: Option<&Lesson>,
 ) -> Option<Chunk> {
     let chunk = match (route, lesson) {
-        (Route::TaskEditor(_) | Route::Instructors(_) | Route::Rehearse | Route::Guide(_), _) => {
-            Chunk::Teaching
-        }
+        (
+            Route::TaskEditor(_)
+            | Route::Instructors(_)
+            | Route::Rehearse
+            | Route::Check
+            | Route::Guide(_),
+            _,
+        ) => Chunk::Teaching,
         (Route::Lab(address), _) if address.practiced_runbook().is_some() => Chunk::Teaching,
         _ if needs_rest => Chunk::Rest,
         (_, Some(lesson)) if lesson.has_typed_lines() || lesson.uses_review() => Chunk::Rest,

@@ -54,13 +54,15 @@ fn section(route: &Route) -> Option<&'static str> {
         | Route::CourseSummary(_)
         | Route::Worksheet(_)
         | Route::Glossary => Some(addresses::HOME),
-        Route::Runbooks | Route::Rehearse | Route::Runbook(_) | Route::CourseRunbook(_) => {
-            Some(addresses::RUNBOOKS)
-        }
+        Route::Runbooks
+        | Route::Rehearse
+        | Route::Check
+        | Route::Runbook(_)
+        | Route::CourseRunbook(_) => Some(addresses::RUNBOOKS),
         Route::Practice | Route::Tasks(_) => Some(addresses::PRACTICE),
         Route::TaskEditor(_) | Route::Instructors(_) => Some(addresses::INSTRUCTORS),
         Route::Lab(address) | Route::Result(address) => Some(match address {
-            LabAddress::Sandbox { .. } => addresses::SANDBOX,
+            LabAddress::Sandbox { .. } | LabAddress::ClusterCopy { .. } => addresses::SANDBOX,
             _ if address.practiced_runbook().is_some() => addresses::RUNBOOKS,
             LabAddress::Lesson { exercise, .. }
                 if !exercise.is_drill() && !exercise.entry.is_repair_drill() =>

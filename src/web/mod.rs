@@ -25,6 +25,7 @@
 pub mod addresses;
 pub mod app;
 pub mod browser;
+mod check;
 pub mod deferred;
 pub mod effects;
 pub mod elements;

@@ -40,6 +40,7 @@ mod bad_input;
 mod browser_conditions;
 mod build_course;
 mod certificates;
+mod check;
 mod cloudhsm_cli;
 mod exam_tabs;
 mod keyboard;

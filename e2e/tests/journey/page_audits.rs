@@ -6,7 +6,7 @@ use dojo_test_support::root;
 use serde_json::{Value, json};
 
 use crate::{
-    effort,
+    check, effort,
     lesson::{CMU_PROMPT, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, PASSWORD_PROMPT, WINDOWS},
     page::Page,
     surprises,
@@ -99,6 +99,16 @@ const SCENES: &[Scene] = &[
         name: "the runbook list",
         route: "#/runbooks",
         setup: |page| page.await_text("Built-in runbooks"),
+    },
+    Scene {
+        name: "the commands that check a cluster",
+        route: "#/check",
+        setup: |page| page.await_text("describe-clusters"),
+    },
+    Scene {
+        name: "a real cluster's review",
+        route: "#/check",
+        setup: check::add_sample,
     },
     Scene {
         name: "a failed rehearsal",

@@ -21,6 +21,7 @@ impl Route {
             Self::Worksheet(_) | Self::Glossary => HelpTopic::OtherPages,
             Self::Runbooks | Self::Runbook(_) | Self::CourseRunbook(_) => HelpTopic::Runbooks,
             Self::Rehearse => HelpTopic::Rehearsal,
+            Self::Check => HelpTopic::ClusterCheck,
             Self::Result(_) | Self::Tasks(_) => HelpTopic::Assignment,
             Self::TaskEditor(_) | Self::Instructors(InstructorPage::NewTask) => {
                 HelpTopic::TaskEditor
@@ -39,6 +40,7 @@ fn lab_topic(address: LabAddress) -> HelpTopic {
         _ if address.exam().is_some() => HelpTopic::Assignment,
         _ if address.practiced_runbook().is_some() => HelpTopic::RunbookPractice,
         LabAddress::Sandbox { .. } => HelpTopic::Sandbox,
+        LabAddress::ClusterCopy { .. } => HelpTopic::ClusterCheck,
         LabAddress::Custom { .. } => HelpTopic::Assignment,
         LabAddress::Lesson { exercise, .. }
             if exercise.is_drill() || exercise.entry.is_repair_drill() =>

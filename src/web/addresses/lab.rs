@@ -1,7 +1,7 @@
 //! Lab addresses, which identify labs in URLs and in browser storage.
 
 use dojo_classroom::authoring::EXAM_MINUTES;
-use dojo_lab::{CUSTOM_ID_PREFIX, Start, course::Exercise};
+use dojo_lab::{CUSTOM_ID_PREFIX, Start, course::Exercise, save::SavedLab};
 use dojo_machine::Flavour;
 use dojo_world::Preset;
 
@@ -36,6 +36,15 @@ pub enum LabAddress {
         /// The machines' operating system, selected by the URL's `host` parameter.
         flavour: Flavour,
     },
+    /// The sandbox that holds a copy of the user's real cluster. Only the Check page creates it.
+    ClusterCopy {
+        /// Whether the copy is small enough for browser storage.
+        is_storable: bool,
+    },
+}
+
+const fn copy_name(is_storable: bool) -> &'static str {
+    if is_storable { "copy" } else { "large-copy" }
 }
 
 impl LabAddress {
@@ -114,7 +123,7 @@ impl LabAddress {
         match self {
             Self::Lesson { exercise, .. } => Some(exercise.id().into_owned()),
             Self::Custom { number, .. } => Some(format!("{CUSTOM_ID_PREFIX}{number:012x}")),
-            Self::Sandbox { .. } => None,
+            Self::Sandbox { .. } | Self::ClusterCopy { .. } => None,
         }
     }
 
@@ -134,11 +143,20 @@ impl LabAddress {
         Some(Self::Sandbox { preset, flavour })
     }
 
-    /// Returns the address of the lab created from `start`. Returns `None` if this version of the
-    /// app can't open that lab, for example because the lesson is unknown.
-    pub(crate) fn from_start(start: &Start) -> Option<Self> {
+    /// Parses what follows `sandbox` in the URL or the name of a cluster's copy.
+    pub(super) fn cluster_copy(name: &str) -> Option<Self> {
+        let is_storable = name == copy_name(true);
+        (name == copy_name(is_storable)).then_some(Self::ClusterCopy { is_storable })
+    }
+
+    /// Returns the address that `lab` belongs at. Returns `None` if this version of the app can't
+    /// open that lab, for example because the lesson is unknown.
+    pub(crate) fn of(lab: &SavedLab) -> Option<Self> {
+        let start = lab.start();
+        let copy = Self::ClusterCopy { is_storable: true };
         let address = match start.lesson.as_deref() {
             Some(id) => Self::lesson(id)?.with_exam(start.exam),
+            None if lab.world().import.is_some() && copy.matches_start(start) => copy,
             None => Self::Sandbox {
                 preset: start.preset,
                 flavour: start.flavour,
@@ -151,6 +169,9 @@ impl LabAddress {
     pub fn name(self) -> String {
         if let Self::Sandbox { preset, flavour } = self {
             return format!("sandbox.{}.{}", preset.id(), flavour.id());
+        }
+        if let Self::ClusterCopy { is_storable } = self {
+            return ["sandbox.", copy_name(is_storable)].concat();
         }
         let id = self.id().unwrap_or_default();
         match self.exam() {
@@ -166,6 +187,7 @@ impl LabAddress {
                 preset: Preset::find(preset)?,
                 flavour: Flavour::find(flavour)?,
             }),
+            ["sandbox", name] => Self::cluster_copy(name),
             [exam, id] => {
                 Some(Self::lesson(id)?.with_exam(Some(exam.strip_prefix("exam-")?.parse().ok()?)))
             }
@@ -177,6 +199,9 @@ impl LabAddress {
     pub fn hash(self) -> String {
         if let Self::Sandbox { preset, flavour } = self {
             return format!("#/sandbox?preset={}&host={}", preset.id(), flavour.id());
+        }
+        if let Self::ClusterCopy { is_storable } = self {
+            return ["#/sandbox/", copy_name(is_storable)].concat();
         }
         let hash = lesson_hash(&self.id().unwrap_or_default());
         match self.exam() {
@@ -202,7 +227,7 @@ impl LabAddress {
         match self {
             Self::Lesson { exercise, .. } => exercise.title().into_owned(),
             Self::Custom { .. } => "Task".to_owned(),
-            Self::Sandbox { .. } => "Sandbox".to_owned(),
+            Self::Sandbox { .. } | Self::ClusterCopy { .. } => "Sandbox".to_owned(),
         }
     }
 
@@ -214,6 +239,7 @@ impl LabAddress {
                 preset, flavour, ..
             }
             | Self::Sandbox { preset, flavour } => (preset, flavour),
+            Self::ClusterCopy { .. } => (Preset::ActiveCluster, Flavour::Linux),
             Self::Custom { .. } => Default::default(),
         };
         Start {
@@ -223,15 +249,15 @@ impl LabAddress {
         }
     }
 
-    /// Returns `true` if the lab can be saved in the browser. Only the sandbox with the `big`
-    /// preset can't be, because it's too large for browser storage.
+    /// Returns `true` if the lab can be saved in the browser. The sandbox with the `big` preset
+    /// and a large cluster's copy can't be, because they don't fit in browser storage.
     pub(crate) fn is_storable(self) -> bool {
         !matches!(
             self,
             Self::Sandbox {
                 preset: Preset::Big,
                 ..
-            }
+            } | Self::ClusterCopy { is_storable: false }
         )
     }
 

@@ -11,7 +11,7 @@ pub(crate) use help::guide_hash;
 pub use lab::LabAddress;
 pub(crate) use lab::{lesson_hash, result_hash};
 pub(crate) use route::{
-    GLOSSARY, INSTRUCTORS, REFERENCE, REHEARSE, RUNBOOKS, TASKS, WORKSHEET, course_hash,
+    CHECK, GLOSSARY, INSTRUCTORS, REFERENCE, REHEARSE, RUNBOOKS, TASKS, WORKSHEET, course_hash,
     course_summary_hash, practice_hash, reference_hash, runbook_hash, use_route,
 };
 pub use route::{HOME, InstructorPage, PRACTICE, Route, SANDBOX};

@@ -30,6 +30,7 @@ pub(crate) const INSTRUCTORS: &str = "#/instructors";
 
 pub(crate) const RUNBOOKS: &str = "#/runbooks";
 pub(crate) const REHEARSE: &str = "#/rehearse";
+pub(crate) const CHECK: &str = "#/check";
 pub(crate) const REFERENCE: &str = "#/reference";
 
 /// Returns the URL fragment of a reference entry, given a path such as `error/user-missing`.
@@ -78,6 +79,8 @@ pub enum Route {
     Runbooks,
     /// The page that runs the user's own runbook.
     Rehearse,
+    /// The page that reviews a real cluster.
+    Check,
     /// The runbook for a built-in lesson.
     Runbook(Exercise),
     /// The runbook for a course.
@@ -156,6 +159,8 @@ impl Route {
             None if path == "worksheet" => return Self::Worksheet(query.to_owned()),
             None if path == "runbooks" => return Self::Runbooks,
             None if path == "rehearse" => return Self::Rehearse,
+            None if path == "check" => return Self::Check,
+            Some(("sandbox", name)) => LabAddress::cluster_copy(name),
             None if path == "glossary" => return Self::Glossary,
             None if path == "reference" => return Self::Reference(String::new()),
             Some(("reference", entry)) => match entry.strip_prefix("guide/") {
@@ -205,6 +210,7 @@ impl Route {
             Self::Worksheet(_) => "Password worksheet",
             Self::Runbooks => "Runbooks",
             Self::Rehearse => "Rehearse a runbook",
+            Self::Check => "Check a cluster",
             Self::Glossary => "Glossary",
             Self::Reference(_) | Self::Guide(_) => "Reference",
             Self::Runbook(exercise) => &format!("Runbook: {}", exercise.title()),

@@ -8,6 +8,8 @@ use web_sys::{DragEvent, Event, FileList, HtmlElement, HtmlInputElement};
 
 use super::promise::when_settled;
 
+const READ_ERROR: &str = "your browser couldn't read the file";
+
 /// A `blob:` URL for a generated file. Dropping it revokes the URL.
 pub(crate) type FileUrl = ObjectUrl;
 
@@ -50,14 +52,18 @@ pub(crate) async fn read_exchange_file(file: &web_sys::File) -> Result<String, S
 
 /// Reads a file, stopping just past [`dojo_base::text_file::BYTES_MAX`].
 pub(crate) async fn read_bytes(file: &web_sys::File) -> Result<Vec<u8>, String> {
-    let read_error = |_| "your browser couldn't read the file".to_owned();
     // Reading one byte past the limit is enough to detect an oversized file.
     let blob = file
         .slice_with_f64_and_f64(0.0, (dojo_base::text_file::BYTES_MAX + 1) as f64)
-        .map_err(read_error)?;
-    let bytes = JsFuture::from(blob.array_buffer())
+        .map_err(|_| READ_ERROR)?;
+    read_whole_file(&blob).await
+}
+
+/// Reads a file of any size, so check its size first.
+pub(crate) async fn read_whole_file(file: &web_sys::Blob) -> Result<Vec<u8>, String> {
+    let bytes = JsFuture::from(file.array_buffer())
         .await
-        .map_err(read_error)?;
+        .map_err(|_| READ_ERROR)?;
     Ok(Uint8Array::new(&bytes).to_vec())
 }
 

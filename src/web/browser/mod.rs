@@ -33,11 +33,11 @@ pub use document::{
     set_root_style,
 };
 pub use files::download;
-pub(crate) use files::read_bytes;
 pub(crate) use files::{
     download_with_exact_name, dropped_files, file_url, read_exchange_file, read_text,
     take_selected_files,
 };
+pub(crate) use files::{read_bytes, read_whole_file};
 pub(crate) use network::fetch_text;
 pub(crate) use offsets::{byte_offset, utf16_range};
 pub(crate) use promise::{await_callback, when_settled};

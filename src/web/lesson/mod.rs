@@ -9,6 +9,7 @@
 
 mod achievement;
 mod announcer;
+mod cluster_copy;
 mod code_block;
 mod current_step;
 mod current_work;
@@ -34,6 +35,7 @@ mod why;
 
 pub(super) use achievement::{achievement_badge, earned_badge};
 pub(crate) use announcer::step_status;
+pub(super) use cluster_copy::{copy_section, missing_copy};
 pub(super) use code_block::{CopyableCode, code_block, code_with_action};
 pub(crate) use current_step::step_banner;
 pub(crate) use demonstration::demonstration_status;

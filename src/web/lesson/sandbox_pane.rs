@@ -18,6 +18,7 @@ const SDK_NOTE: &str = "A real client instance has the tools from only one Clien
 
 /// Renders the sandbox pane, which takes the lesson pane's place when the lab has no lesson.
 pub(crate) fn sandbox_pane(handle: &LabHandle) -> Html {
+    let is_copy = handle.model().lab().world().import.is_some();
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Sandbox">
             <div class="lesson-header">
@@ -25,9 +26,13 @@ pub(crate) fn sandbox_pane(handle: &LabHandle) -> Html {
                 <p class="help">{ "Experiment freely, with no steps to follow." }</p>
             </div>
             <div class="lesson-body">
-                { preset_section(handle, false) }
+                if is_copy {
+                    { deferred::learner_pages().map(|pages| (pages.copy_section)(handle)) }
+                } else {
+                    { preset_section(handle, false) }
+                }
                 { tools(handle) }
-                if handle.address().is_storable() {
+                if handle.address().is_storable() && !is_copy {
                     <p class="row create-task">
                         <Button label="Create task" href={handle.address().task_editor_hash()} />
                         <span class="help">{ "Turn this setup into a task for learners." }</span>

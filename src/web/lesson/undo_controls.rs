@@ -33,7 +33,10 @@ pub(crate) fn undo_controls(handle: &LabHandle) -> Html {
             if has_history {
                 { undo_history(handle) }
             }
-            { input_button(handle, "Start over", None, Input::Reset, Some(reset_tooltip)) }
+            // A real cluster's copy can't be rebuilt without the user's files.
+            if lab.world().import.is_none() {
+                { input_button(handle, "Start over", None, Input::Reset, Some(reset_tooltip)) }
+            }
         </div>
     }
 }

@@ -13,7 +13,7 @@ use super::{
     learning,
 };
 use crate::web::{
-    addresses::{course_hash, lesson_hash},
+    addresses::{CHECK, course_hash, lesson_hash},
     lesson::earned_badge,
     storage::SavedProgress,
     ui::{Badge, Button, Card, Icon, Tone, Variant},
@@ -105,15 +105,17 @@ pub(crate) fn Hero(
                 if earned.is_none() {
                     { finished_activation(progress) }
                 }
-                <p class="no-cluster">
-                    <strong>{ "No cluster yet?" }</strong>
-                    <a href={course_hash(&COURSES[0])}>
-                        { "Build one from scratch" }{ Icon::ArrowRight.render() }
-                    </a>
-                </p>
+                <div class="other-starts">
+                    { other_start("No cluster yet?", course_hash(&COURSES[0]), "Build one from scratch") }
+                    { other_start("Already have a cluster?", CHECK.to_owned(), "Check it") }
+                </div>
             </Card>
         </div>
     }
+}
+
+fn other_start(question: &'static str, href: String, label: &'static str) -> Html {
+    html! { <p><strong>{ question }</strong><a {href}>{ label }{ Icon::ArrowRight.render() }</a></p> }
 }
 
 /// Names the activation with the learner's best result, whichever one the switches select.

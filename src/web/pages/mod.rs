@@ -70,6 +70,9 @@ pub(crate) fn deferred_page(route: &Route, lesson: Option<Rc<Lesson>>) -> Html {
         Route::Guide(section) => deferred::instructor_pages()
             .map(|pages| (pages.guide)(section))
             .unwrap_or_default(),
+        Route::Check => deferred::instructor_pages()
+            .map(|pages| (pages.check)())
+            .unwrap_or_default(),
         Route::Runbook(exercise) => {
             hide_during_exam(&exercise.id(), runbook::runbook(&exercise.id()))
         }
@@ -103,8 +106,12 @@ fn hide_during_exam(runbook: &str, page: Html) -> Html {
 ///
 /// If the address refers to a task that this browser doesn't have, an error page is shown instead.
 pub(crate) fn wrap_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Html) -> Html {
-    if matches!(address, LabAddress::Sandbox { .. }) {
-        return workspace;
+    match address {
+        LabAddress::ClusterCopy { .. } if !super::storage::has_saved_state(address) => {
+            return super::lesson::missing_copy();
+        }
+        LabAddress::Sandbox { .. } | LabAddress::ClusterCopy { .. } => return workspace,
+        LabAddress::Lesson { .. } | LabAddress::Custom { .. } => {}
     }
     if let Some(runbook) = address.practiced_runbook() {
         return hide_during_exam(runbook, workspace);

@@ -17,6 +17,7 @@ const LEAD: &str =
     "Test your team's procedure before the day you need it, or start from one of ours.";
 const REHEARSE: &str = "Run a Markdown runbook or a vendor's guide against the simulator, and find \
     the steps that would fail. It stays in your browser.";
+const CHECK: &str = "Get a readiness review of a real cluster, and rehearse on a copy of it.";
 
 pub(super) fn runbooks() -> Html {
     let ids = COURSES
@@ -41,6 +42,12 @@ pub(super) fn runbooks() -> Html {
             <p>{ link_button(Variant::Primary, addresses::REHEARSE, &label) }</p>
         </Card>
     };
+    let check = html! {
+        <Card tag="section" heading="h2" title="Your own cluster">
+            <p>{ CHECK }</p>
+            <p>{ link_button(Variant::Secondary, addresses::CHECK, "Check a cluster") }</p>
+        </Card>
+    };
     let built_in = html! {
         <section class="section">
             <h2>{ "Built-in runbooks" }</h2>
@@ -51,7 +58,7 @@ pub(super) fn runbooks() -> Html {
     };
     page(
         "page-wide",
-        vec![page_header("Runbooks", LEAD), own, built_in],
+        vec![page_header("Runbooks", LEAD), own, check, built_in],
     )
 }
 

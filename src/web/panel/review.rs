@@ -20,6 +20,28 @@ const DIALOG_ID: &str = "review-dialog";
 const SCOPE_NOTE: &str = "These checks are based on the best practices in the AWS CloudHSM User \
     Guide. They don't cover IAM, monitoring, or capacity, which this lab doesn't simulate.";
 
+const COPY_SCOPE_NOTE: &str = "These checks are based on the best practices in the AWS CloudHSM \
+    User Guide. They see only what your files show, and don't cover IAM, monitoring, or capacity.";
+
+pub(crate) fn scope_note(review: &Review) -> &'static str {
+    review.imported_at().map_or(SCOPE_NOTE, |_| COPY_SCOPE_NOTE)
+}
+
+/// Dates the review of a real cluster's copy.
+pub(crate) fn import_note(review: &Review) -> Option<String> {
+    let date = review.imported_at()?.format("%F at %H:%M UTC");
+    Some(format!("Based on the files that you added on {date}."))
+}
+
+/// Names what [`Finding::fix`] has to say.
+pub(crate) fn advice_label(finding: &Finding) -> &'static str {
+    match (finding.is_problem(), finding.needs_new_cluster) {
+        (true, true) => "Fix (needs a new cluster)",
+        (true, false) => "Fix",
+        (false, _) => "To check",
+    }
+}
+
 /// Renders the contents of the Review tab.
 pub(super) fn render(handle: &LabHandle) -> Vec<Html> {
     vec![report(&Review::of(handle.model().lab().world()))]
@@ -74,16 +96,22 @@ fn totals(review: &Review) -> Html {
 }
 
 pub(crate) fn report(review: &Review) -> Html {
+    let is_copy = review.imported_at().is_some();
+    // A real cluster's review is a report to print, so it hides nothing.
+    let note_class = if is_copy { "muted" } else { "help" };
     let rows = |is_wanted: fn(&Finding) -> bool| -> Vec<Html> {
         review
             .findings
             .iter()
             .filter(|(_, finding)| is_wanted(finding))
-            .map(|(check, finding)| row(*check, finding))
+            .map(|(check, finding)| row(*check, finding, is_copy))
             .collect()
     };
     let problems = rows(Finding::is_problem);
-    let others = rows(|finding| !finding.is_problem());
+    let mut others = rows(|finding| !finding.is_problem() && !finding.fix.is_empty());
+    others.extend(rows(|finding| {
+        !finding.is_problem() && finding.fix.is_empty()
+    }));
     let is_clean = problems.is_empty();
 
     html! {
@@ -92,20 +120,21 @@ pub(crate) fn report(review: &Review) -> Html {
                 <h3>{ review.headline() }</h3>
                 { totals(review) }
             </div>
-            { review.subject().map(|subject| literal("p", "help", subject)) }
+            { review.subject().map(|subject| literal("p", note_class, subject)) }
+            { import_note(review).map(|note| text_element("p", note_class, &note)) }
             if !is_clean {
                 { list("ul", "findings", "Problems", problems) }
             }
-            <details open={is_clean}>
+            <details open={is_clean || is_copy}>
                 <summary>{ format!("Passed and skipped checks ({})", others.len()) }</summary>
                 { list("ul", "findings", "Passed and skipped checks", others) }
             </details>
-            { text_element("p", "help", SCOPE_NOTE) }
+            { text_element("p", note_class, scope_note(review)) }
         </div>
     }
 }
 
-fn row(check: ReviewCheck, finding: &Finding) -> Html {
+fn row(check: ReviewCheck, finding: &Finding, is_copy: bool) -> Html {
     let lesson = check
         .lesson()
         .and_then(Exercise::find)
@@ -117,20 +146,25 @@ fn row(check: ReviewCheck, finding: &Finding) -> Html {
                 <p class="finding-title">{ marked_up(&finding.title) }</p>
                 if finding.is_problem() {
                     <p class="muted">{ marked_up(&finding.risk) }</p>
+                }
+                if !finding.fix.is_empty() {
                     <p>
                         if finding.needs_new_cluster {
                             <Badge label="Needs a new cluster" icon={Icon::Server} />{ " " }
                         } else {
-                            <strong>{ "Fix: " }</strong>
+                            <strong>{ advice_label(finding) }{ ": " }</strong>
                         }
                         { marked_up(&finding.fix) }
                     </p>
+                }
+                if !finding.evidence.is_empty() {
+                    <p class="muted">{ "Evidence: " }{ literal("span", "", &finding.evidence.join(", ")) }</p>
                 }
                 if let Some(lesson) = lesson {
                     <p>{ "Lesson: " }{ link(&lesson_hash(&lesson.id()), &lesson.title()) }</p>
                 }
                 if let Some(command) = &finding.command {
-                    <details>
+                    <details open={is_copy}>
                         <summary>{ "Show the command" }</summary>
                         { text_element("pre", "command", command) }
                     </details>

@@ -11,7 +11,7 @@ use dojo_rehearsal::{Action, Choices, Input, Interface, Launch, Rehearsal, Sourc
 use dojo_world::Preset;
 use yew::{platform::spawn_local, prelude::*};
 
-use super::{NEXT_ACTION, resume, values};
+use super::{NEXT_ACTION, resume, start, values};
 use crate::web::{
     browser,
     effects::after_render,
@@ -39,6 +39,8 @@ pub(super) struct Session {
     pub name: String,
     pub preset: Preset,
     pub flavour: Flavour,
+    /// The name of the given world that the rehearsal starts from, if any.
+    pub state: Option<String>,
     pub rehearsal: Rehearsal,
 }
 
@@ -55,8 +57,14 @@ impl Session {
             choices,
             actions,
             launch,
+            state,
         } = migrate::rehearsal(record);
-        let mut rehearsal = if let Some(choices) = choices {
+        if state != start::given_name() {
+            return Err("its starting point isn't available".to_owned());
+        }
+        let mut rehearsal = if let Some(given) = start::given() {
+            Rehearsal::new(plan, given.world.clone())?
+        } else if let Some(choices) = choices {
             Rehearsal::infer(plan, choices, SEED)?
         } else {
             let lab = Lab::new(Start::sandbox(preset, flavour, SEED), None);
@@ -74,6 +82,7 @@ impl Session {
             name,
             preset,
             flavour,
+            state,
             rehearsal,
         })
     }
@@ -142,6 +151,11 @@ impl Model {
             stored,
             ..Self::default()
         }
+    }
+
+    /// Returns the saved rehearsal if it can't open until the user chooses a starting point.
+    pub(super) fn waiting(&self) -> Option<&RehearsalRecord> {
+        (self.stored.as_ref()).filter(|record| record.state != start::given_name())
     }
 
     /// Returns `true` while steps are running, or waiting for the certificates to download. Any
@@ -214,6 +228,31 @@ impl Handle {
         }
     }
 
+    /// Opens the saved rehearsal again, after the given world has changed.
+    pub(super) fn reload(&self) {
+        self.update(|model| {
+            *model = Model {
+                focus: Some("main".into()),
+                ..Model::load()
+            }
+        });
+        self.resume();
+    }
+
+    /// Starts the saved rehearsal over from the given world, or from an inferred one.
+    pub(super) fn restart(&self) {
+        let Some(mut record) = self.model().stored.clone() else {
+            return;
+        };
+        record.plan.actions.clear();
+        self.open(RehearsalRecord {
+            state: start::given_name(),
+            choices: Some(Choices::default()),
+            actions: None,
+            ..record
+        });
+    }
+
     pub(super) fn close(&self) {
         if self.is_up_to_date(None) {
             RehearsalRecord::remove();
@@ -261,6 +300,7 @@ impl Handle {
             choices: session.rehearsal.choices().cloned(),
             actions: None,
             launch: (session.rehearsal.source() == Source::BashScript).then_some(saved.launch),
+            state: session.state.clone(),
         };
         // A record from an earlier release stays as it is until something else in it changes.
         if self.model().stored.as_ref() != Some(&record) {

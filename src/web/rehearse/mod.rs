@@ -9,6 +9,7 @@ mod launch;
 mod opening;
 mod report;
 mod resume;
+mod start;
 mod steps;
 mod values;
 
@@ -19,6 +20,7 @@ use dojo_rehearsal::Report;
 use yew::prelude::*;
 
 use self::handle::{Handle, Model, Run, Session};
+pub(super) use self::start::{forget_start, set_start};
 use super::{
     browser,
     elements::{status, text_node},
@@ -44,7 +46,10 @@ fn RehearsePage() -> Html {
 
     let model = handle.model();
     let Some(session) = &model.session else {
-        return opening::render(&handle);
+        return match model.waiting() {
+            Some(record) => start::question(&handle, record),
+            None => opening::render(&handle),
+        };
     };
     let report = Report::of(&session.rehearsal);
     let on_close = handle.clone();
@@ -53,20 +58,18 @@ fn RehearsePage() -> Html {
             <header class="rehearse-header">
                 <div class="row">
                     <h1>{ text_node(&session.name) }</h1>
-                    { assumptions::dialog(&handle, session) }
+                    if session.state.is_none() {
+                        { assumptions::dialog(&handle, session) }
+                    }
                     { values::dialog(&handle, session) }
                     { launch::dialog(&handle, session) }
                     { files::dialog(&handle, session) }
                     { report::dialog(session, &report, model.is_busy()) }
-                    <ConfirmButton
-                        label="Close runbook"
-                        variant={Variant::Quiet}
-                        question="Close this runbook?"
-                        consequence="This removes it and your edits from this browser. To keep your edits, download them from the report first."
-                        confirm_label="Remove runbook"
-                        on_confirm={move |()| on_close.close()}
-                    />
+                    { close_button(Callback::from(move |()| on_close.close())) }
                 </div>
+                if let Some(state) = &session.state {
+                    <p class="help">{ text_node(&format!("Starts from {state}.")) }</p>
+                }
                 { report::totals(&report, model.is_busy()) }
                 { status(model.feedback.clone()) }
             </header>
@@ -82,6 +85,19 @@ fn RehearsePage() -> Html {
         <main id="main" tabindex="-1" class="page rehearse" onkeydown={|event| switch_side(&event)}>
             { runbook }{ lab }
         </main>
+    }
+}
+
+fn close_button(on_confirm: Callback<()>) -> Html {
+    html! {
+        <ConfirmButton
+            label="Close runbook"
+            variant={Variant::Quiet}
+            question="Close this runbook?"
+            consequence="This removes it and your edits from this browser. To keep your edits, download them from the report first."
+            confirm_label="Remove runbook"
+            {on_confirm}
+        />
     }
 }
 

@@ -5,7 +5,7 @@ use dojo_rehearsal::{Choices, Plan, SAMPLE, decode};
 use dojo_world::Preset;
 use yew::{platform::spawn_local, prelude::*};
 
-use super::Handle;
+use super::{Handle, start};
 use crate::web::{
     addresses, browser,
     elements::{back_link, page, page_header, status},
@@ -74,6 +74,7 @@ pub(super) fn render(handle: &Handle) -> Html {
             back_link(addresses::RUNBOOKS, "Runbooks"),
             page_header("Rehearse a runbook", LEAD),
             form,
+            start::choice(handle),
         ],
     )
 }
@@ -86,6 +87,7 @@ fn new_record(name: &str, source: String) -> RehearsalRecord {
         choices: Some(Choices::default()),
         actions: None,
         launch: None,
+        state: start::given_name(),
         plan: Plan {
             source,
             ..Plan::default()

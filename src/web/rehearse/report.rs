@@ -121,7 +121,7 @@ fn download_report(session: &Session) {
         .preset()
         .map_or("Inferred from the commands", Preset::title);
     let system = system_name(session.rehearsal.starting_world().instance.flavour);
-    let start = format!("{preset} ({system})");
+    let start = format!("{} ({system})", session.state.as_deref().unwrap_or(preset));
     let text = Report::of(&session.rehearsal).to_markdown(&session.name, &start);
     browser::download(&markdown_name(session, "report"), &text);
 }

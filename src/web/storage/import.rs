@@ -85,6 +85,10 @@ pub fn read_file(text: &str) -> Result<Contents, String> {
         return Err("it's a result file. Open it from the Teach page instead".to_owned());
     }
 
+    if file["kind"] == "world" {
+        return Err("it's a state file. Open it from the Rehearse page instead".to_owned());
+    }
+
     let records = &file["records"];
     if matches!(records, Value::Null) {
         return read_lab(&file);
@@ -119,7 +123,7 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
     }
 
     let lab = SavedLab::read_tree(file).map_err(|error| error.to_string())?;
-    let address = LabAddress::from_start(lab.start())
+    let address = LabAddress::of(&lab)
         .ok_or("the lab doesn't match any lesson or preset in this version of HSM Dojo")?;
     if address.exam().is_some() && is_stored(address) {
         return Err(
@@ -283,7 +287,7 @@ pub(super) fn readable_lab_address(records: &Records, key: &str, text: &str) -> 
         find(records, &format!("{CHUNK_PREFIX}{name}.{}", chunk.as_str())).map(str::to_owned)
     });
     let lab = SavedLab::read_chunked(text, &mut chunks).ok()?;
-    LabAddress::from_start(lab.start()).filter(|address| address.name() == name)
+    LabAddress::of(&lab).filter(|address| address.name() == name)
 }
 
 pub(super) fn find<'a>(records: &'a Records, key: &str) -> Option<&'a str> {

@@ -20,6 +20,7 @@
 mod attempts;
 mod browser_storage;
 mod chunks;
+mod cluster_copy;
 mod conflicts;
 mod custom_lessons;
 mod dates;
@@ -56,6 +57,7 @@ mod unsaved;
 pub use attempts::attempts;
 pub(crate) use browser_storage::erase;
 pub use browser_storage::{BrowserStorage, StorageError, close};
+pub(crate) use cluster_copy::ClusterCopy;
 pub(crate) use conflicts::newer_work;
 pub use custom_lessons::custom_lesson;
 pub(crate) use custom_lessons::{

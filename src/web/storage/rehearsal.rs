@@ -15,6 +15,9 @@ use super::{
 /// The format of a record that has [`Plan::unsaved`], which earlier releases would drop.
 const UNSAVED_FORMAT: u32 = 2;
 
+/// The format of a record that has [`RehearsalRecord::state`], which earlier releases would drop.
+const STATE_FORMAT: u32 = 3;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RehearsalRecord {
     /// The runbook's file name.
@@ -32,6 +35,10 @@ pub(crate) struct RehearsalRecord {
     /// How a Bash script is started. Older records don't have this, and may have other steps.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub launch: Option<Launch>,
+    /// The name of the state file or cluster copy that the rehearsal starts from, instead of
+    /// `choices` or `preset`. Its contents aren't stored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub state: Option<String>,
 }
 
 impl RehearsalRecord {
@@ -40,11 +47,13 @@ impl RehearsalRecord {
     }
 
     fn parse(text: &str) -> Option<Self> {
-        fallback_store::parse_up_to(UNSAVED_FORMAT, text)
+        fallback_store::parse_up_to(STATE_FORMAT, text)
     }
 
     fn to_text(&self) -> String {
-        let format = if self.plan.unsaved.is_empty() {
+        let format = if self.state.is_some() {
+            STATE_FORMAT
+        } else if self.plan.unsaved.is_empty() {
             FORMAT
         } else {
             UNSAVED_FORMAT

@@ -9,7 +9,8 @@ use dojo_world::Preset;
 use crate::support::{released::Names, runbook::all_runbooks};
 
 /// URLs that don't depend on the catalog, after the name of their `Route` variant.
-const FIXED: [(&str, &str); 24] = [
+const FIXED: [(&str, &str); 25] = [
+    ("Check", "#/check"),
     ("Glossary", "#/glossary"),
     ("Home", "#/"),
     ("Instructors", "#/instructors"),

@@ -1,5 +1,6 @@
 //! A runbook, which the reader can follow on screen, print, or download as Markdown.
 
+mod commands;
 mod conflict;
 mod contents;
 mod draft;
@@ -13,7 +14,10 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use yew::prelude::*;
 
-pub(crate) use self::surprise::{SurpriseButton, SurpriseOffer};
+pub(crate) use self::{
+    commands::RunbookCommands,
+    surprise::{SurpriseButton, SurpriseOffer},
+};
 use dojo_lab::course::{Exercise, practice::has_surprises};
 use dojo_runbook::{IAM_POLICY_NOTICE, RESUME_TITLE, Runbook, SIGN_OFF};
 
@@ -79,6 +83,7 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
                     }
                 </section>
                 <>{ for runbook.parts.iter().map(|part| step::part_section(part, &sheet)) }</>
+                { check_link(&runbook.id) }
                 { resume_section(&sheet) }
                 <section>
                     <h2>{ "Sign-off" }</h2>
@@ -183,6 +188,23 @@ fn resume_section(sheet: &Sheet) -> Html {
             { resume::instructions(&sheet.runbook, block) }
         </section>
     }
+}
+
+/// Follows a runbook that leaves the reader with an active cluster, or with the files to check one.
+fn check_link(id: &str) -> Option<Html> {
+    let applies = matches!(id, "build-a-cluster" | "review-cluster") || id.starts_with("activate-");
+    applies.then(|| {
+        html! {
+            <section class="no-print">
+                <h2>{ "Check the result" }</h2>
+                <p>
+                    { "To see whether your cluster is ready for production, go to " }
+                    <a href={addresses::CHECK}>{ "Check a cluster" }</a>
+                    { ". It needs Client SDK 5." }
+                </p>
+            </section>
+        }
+    })
 }
 
 fn related_runbooks(id: &str) -> Option<Html> {

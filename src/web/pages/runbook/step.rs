@@ -42,11 +42,19 @@ fn step_section(step: &RunbookStep, heading: &'static str, sheet: &Sheet) -> Htm
             { group(heading, "runbook-title", vec![sheet.checkbox(&step.id, title)]) }
             { changed_notice(step, sheet) }
             { caution(step) }
+            { instructions(step, sheet) }
+            { outcomes(step) }
+        </section>
+    }
+}
+
+pub(super) fn instructions(step: &RunbookStep, sheet: &Sheet) -> Html {
+    html! {
+        <>
             { step.text.as_deref().map(paragraph) }
             { for step.secrets.iter().map(|secret| paragraph(&secret.instruction())) }
             { for step.entries.iter().map(|entry| entry_html(entry, sheet)) }
-            { outcomes(step) }
-        </section>
+        </>
     }
 }
 

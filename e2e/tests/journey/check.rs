@@ -1,0 +1,107 @@
+//! Checking a real cluster from saved files, and working on its copy.
+
+use std::{fs, path::PathBuf};
+
+use dojo_test_support::root;
+
+use crate::{lesson::LINUX, page::Page};
+
+fn sample(name: &str) -> PathBuf {
+    root().join("examples/own-cluster").join(name)
+}
+
+fn cluster_id() -> String {
+    let text = fs::read_to_string(sample("files/clusters.json")).unwrap();
+    let response: serde_json::Value = serde_json::from_str(&text).unwrap();
+    let id = &response["Clusters"][0]["ClusterId"];
+    id.as_str().unwrap().to_owned()
+}
+
+/// Adds all of the sample cluster's files at once, and waits for the report.
+pub(crate) fn add_sample(page: &Page) {
+    let paths: Vec<_> = (fs::read_dir(sample("files")).unwrap())
+        .map(|entry| entry.unwrap().path().display().to_string())
+        .collect();
+    // WebDriver takes several files as one path per line.
+    page.choose_file(paths.join("\n").as_ref());
+    page.await_button("Download Markdown");
+}
+
+#[test]
+fn home_page_leads_to_a_report_and_a_copy_that_can_be_removed() {
+    let page = Page::open("#/");
+    page.click("Check it");
+    page.await_text("describe-clusters");
+    add_sample(&page);
+    page.await_text("The cluster certificate expire");
+    page.await_text("Evidence: clusters.json");
+    page.await_text("To check: ");
+    let id = cluster_id();
+    assert!(!page.dump_storage().contains(&id));
+
+    page.click("Open in the sandbox");
+    page.await_text(&format!("Copy of {id}"));
+    page.run("aws cloudhsmv2 describe-clusters", LINUX.instance_prompt);
+    page.await_output(&id);
+    page.reload();
+    page.await_text(&format!("Copy of {id}"));
+
+    page.click("Check a cluster");
+    page.click("Remove the copy");
+    assert!(!page.has_button("Download Markdown"));
+    page.click("Remove");
+    page.wait_until("the copy to go", || !page.dump_storage().contains(&id));
+    page.goto("#/sandbox/copy");
+    page.await_text("There's no copy of your cluster");
+    page.assert_no_errors();
+}
+
+#[test]
+fn bad_file_is_named_as_text_and_loses_nothing() {
+    let page = Page::open("#/check");
+    add_sample(&page);
+    let directory = tempfile::tempdir().unwrap();
+    let add = |name: &str, text: &str| {
+        fs::write(directory.path().join(name), text).unwrap();
+        page.choose_file(&directory.path().join(name));
+    };
+    add("<img src=x>.txt", "notes");
+    page.await_text("<img src=x>.txt");
+    add("clusters.json", r#"{"Clusters": [{"ClusterId": "#);
+    page.await_text("Some files weren't added");
+    page.await_text("Evidence: clusters.json");
+
+    page.download_to(directory.path());
+    page.click("Download Markdown");
+    let report = page.wait_for("the report", || {
+        let mut paths = fs::read_dir(directory.path()).ok()?.flatten();
+        let file = paths.find(|it| it.path().extension().is_some_and(|it| it == "md"))?;
+        (fs::read_to_string(file.path()).ok()).filter(|text| text.contains("## Scope"))
+    });
+    assert!(report.contains(r"\<img src=x\>.txt"), "{report}");
+
+    page.emulate_paper();
+    page.await_text("Based on the files that you added on");
+    assert!(!page.text().contains("Save the files"));
+    page.assert_no_errors();
+}
+
+#[test]
+fn rehearsal_on_the_copy_waits_for_it_after_a_reload() {
+    let page = Page::open("#/check");
+    add_sample(&page);
+    page.click("Rehearse a runbook");
+    page.await_text("The rehearsal will start from");
+    page.choose_file(&sample("remove-admin.md"));
+    let starts_from = format!("Starts from the copy of {}.", cluster_id());
+    page.await_text(&starts_from);
+
+    page.reload();
+    page.await_text("which isn't saved with it");
+    assert!(!page.has_button("Run the rest"));
+    page.click("Check a cluster");
+    add_sample(&page);
+    page.click("Rehearse a runbook");
+    page.await_text(&starts_from);
+    page.assert_no_errors();
+}

@@ -1,0 +1,276 @@
+//! The added files and their review. They're kept only in memory, so they outlast a visit to
+//! another page but not a reload.
+
+use std::{cell::RefCell, rc::Rc, time::Duration};
+
+use dojo_import::{BYTES_MAX, FILES_MAX, ImportError, Imported, Importer, Summary};
+use dojo_world::review::Review;
+use yew::{
+    platform::{spawn_local, time::sleep},
+    prelude::*,
+};
+
+use super::{files, report};
+use crate::web::{browser, rehearse, storage::ClusterCopy};
+
+/// The seed is fixed so that the same files always give the same copy.
+const SEED: u64 = 1;
+
+/// How long to work before showing progress again.
+const TIME_SLICE_MICROS: u64 = 100_000;
+
+/// Long enough for the browser to paint.
+const FRAME: Duration = Duration::from_millis(30);
+
+#[derive(Clone)]
+pub(super) struct AddedFile {
+    pub name: String,
+    bytes: Rc<Vec<u8>>,
+}
+
+/// A cluster that the files describe.
+pub(super) struct Checked {
+    pub copy: ClusterCopy,
+    pub summary: Summary,
+    pub review: Review,
+}
+
+#[derive(Clone, Default)]
+pub(super) enum Outcome {
+    #[default]
+    NoFiles,
+    NeedsChoice,
+    /// Each file is readable, but together they don't describe one cluster.
+    Failed(String),
+    Checked(Rc<Checked>),
+}
+
+impl Outcome {
+    pub(super) fn checked(&self) -> Option<&Rc<Checked>> {
+        match self {
+            Self::Checked(checked) => Some(checked),
+            _ => None,
+        }
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Progress {
+    pub label: String,
+    pub done: usize,
+    pub total: usize,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Model {
+    pub files: Vec<AddedFile>,
+    /// The IDs to choose from, if the files describe several clusters.
+    pub clusters: Vec<String>,
+    pub chosen: Option<String>,
+    pub outcome: Outcome,
+    /// Why some of the latest files weren't added.
+    pub errors: Vec<String>,
+    /// The names of the files that the latest ones replaced.
+    pub replaced: Vec<String>,
+    /// Set while files are being read or checked.
+    pub progress: Option<Progress>,
+    /// How many changes have finished. The focus moves after each one.
+    pub finished_count: usize,
+    pub focus: Option<&'static str>,
+}
+
+thread_local! {
+    static MODEL: RefCell<Model> = RefCell::default();
+    /// Re-renders the page, which may have been reopened since the work in progress began.
+    static RERENDER: RefCell<Option<UseForceUpdateHandle>> = const { RefCell::new(None) };
+}
+
+/// Returns the model, and re-renders the component whenever it changes.
+#[hook]
+pub(super) fn use_model() -> Model {
+    RERENDER.set(Some(use_force_update()));
+    use_effect_with((), |()| || MODEL.with_borrow_mut(|it| it.focus = None));
+    model()
+}
+
+fn model() -> Model {
+    MODEL.with_borrow(Clone::clone)
+}
+
+fn update(change: impl FnOnce(&mut Model)) {
+    MODEL.with_borrow_mut(change);
+    if let Some(rerender) = RERENDER.with_borrow(Clone::clone) {
+        rerender.force_update();
+    }
+}
+
+/// Adds each usable file, replacing any earlier one that has the same name.
+pub(super) fn add(new: Vec<web_sys::File>) {
+    let model = model();
+    let error = match model.progress {
+        Some(_) => Some("Add those files again when the check finishes.".to_owned()),
+        None => over_limit(&model.files, &new),
+    };
+    match error {
+        Some(error) => update(|model| model.errors = vec![error]),
+        None => start(model.files, new, model.chosen),
+    }
+}
+
+pub(super) fn remove(name: &str) {
+    let mut model = model();
+    model.files.retain(|file| file.name != name);
+    start(model.files, Vec::new(), model.chosen);
+}
+
+pub(super) fn remove_all() {
+    rehearse::forget_start();
+    start(Vec::new(), Vec::new(), None);
+}
+
+pub(super) fn choose(cluster_id: String) {
+    start(model().files, Vec::new(), Some(cluster_id));
+}
+
+fn over_limit(old: &[AddedFile], new: &[web_sys::File]) -> Option<String> {
+    let kept: Vec<_> = (old.iter())
+        .filter(|old| new.iter().all(|new| new.name() != old.name))
+        .collect();
+    let size = kept.iter().map(|it| it.bytes.len() as f64).sum::<f64>()
+        + new.iter().map(|it| it.size()).sum::<f64>();
+    let largest = new.iter().max_by(|a, b| a.size().total_cmp(&b.size()))?;
+    if kept.len() + new.len() > FILES_MAX {
+        Some(format!(
+            "Nothing was added, because the limit is {FILES_MAX} files. Choose fewer files."
+        ))
+    } else {
+        (size > BYTES_MAX as f64).then(|| {
+            format!(
+                "Nothing was added, because the limit is {} MB for all of the files together. The \
+                 largest new one is {}.",
+                BYTES_MAX >> 20,
+                largest.name()
+            )
+        })
+    }
+}
+
+fn start(old: Vec<AddedFile>, new: Vec<web_sys::File>, chosen: Option<String>) {
+    if model().progress.is_some() {
+        return;
+    }
+    let mut meter = Meter {
+        done: 0,
+        total: old.len() + new.len() + 1,
+        shown_at: browser::micros(),
+    };
+    update(|model| model.errors.clear());
+    meter.show("Reading the files…");
+    spawn_local(async move {
+        let mut next = Model::default();
+        let importer = read(&mut next, old, new, &mut meter).await;
+        if !next.files.is_empty() {
+            meter.show("Checking the cluster…");
+            sleep(FRAME).await;
+            build(&mut next, &importer, chosen);
+        }
+        next.focus = Some(match next.outcome {
+            Outcome::Checked(_) if next.errors.is_empty() => report::ID,
+            _ => files::ID,
+        });
+        update(|model| {
+            next.errors.append(&mut model.errors);
+            next.finished_count = model.finished_count + 1;
+            *model = next;
+        });
+    });
+}
+
+/// Fills in the model's files. An old file is dropped only if its replacement is usable.
+async fn read(
+    model: &mut Model,
+    mut old: Vec<AddedFile>,
+    new: Vec<web_sys::File>,
+    meter: &mut Meter,
+) -> Importer {
+    let mut importer = Importer::default();
+    for file in new {
+        let name = file.name();
+        meter.advance(&name).await;
+        let result = match browser::read_whole_file(&file).await {
+            _ if model.files.iter().any(|it| it.name == name) => Err(format!(
+                "Two of the files are named {name}. Rename the second one, and add it again."
+            )),
+            Err(reason) => Err(format!("Couldn't add {name}: {reason}.")),
+            Ok(bytes) => (importer.add(&name, &bytes))
+                .map(|()| Rc::new(bytes))
+                .map_err(|error| error.to_string()),
+        };
+        match result {
+            Ok(bytes) => {
+                let replaced = old.extract_if(.., |it| it.name == name);
+                model.replaced.extend(replaced.map(|it| it.name));
+                model.files.push(AddedFile { name, bytes });
+            }
+            Err(error) => model.errors.push(error),
+        }
+    }
+    for file in old {
+        meter.advance(&file.name).await;
+        if let Err(error) = importer.add(&file.name, &file.bytes) {
+            model.errors.push(error.to_string());
+        }
+        model.files.push(file);
+    }
+    model.files.sort_by(|a, b| a.name.cmp(&b.name));
+    importer
+}
+
+fn build(model: &mut Model, importer: &Importer, chosen: Option<String>) {
+    let now = browser::now_millis() / 1_000;
+    let mut result = importer.build(None, SEED, now);
+    if let Err(ImportError::SeveralClusters(ids)) = &result {
+        model.clusters.clone_from(ids);
+        model.chosen = chosen.filter(|id| ids.contains(id));
+    }
+    if let Some(id) = &model.chosen {
+        result = importer.build(Some(id), SEED, now);
+    }
+    model.outcome = match result {
+        Ok(Imported { world, summary }) => Outcome::Checked(Rc::new(Checked {
+            review: Review::of(&world),
+            copy: ClusterCopy::new(world),
+            summary,
+        })),
+        Err(ImportError::SeveralClusters(_)) => Outcome::NeedsChoice,
+        Err(ImportError::Other(message)) => Outcome::Failed(message),
+    };
+}
+
+/// Counts the files as they're read, and lets the browser paint during a long import.
+struct Meter {
+    done: usize,
+    total: usize,
+    shown_at: u64,
+}
+
+impl Meter {
+    fn show(&mut self, label: &str) {
+        self.shown_at = browser::micros();
+        update(|model| {
+            model.progress = Some(Progress {
+                label: label.to_owned(),
+                done: self.done,
+                total: self.total,
+            });
+        });
+    }
+
+    async fn advance(&mut self, name: &str) {
+        if browser::micros() > self.shown_at + TIME_SLICE_MICROS {
+            self.show(&format!("Reading {name}…"));
+            sleep(FRAME).await;
+        }
+        self.done += 1;
+    }
+}
