@@ -1,5 +1,5 @@
-//! Types the build, restore, and teardown runbooks into a real Bash, with real OpenSSL and jq and the
-//! tools from `hsm-dojo install`.
+//! Types the build, restore, check, and teardown runbooks into a real Bash, with real OpenSSL and
+//! jq and the tools from `hsm-dojo install`.
 
 use std::rc::Rc;
 
@@ -149,6 +149,12 @@ fn build_restore_and_tear_down(region: &str, mode: &str) {
             "hsm-dojo review w.json --json | jq -r 'select(.check == \"survives-failure\").status'",
         );
         assert_eq!(status, "passed\n", "{id}");
+    }
+    if region == INSTANCE_REGION {
+        follow("check-a-cluster", region, mode, &native);
+        let status = run("hsm-dojo init copy.json --from cluster-*-check > /dev/null
+            hsm-dojo review copy.json --json | jq -r 'select(.check == \"second-admin\").status'");
+        assert_eq!(status, "passed\n");
     }
     follow("tear-down", region, mode, &native);
     let kept = run(&format!(

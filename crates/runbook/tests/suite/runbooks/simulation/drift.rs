@@ -331,7 +331,7 @@ impl Operator {
         });
     }
 
-    fn change_production(&mut self, change: impl FnOnce(&mut Cluster)) {
+    pub(super) fn change_production(&mut self, change: impl FnOnce(&mut Cluster)) {
         let mut world = self.world().clone();
         change(&mut world.cluster.account_mut().unwrap().clusters[0].cluster);
         self.reader.terminals.lab.set_world(world);

@@ -2,8 +2,10 @@
 //! finish with its promise kept. To repeat one combination, set `HSM_DOJO_RUNBOOK_SEED`.
 
 mod drift;
+mod flaws;
 mod operator;
 mod promises;
+mod round_trip;
 
 use std::{collections::BTreeSet, env};
 
@@ -14,7 +16,7 @@ use self::{
     drift::{Drift, production},
     operator::Operator,
 };
-use super::{BUILD, all_runbooks, new_reader};
+use super::{BUILD, CHECK, all_runbooks, new_reader};
 use crate::support::{assert_contains, effort, runbook::PASSWORDS};
 
 const RECOVER: &str = "recover-in-another-region";
@@ -130,7 +132,9 @@ fn assert_safe(cases: impl Iterator<Item = (Option<u64>, Case)>) {
 fn every_runbook_for_an_active_cluster_has_the_preflight_and_finishes_on_a_healthy_one() {
     for runbook in all_runbooks() {
         if runbook.id != BUILD && !runbook.id.starts_with("activate") {
-            assert!(RUNBOOKS.contains(&runbook.id.as_str()), "{}", runbook.id);
+            // The round trip follows the read-only runbook, which mustn't stop at any drift.
+            let is_followed = RUNBOOKS.contains(&runbook.id.as_str()) || runbook == find(CHECK);
+            assert!(is_followed, "{}", runbook.id);
             let first: Vec<_> = runbook.steps().take(3).map(|step| &step.id).collect();
             assert_eq!(first, ["connect", "check-account", "preflight"]);
         }
@@ -145,14 +149,17 @@ fn each_kind_of_drift_alone() {
     assert_safe(cases.step_by(effort::stride(23, 5)));
 }
 
-#[test]
-fn seeded_combinations() {
-    let seeds = match env::var("HSM_DOJO_RUNBOOK_SEED") {
+fn seeds() -> Vec<u64> {
+    match env::var("HSM_DOJO_RUNBOOK_SEED") {
         Ok(seed) => vec![seed.parse().unwrap()],
         Err(_) => (0..effort::select(2, 10, 200)).collect(),
-    };
+    }
+}
+
+#[test]
+fn seeded_combinations() {
     assert_safe(
-        seeds
+        seeds()
             .into_iter()
             .map(|seed| (Some(seed), Case::from_seed(seed))),
     );

@@ -1,0 +1,269 @@
+//! Follows "Check a cluster" on clusters with problems, imports the files, and compares the copy's
+//! review with the original's.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use dojo_cluster::{hsm::UserType, secret::Salt};
+use dojo_import::{ImportError, Importer};
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_world::{
+    World,
+    review::{Finding, Review},
+};
+
+use super::{
+    CHECK, Case,
+    drift::{Drift, production},
+    find,
+    flaws::Flaw,
+    operator::Operator,
+    promises,
+};
+use crate::{
+    runbooks::leftovers,
+    support::{effort, runbook::PASSWORDS},
+};
+
+/// The checks that the saved files always decide.
+const DECIDED: [ReviewCheck; 8] = [
+    ReviewCheck::Activated,
+    ReviewCheck::TwoZones,
+    ReviewCheck::CertificateLifetime,
+    ReviewCheck::SecondAdmin,
+    ReviewCheck::AdminQuorum,
+    ReviewCheck::LockedUsers,
+    ReviewCheck::BackupRetention,
+    ReviewCheck::Backups,
+];
+
+type Files = BTreeMap<String, Vec<u8>>;
+type Findings = BTreeMap<ReviewCheck, Finding>;
+
+fn review(world: &World) -> Findings {
+    let production = promises::clusters(world).next().unwrap();
+    let findings = Review::of_cluster(world, production).findings;
+    findings.into_iter().collect()
+}
+
+/// Follows the runbook to its end, deleting a key list that fails its check as the step advises.
+fn follow(operator: &mut Operator, id: &str) {
+    let hsm = promises::clusters(operator.world()).next().unwrap().nodes()[0].hsm();
+    let owners: Vec<_> = (hsm.users().iter())
+        .filter(|user| user.user_type() == UserType::Cu && user.name() != "kmsuser")
+        .map(|user| user.name().to_owned())
+        .filter(|name| !operator.reader.absent.contains(name.as_str()))
+        .collect();
+    for step in find(CHECK).steps().skip(3) {
+        let reader = &mut operator.reader;
+        if step.is_for_each_owner {
+            for name in &owners {
+                if reader.perform_as(step, name, "crypto-user").is_err() {
+                    reader.type_lines(&format!("rm {id}-check/{name}.keys"));
+                }
+            }
+        } else if reader.perform(step).is_err() && step.id == "save-admin-keys" {
+            reader.type_lines(&format!("rm {id}-check/admin-list.keys"));
+        }
+    }
+}
+
+/// Returns the files, and the world as the runbook found it once the client used the right cluster.
+fn save_files(operator: &mut Operator) -> (Files, World) {
+    let id = promises::clusters(operator.world()).next().unwrap().id();
+    let id = id.to_owned();
+    let values = &mut operator.reader.values;
+    values.insert("CLUSTER_ID".into(), id.clone());
+    values.insert("OTHER_REGION".into(), "us-east-1".into());
+
+    let mut before = operator.world().clone();
+    for step in find(CHECK).steps().take(3).skip(1) {
+        let result = operator.reader.perform(step);
+        if result.is_err_and(|output| output.contains("FAIL: client")) {
+            operator.configure(&id, "us-west-2");
+            before = operator.world().clone();
+        }
+    }
+    follow(operator, &id);
+
+    let listing = (operator.reader).type_lines(&format!("printf '%s\\n' {id}-check/*"));
+    let files = listing.lines().filter_map(|path| {
+        let bytes = operator.world().home_file(path)?;
+        Some((path.rsplit_once('/')?.1.to_owned(), bytes.to_vec()))
+    });
+    (files.collect(), before)
+}
+
+fn import(files: &Files, original: &World) -> Result<Findings, ImportError> {
+    let mut importer = Importer::default();
+    for (name, bytes) in files {
+        importer.add(name, bytes)?;
+    }
+    let copy = importer.build(None, 1, original.clock.unix_micros() / 1_000_000)?;
+    Ok(Review::of(&copy.world).findings.into_iter().collect())
+}
+
+fn side_effects(before: &World, after: &World, files: &Files) -> Vec<String> {
+    let [old, new] = [before, after].map(|end| leftovers::describe(before, end));
+    let mut problems = leftovers::differences(&old, &new);
+    problems.extend(promises::no_harm(CHECK, true, before, after).err());
+    let passwords = PASSWORDS.map(|(_, password)| password);
+    for (name, bytes) in files {
+        let text = String::from_utf8_lossy(bytes);
+        let mut secrets = passwords.iter().chain(&["Passw0rd", "PRIVATE KEY"]);
+        if secrets.any(|secret| text.contains(secret)) {
+            problems.push(format!("{name} has a secret"));
+        }
+    }
+    problems
+}
+
+fn differences(original: &Findings, copy: &Findings) -> Vec<String> {
+    let mut problems = Vec::new();
+    for (check, old) in original {
+        let new = &copy[check];
+        let may_differ = new.status == ReviewStatus::NotApplicable && !DECIDED.contains(check);
+        if new.status != old.status && !may_differ {
+            problems.push(format!(
+                "{check} was {:?} ({}), but is {:?} ({})",
+                old.status, old.title, new.status, new.title
+            ));
+        }
+    }
+    problems
+}
+
+/// Lists each way to damage one file: its name, and the length to keep unless it's removed.
+fn damage(files: &Files) -> Vec<(&String, Option<usize>)> {
+    let mut all = Vec::new();
+    for (name, bytes) in files {
+        // A transcript that ends between two responses still has only valid JSON.
+        let ends = (2..bytes.len().saturating_sub(1)).filter(|&end| bytes[..end].ends_with(b"\n}"));
+        let lengths = ends.chain([0, bytes.len() / 2]).map(Some);
+        all.extend(lengths.chain([None]).map(|length| (name, length)));
+    }
+    all
+}
+
+/// Describes everything that goes wrong in a round trip, trying every `stride`th kind of damage.
+fn round_trip(mut operator: Operator, first: usize, stride: usize) -> Vec<String> {
+    let (files, before) = save_files(&mut operator);
+    let after = operator.world();
+    let mut problems = side_effects(&before, after, &files);
+    let original = review(&before);
+    match import(&files, after) {
+        Ok(copy) => problems.extend(differences(&original, &copy)),
+        Err(error) => problems.push(format!("the import failed: {error}")),
+    }
+
+    let damage = damage(&files).into_iter();
+    for (name, length) in damage.skip(first % stride).step_by(stride) {
+        let mut files = files.clone();
+        match length {
+            Some(length) => files.get_mut(name).unwrap().truncate(length),
+            None => _ = files.remove(name),
+        }
+        // An import that's rejected passes nothing.
+        for (check, new) in import(&files, after).unwrap_or_default() {
+            if original[&check].is_problem() && new.status == ReviewStatus::Passed {
+                problems.push(format!("{check} passes with {name} cut to {length:?}"));
+            }
+        }
+    }
+    problems
+}
+
+fn assert_round_trips(cases: impl IntoIterator<Item = (String, Operator)>, stride: usize) {
+    let mut problems = Vec::new();
+    for (index, (name, operator)) in cases.into_iter().enumerate() {
+        // This identifies the case if it panics.
+        println!("{name}");
+        let found = round_trip(operator, index, stride).into_iter();
+        problems.extend(found.map(|problem| format!("{name}: {problem}")));
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn each_kind_of_drift_survives_an_import() {
+    let start = production();
+    let kinds = Drift::HEALTHY.into_iter().chain(Drift::HAZARDS);
+    let cases = kinds.map(|drift| {
+        let mut operator = start.clone();
+        drift.apply(&mut operator, super::LAST_HSM);
+        (format!("{drift:?}"), operator)
+    });
+    assert_round_trips(cases, effort::select(23, 5, 1));
+}
+
+#[test]
+fn the_runbook_saves_every_file_for_a_healthy_cluster() {
+    let start = production();
+    let (expected, _) = save_files(&mut start.clone());
+    for name in ["admin-list.keys", "orders.keys", "cloudhsm-pkcs11.cfg"] {
+        assert!(expected.contains_key(name), "{name}");
+    }
+    for drift in [
+        Drift::OwnerMfa,
+        Drift::AdminMfa,
+        Drift::OneHsm,
+        Drift::Quorum,
+        Drift::ClientSettings,
+    ] {
+        let mut operator = start.clone();
+        drift.apply(&mut operator, super::LAST_HSM);
+        let (files, _) = save_files(&mut operator);
+        assert!(
+            files.keys().eq(expected.keys()),
+            "{drift:?}: {:?}",
+            files.keys()
+        );
+    }
+}
+
+#[test]
+fn each_finding_survives_an_import() {
+    let start = production();
+    let mut unseen: BTreeSet<_> = review(start.world()).into_keys().collect();
+    let flaws = Flaw::MISTAKES.into_iter().chain(Flaw::REPLACEMENTS);
+    let cases = flaws.map(|flaw| {
+        let mut operator = start.clone();
+        flaw.apply(&mut operator);
+        let findings = review(operator.world());
+        unseen.retain(|check| !findings[check].is_problem());
+        (format!("{flaw:?}"), operator)
+    });
+    let cases: Vec<_> = cases.collect();
+    assert!(unseen.is_empty(), "no flaw fails {unseen:?}");
+    assert_round_trips(cases, effort::select(23, 5, 1));
+}
+
+#[test]
+fn no_missing_or_truncated_file_hides_a_problem() {
+    let mut operator = production();
+    for flaw in Flaw::MISTAKES {
+        flaw.apply(&mut operator);
+    }
+    assert_round_trips([("every mistake".to_owned(), operator)], 1);
+}
+
+#[test]
+fn seeded_combinations_survive_an_import() {
+    let start = production();
+    let cases = super::seeds().into_iter().map(|seed| {
+        let mut operator = start.clone();
+        let case = Case::from_seed(seed);
+        for drift in &case.drift {
+            drift.apply(&mut operator, case.odd_hsm);
+        }
+        let random = Salt::from_seed(seed).random_bytes("flaws");
+        let flaws: Vec<_> = (Flaw::SETTINGS.into_iter().zip(random))
+            .filter_map(|(flaw, byte)| byte.is_multiple_of(3).then_some(flaw))
+            .collect();
+        for flaw in &flaws {
+            flaw.apply(&mut operator);
+        }
+        let name = format!("HSM_DOJO_RUNBOOK_SEED={seed} {:?} {flaws:?}", case.drift);
+        (name, operator)
+    });
+    assert_round_trips(cases, 5);
+}
