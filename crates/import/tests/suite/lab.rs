@@ -1,0 +1,62 @@
+//! A copy works as a lab.
+
+use dojo_import::PASSWORD;
+use dojo_lab::save::SavedLab;
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+use dojo_machine::Flavour;
+use dojo_world::{Preset, review::Review};
+
+use crate::{
+    example::Files,
+    support::{assert_contains, aws_shell::Shell, review_check},
+};
+
+fn open(files: &Files) -> Shell {
+    let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
+    shell.0.lab.set_world(files.import().unwrap().world);
+    shell
+}
+
+#[test]
+fn the_tools_work_in_another_region_with_mutual_tls() {
+    let mut files = Files::example().set(
+        "mtls-enforcement.json",
+        "/data/mtls-enforcement-level",
+        "cluster",
+    );
+    for bytes in files.0.values_mut() {
+        *bytes = String::from_utf8_lossy(bytes)
+            .replace("us-west-2", "eu-west-1")
+            .into();
+    }
+    let mut shell = open(&files);
+    let cli = format!(
+        "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=billing:{PASSWORD} /opt/cloudhsm/bin/cloudhsm-cli"
+    );
+    assert_contains(&shell.run(&format!("{cli} key list")), "customer-records");
+    assert_contains(&shell.run("aws cloudhsmv2 describe-clusters"), "eu-west-1b");
+    assert_contains(&shell.run("cat README.txt"), PASSWORD);
+}
+
+#[test]
+fn a_fix_updates_the_review_after_a_reload() {
+    let mut shell = open(&Files::example());
+    shell.0.save_and_reload();
+    let check = ReviewCheck::BackupRetention;
+    shell.run(&review_check(check, shell.0.lab.world()).command.unwrap());
+    assert_eq!(
+        review_check(check, shell.0.lab.world()).status,
+        ReviewStatus::Passed
+    );
+    assert_contains(&shell.0.lab.save(), r#""format":6"#);
+}
+
+#[test]
+fn a_stored_copy_still_skips_its_stand_ins() {
+    let text = include_str!("../../../../tests/samples/cluster_copy_6.json");
+    let lab = SavedLab::read(text).unwrap();
+    assert!(Review::of(lab.world()).imported_at().is_some());
+    let finding = review_check(ReviewCheck::DistinctPasswords, lab.world());
+    assert_eq!(finding.status, ReviewStatus::NotApplicable);
+    assert_contains(&finding.title, "no passwords");
+}

@@ -1,0 +1,170 @@
+//! The review of a copy passes only what the files show.
+
+use dojo_lesson::{
+    ReviewCheck,
+    ReviewStatus::{self, MustFix, NotApplicable, Passed, Warning},
+};
+use dojo_world::review::Review;
+use serde_json::{Value, json};
+
+use crate::{
+    example::Files,
+    support::{assert_contains, assert_not_contains},
+};
+
+#[track_caller]
+fn assert_status(files: &Files, check: ReviewCheck, status: ReviewStatus) {
+    let finding = files.finding(check);
+    assert_eq!(finding.status, status, "{check}: {}", finding.title);
+}
+
+#[test]
+fn the_description_alone_decides_four_checks() {
+    let mut files = Files::example();
+    files.0.retain(|name, _| name == "clusters.json");
+    let review = Review::of(&files.import().unwrap().world);
+    assert_contains(&review.headline(), "4 of the 23 checks");
+    for (check, finding) in review.findings {
+        if finding.status == NotApplicable {
+            assert!(!finding.fix.is_empty(), "{check}");
+            assert_not_contains(&finding.title, "No quorum");
+        } else {
+            assert_eq!(finding.evidence, ["clusters.json"], "{check}");
+        }
+    }
+}
+
+#[test]
+fn removing_a_file_only_skips_checks() {
+    let drift = "inconsistent";
+    let files = Files::example()
+        .set("users.json", "/data/users/1/locked", drift)
+        .set(
+            "keys-billing.json",
+            "/data/matched_keys/0/key-info/cluster-coverage",
+            drift,
+        )
+        .set("subnets.json", "/Subnets/0/MapPublicIpOnLaunch", true);
+    let full = Review::of(&files.import().unwrap().world).findings;
+    for name in files.0.keys().filter(|name| *name != "clusters.json") {
+        let world = files.clone().without(name).import().unwrap().world;
+        for (check, finding) in Review::of(&world).findings {
+            let (_, original) = full.iter().find(|(other, _)| *other == check).unwrap();
+            let allowed = [original.status, NotApplicable];
+            assert!(allowed.contains(&finding.status), "{check} without {name}");
+        }
+    }
+}
+
+#[test]
+fn keys_pass_only_when_every_key_is_described() {
+    let files = Files::example();
+    for check in [ReviewCheck::KeysInSync, ReviewCheck::Approvers] {
+        assert_status(&files, check, Passed);
+        for partial in [
+            files.clone().without("keys.json"),
+            files.clone().without("keys-billing.json"),
+            files.clone().set("keys.json", "/data/total_key_count", 11),
+        ] {
+            assert_status(&partial, check, NotApplicable);
+        }
+    }
+}
+
+#[test]
+fn a_login_in_a_transcript_says_whose_list_it_is() {
+    let transcript = |files: Files, user: &str, options: &str| {
+        let name = format!("keys-{user}.json");
+        let login = json!({ "error_code": 0, "data": { "username": user, "role": "crypto-user" } });
+        let list = files.json(&name);
+        let text =
+            format!("aws-cloudhsm > login\n{login:#}\naws-cloudhsm > key list{options}\n{list:#}");
+        files.with(&name, text)
+    };
+    let one = transcript(Files::example().without("keys.json"), "billing", "");
+    assert_status(&one, ReviewCheck::KeysInSync, NotApplicable);
+    assert_status(
+        &transcript(one.clone(), "invoices", ""),
+        ReviewCheck::KeysInSync,
+        Passed,
+    );
+    let filtered = transcript(one, "invoices", " --filter attr.label=a");
+    assert_status(&filtered, ReviewCheck::KeysInSync, NotApplicable);
+}
+
+#[test]
+fn subnets_pass_only_with_private_route_tables() {
+    let check = ReviewCheck::PrivateSubnets;
+    let with_gateway = |gateway: &str| {
+        let table = json!({
+            "RouteTableId": "rtb-1", "VpcId": "vpc-50ae0636",
+            "Associations": [{ "Main": true }], "Routes": [{ "GatewayId": gateway }],
+        });
+        Files::example().with("routes", json!({ "RouteTables": [table] }).to_string())
+    };
+    assert_status(&Files::example(), check, NotApplicable);
+    assert_status(&with_gateway("local"), check, Passed);
+    assert_status(&with_gateway("igw-1"), check, NotApplicable);
+    assert_status(
+        &with_gateway("local").set("routes", "/NextToken", "a"),
+        check,
+        NotApplicable,
+    );
+}
+
+#[test]
+fn security_groups_are_judged_only_by_rules_that_were_copied() {
+    let check = ReviewCheck::SecurityGroups;
+    let with_source = |member: &str, source: Value| {
+        let mut rule = json!({
+            "IpProtocol": "tcp", "FromPort": 2223, "ToPort": 2225, "IpRanges": [], "UserIdGroupPairs": [],
+        });
+        rule[member] = json!([source]);
+        Files::example().set(
+            "security-groups.json",
+            "/SecurityGroups/1/IpPermissions",
+            json!([rule]),
+        )
+    };
+    let range = |cidr: &str| with_source("IpRanges", json!({ "CidrIp": cidr }));
+    assert_status(&range("10.0.0.10/32"), check, Passed);
+    assert_status(&range("10.0.0.0/16"), check, Warning);
+    assert_status(&range("0.0.0.0/0").without("vpcs.json"), check, MustFix);
+    for files in [
+        range("10.0.0.0/16").without("vpcs.json"),
+        range("10.0.0.0/16").without("instance.json"),
+        with_source("Ipv6Ranges", json!({ "CidrIpv6": "::/0" })),
+        with_source("PrefixListIds", json!({ "PrefixListId": "pl-1" })),
+    ] {
+        assert_status(&files, check, NotApplicable);
+    }
+}
+
+#[test]
+fn only_active_hsms_and_ready_backups_count() {
+    for state in ["DEGRADED", "CREATE_IN_PROGRESS", "DELETE_IN_PROGRESS"] {
+        let files = Files::example().set("clusters.json", "/Clusters/0/Hsms/1/State", state);
+        assert_status(&files, ReviewCheck::TwoZones, MustFix);
+    }
+    let none = Files::example().set("backups.json", "/Backups", json!([]));
+    assert_status(&none, ReviewCheck::Backups, Warning);
+    assert_status(
+        &none.set("backups.json", "/NextToken", "a"),
+        ReviewCheck::Backups,
+        NotApplicable,
+    );
+}
+
+#[test]
+fn drift_fails_but_its_absence_proves_nothing_about_passwords() {
+    assert_status(&Files::example(), ReviewCheck::UsersInSync, NotApplicable);
+    for member in ["cluster-coverage", "role", "quorum/0/status"] {
+        let files = Files::example().set(
+            "users.json",
+            &format!("/data/users/1/{member}"),
+            "inconsistent",
+        );
+        assert_status(&files, ReviewCheck::UsersInSync, MustFix);
+        assert_status(&files, ReviewCheck::Approvers, MustFix);
+    }
+}
