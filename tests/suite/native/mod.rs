@@ -19,6 +19,7 @@ mod encodings;
 mod explain;
 mod faults_and_users;
 mod helpers;
+mod import;
 mod init;
 mod installation;
 mod kmu_wording;

@@ -2,7 +2,7 @@
 
 use dojo_base::{saved, text::escape_control};
 use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_world::review::{Finding, Review, status_label};
+use dojo_world::review::{Finding, Review, check_label, status_label};
 use serde::Serialize;
 
 use super::{check::describe_unsupported, client_files::with_real_files};
@@ -137,7 +137,13 @@ pub(crate) fn text_lines(review: &Review, width: usize) -> Vec<String> {
     let indent = " ".repeat(STATUS_WIDTH);
     for (check, finding) in &review.findings {
         let status = format!("{:STATUS_WIDTH$}", status_label(finding.status));
-        lines.extend(prose::wrap(&escape_control(&finding.title), &status, width));
+        // Several checks can be skipped for the same reason.
+        let title = if is_unmade(finding) {
+            format!("{}: {}", check_label(*check), finding.title)
+        } else {
+            finding.title.clone()
+        };
+        lines.extend(prose::wrap(&escape_control(&title), &status, width));
         let detail = |text: &str| prose::wrap(&escape_control(text), &indent, width);
         if !finding.evidence.is_empty() {
             lines.extend(detail(&format!(
