@@ -11,21 +11,24 @@
     reason = "this benchmark runs processes, times them, and prints a report"
 )]
 
+#[path = "support/cost.rs"]
+mod cost;
+
 use std::{
     env, fs,
     io::Write,
     path::{Path, PathBuf},
     process::{Command, Stdio},
     rc::Rc,
-    time::Instant,
 };
 
 use dojo_cluster::hsm::{Class, Key};
 use dojo_machine::Flavour;
 use dojo_test_support::executable;
 use dojo_world::Preset;
-use nix::sys::resource::{UsageWho, getrusage};
 use serde_json::json;
+
+use self::cost::Cost;
 
 const KEY_COUNTS: [usize; 3] = [10, 1_000, 16_666];
 const BACKUPS: usize = 50;
@@ -37,17 +40,10 @@ const COMMANDS: [&str; 3] = [
 ];
 const RUNS: usize = 61;
 
-/// The flag that runs this benchmark as a helper process to measure one command. The operating
-/// system reports one peak memory figure for all of a process's children, so each run needs its own
-/// parent.
-const MEASURE_FLAG: &str = "--measure-one-run";
-
 fn main() {
     let args: Vec<String> = env::args().collect();
-    if let [_, flag, state, line] = &args[..]
-        && flag == MEASURE_FLAG
-    {
-        return measure_one_run(Path::new(state), line);
+    if let Some((state, line)) = cost::request(&args) {
+        return cost::report(|| run(state, line, ""));
     }
     // Only `cargo bench` passes `--bench`. Skip the slow run under `cargo test --all-targets`.
     if !args.iter().any(|arg| arg == "--bench") {
@@ -67,7 +63,7 @@ fn main() {
         for line in COMMANDS {
             // Alternating between the two files spreads any background load evenly.
             let runs: Vec<_> = (0..RUNS)
-                .map(|_| states.each_ref().map(|state| measure(state, line)))
+                .map(|_| states.each_ref().map(|state| Cost::measure(state, line)))
                 .collect();
             let [without, with] =
                 [0, 1].map(|index| Cost::median(runs.iter().map(|run| run[index])));
@@ -76,66 +72,6 @@ fn main() {
             println!("{keys:>6}  {line:33} {without} {with}  {ratio:5.2}{verdict}");
         }
     }
-}
-
-#[derive(Clone, Copy)]
-struct Cost {
-    millis: f64,
-    megabytes: f64,
-}
-
-impl Cost {
-    fn median(costs: impl Iterator<Item = Self> + Clone) -> Self {
-        let median = |field: fn(Self) -> f64| {
-            let mut values: Vec<f64> = costs.clone().map(field).collect();
-            values.sort_by(f64::total_cmp);
-            values[values.len() / 2]
-        };
-        Self {
-            millis: median(|cost| cost.millis),
-            megabytes: median(|cost| cost.megabytes),
-        }
-    }
-}
-
-impl std::fmt::Display for Cost {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{:7.1} ms {:6.1} MB", self.millis, self.megabytes)
-    }
-}
-
-fn measure(state: &Path, line: &str) -> Cost {
-    let output = Command::new(env::current_exe().unwrap())
-        // Otherwise, the helper would start Cargo and count its time and memory.
-        .env("CARGO_BIN_EXE_hsm-dojo", executable())
-        .arg(MEASURE_FLAG)
-        .arg(state)
-        .arg(line)
-        .output()
-        .unwrap();
-    assert!(
-        output.status.success(),
-        "{}",
-        String::from_utf8_lossy(&output.stderr)
-    );
-    let (millis, megabytes) = serde_json::from_slice(&output.stdout).unwrap();
-    Cost { millis, megabytes }
-}
-
-/// Runs `line` and prints its time and peak memory as JSON. Only the helper process calls this.
-fn measure_one_run(state: &Path, line: &str) {
-    let start = Instant::now();
-    run(state, line, "");
-    let millis = start.elapsed().as_secs_f64() * 1e3;
-
-    let bytes_per_unit = if cfg!(target_os = "macos") {
-        1.0
-    } else {
-        1024.0
-    };
-    let megabytes =
-        getrusage(UsageWho::RUSAGE_CHILDREN).unwrap().max_rss() as f64 * bytes_per_unit / 1e6;
-    println!("{}", json!([millis, megabytes]));
 }
 
 /// Runs `hsm-dojo` on a state file as the crypto user `alice`, and returns its stdout.
