@@ -47,10 +47,8 @@ fn main() {
         let directory = tempfile::tempdir().unwrap();
         let files = directory.path().join("files");
         write_cluster(&files, hsms, users, keys);
-        let costs: Vec<_> = (0..RUNS)
-            .map(|_| Cost::measure(directory.path(), "init copy.json --from files --force"))
-            .collect();
-        let cost = Cost::median(costs.into_iter());
+        let line = "init copy.json --from files --force";
+        let cost = Cost::median((0..RUNS).map(|_| Cost::measure(directory.path(), line)));
 
         let status = run(directory.path(), "status copy.json");
         let counts = format!("users: {users}  keys: {keys}\n");

@@ -37,9 +37,10 @@ impl Cost {
         Self { millis, megabytes }
     }
 
-    pub(crate) fn median(costs: impl Iterator<Item = Self> + Clone) -> Self {
+    pub(crate) fn median(costs: impl Iterator<Item = Self>) -> Self {
+        let costs: Vec<_> = costs.collect();
         let median = |field: fn(Self) -> f64| {
-            let mut values: Vec<f64> = costs.clone().map(field).collect();
+            let mut values: Vec<f64> = costs.iter().copied().map(field).collect();
             values.sort_by(f64::total_cmp);
             values[values.len() / 2]
         };
