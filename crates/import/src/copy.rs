@@ -13,10 +13,10 @@ use dojo_cluster::{
     },
 };
 use dojo_machine::Flavour;
-use dojo_world::{Import, Preset, Software, World};
+use dojo_world::{COPY_PASSWORD, Import, Preset, Software, World};
 
 use crate::{
-    PASSWORD, aws, basis, certificates, client,
+    aws, basis, certificates, client,
     facts::Facts,
     hsms::{self, Contents},
     plain,
@@ -46,7 +46,7 @@ pub(crate) fn build(facts: &Facts, seed: u64, now: u64) -> (World, Vec<String>) 
 
     let mut notes = Vec::new();
     if facts.state == ClusterState::Active {
-        notes.push(format!("Every user's password is `{PASSWORD}`."));
+        notes.push(format!("Every user's password is `{COPY_PASSWORD}`."));
     }
     let signing_keys = hsms::assign_signing_keys(facts);
     client::write_signing_keys(&mut world, &signing_keys, &mut notes);
@@ -113,7 +113,7 @@ fn account(
                 &cluster.cluster_id,
             ],
             store.connection_state.as_deref() == Some("CONNECTED"),
-            Secret::new(&world.salt, PASSWORD),
+            Secret::new(&world.salt, COPY_PASSWORD),
             aws::time(&store.creation_date).unwrap_or(world.clock),
         )
     };

@@ -3,6 +3,7 @@
 //! CloudHSM CLI says that HSMs differ, but not which ones, so the copy puts the differences on its
 //! last HSM.
 
+use dojo_world::COPY_PASSWORD;
 use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_base::clock::LabTime;
@@ -13,7 +14,6 @@ use dojo_cluster::{
 };
 
 use crate::{
-    PASSWORD,
     cli::{Extent, QuorumValue, Role, User},
     client::MutualTlsFiles,
     facts::Facts,
@@ -55,7 +55,7 @@ impl Contents {
         now: LabTime,
         notes: &mut Vec<String>,
     ) -> Self {
-        let password = Secret::new(salt, PASSWORD);
+        let password = Secret::new(salt, COPY_PASSWORD);
         let base = with_users(facts, &password, salt);
         let keys = facts.keys.copies(salt, now, notes);
         Self([0, 1, 2].map(|from_end| {

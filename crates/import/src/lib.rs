@@ -36,9 +36,6 @@ pub const BYTES_MAX: usize = 256 << 20;
 /// The most files that can be imported together, which allows for a key list from every user.
 pub const FILES_MAX: usize = 1_100;
 
-/// Every user's made-up password in a copy.
-pub const PASSWORD: &str = "DojoCopy1";
-
 /// Collects the files that describe a cluster, and builds a copy from them.
 #[derive(Default)]
 pub struct Importer {

@@ -4,6 +4,9 @@ use dojo_base::clock::LabTime;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use serde::{Deserialize, Serialize};
 
+/// Every user's made-up password in a copy of a real cluster.
+pub const COPY_PASSWORD: &str = "DojoCopy1";
+
 /// What the files that a real cluster was copied from do and don't show.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Import {

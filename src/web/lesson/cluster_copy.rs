@@ -1,7 +1,7 @@
 //! What the sandbox pane says about a copy of a real cluster. Call this only through
 //! [`deferred`](crate::web::deferred).
 
-use dojo_import::PASSWORD;
+use dojo_world::COPY_PASSWORD;
 use yew::prelude::*;
 
 use crate::web::{
@@ -18,7 +18,7 @@ pub(crate) fn copy_section(handle: &LabHandle) -> Html {
         <section class="section preset">
             <h2>{ "Copy of " }{ literal("span", "", world.cluster.current().id()) }</h2>
             <p>{ "Nothing that you do here affects your cluster. Try a fix, and the Review tab updates." }</p>
-            <p>{ marked_up(&format!("Every password is `{PASSWORD}`. Each approver's made-up key is `USER.key` in the home directory.")) }</p>
+            <p>{ marked_up(&format!("Every password is `{COPY_PASSWORD}`. Each approver's made-up key is `USER.key` in the home directory.")) }</p>
             if !handle.address().is_storable() {
                 <Callout tone={Tone::Warning}>
                     <p>{ "This copy is too large to save, so it's lost when you reload or close this tab." }</p>

@@ -2,7 +2,8 @@
 
 use std::fs::{self, File};
 
-use dojo_import::{BYTES_MAX, FILES_MAX, PASSWORD};
+use dojo_import::{BYTES_MAX, FILES_MAX};
+use dojo_world::COPY_PASSWORD;
 use serde_json::Value;
 
 use super::helpers::{assert_status, parse_json_lines, run_dojo};
@@ -78,7 +79,7 @@ fn import_says_what_it_used_and_what_to_run_next() {
         "  clusters.json: ",
         "Skipped 1 file:\nhsm-dojo:   notes.txt: ",
         "cloudhsm-cli user list",
-        PASSWORD,
+        COPY_PASSWORD,
         "Created a copy of cluster-wy3pg7eowpc in copy.",
         "hsm-dojo review copy\n",
     ] {
@@ -142,7 +143,7 @@ fn removing_an_approver_leaves_no_spare_and_needs_approval() {
     let native = imported();
     let rehearse = |runbook: &str| {
         native.bash(&format!(
-            "hsm-dojo rehearse {runbook} --state copy --dry-run --set 'password={PASSWORD}'"
+            "hsm-dojo rehearse {runbook} --state copy --dry-run --set 'password={COPY_PASSWORD}'"
         ))
     };
     let approved = rehearse("remove-admin.md");
@@ -172,7 +173,7 @@ fn status_and_the_installed_tools_use_the_copy() {
     let output = native.bash_ok(&format!(
         "hsm-dojo install bin --state copy --aws --strict
         hsm-dojo status copy
-        CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN='invoices:{PASSWORD}' bin/cloudhsm-cli key list"
+        CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN='invoices:{COPY_PASSWORD}' bin/cloudhsm-cli key list"
     ));
     assert_contains(
         &output,
@@ -331,4 +332,21 @@ fn names_cant_control_the_terminal() {
         assert_contains(&text, "a^[[2J^Jb");
         assert_not_contains(&text, "\x1b");
     }
+}
+
+#[test]
+fn a_runbook_is_not_blamed_for_the_copys_made_up_passwords() {
+    let native = imported();
+    let rehearse = [
+        "rehearse",
+        "remove-admin.md",
+        "--state",
+        "copy",
+        "--dry-run",
+    ];
+    assert_contains(&run_dojo(&native, &rehearse).stderr, COPY_PASSWORD);
+    let other = ["--set", "password=Another-1"];
+    let output = run_dojo(&native, &[&rehearse[..], &other].concat());
+    assert_status(&output, 3);
+    assert_contains(&output.stdout, "README.txt");
 }

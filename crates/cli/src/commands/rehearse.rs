@@ -20,6 +20,7 @@ use dojo_store::{
     handle::WorldHandle,
     settings::{Settings, WorldOptions},
 };
+use dojo_world::COPY_PASSWORD;
 use serde::Serialize;
 
 use super::{input_file, review};
@@ -341,7 +342,11 @@ fn require_values(
                 }) + "\n"),
             )?;
         }
-        let value = if secret { "MADE-UP-PASSWORD" } else { "VALUE" };
+        let value = match (secret, &rehearsal.starting_world().import) {
+            (true, Some(_)) => COPY_PASSWORD,
+            (true, None) => "MADE-UP-PASSWORD",
+            (false, _) => "VALUE",
+        };
         lines.push(format!("  --set '{}={value}'", escape_control(&name)));
     }
     Err(Failure::Usage(lines.join("\n")))

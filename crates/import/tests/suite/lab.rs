@@ -1,10 +1,9 @@
 //! A copy works as a lab.
 
-use dojo_import::PASSWORD;
 use dojo_lab::save::SavedLab;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_machine::Flavour;
-use dojo_world::{Preset, review::Review};
+use dojo_world::{COPY_PASSWORD, Preset, review::Review};
 
 use crate::{
     example::Files,
@@ -31,11 +30,11 @@ fn the_tools_work_in_another_region_with_mutual_tls() {
     }
     let mut shell = open(&files);
     let cli = format!(
-        "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=billing:{PASSWORD} /opt/cloudhsm/bin/cloudhsm-cli"
+        "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=billing:{COPY_PASSWORD} /opt/cloudhsm/bin/cloudhsm-cli"
     );
     assert_contains(&shell.run(&format!("{cli} key list")), "customer-records");
     assert_contains(&shell.run("aws cloudhsmv2 describe-clusters"), "eu-west-1b");
-    assert_contains(&shell.run("cat README.txt"), PASSWORD);
+    assert_contains(&shell.run("cat README.txt"), COPY_PASSWORD);
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! Recognizes a failure that comes from something the rehearsal guessed or made up.
 
 use dojo_base::{event::Rejection, reason::Reason};
+use dojo_cluster::secret::Secret;
 use dojo_lab::ReplayRunner;
+use dojo_world::COPY_PASSWORD;
 
 use super::{
     StepRun, coach,
@@ -95,7 +97,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 self.state.launch.interface.assume(&assumption)
             )),
             _ => self
-                .value_behind(failure)
+                .copied_password_behind(tree, index)
+                .or_else(|| self.value_behind(failure))
                 .or_else(|| self.key_behind(failure))
                 .or_else(|| self.policy_behind(failure)),
         };
@@ -104,6 +107,26 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             None => outside::taken_for_granted(self.state, failure.rejection, failure.call)
                 .map(|text| (Status::NotSimulated, text)),
         }
+    }
+
+    /// Explains a failed login by a user who still has the made-up password from an import.
+    fn copied_password_behind(&self, tree: &Tree, index: usize) -> Option<String> {
+        let world = self.state.lab.world();
+        let rejection = tree.rejection(index)?;
+        if world.import.is_none() || rejection.reason != Reason::LoginFailure {
+            return None;
+        }
+        let made_up = Secret::new(&world.salt, COPY_PASSWORD);
+        let mut names = needs::users(&tree.calls[index], &tree[index].events);
+        let name = names.find(|name| {
+            let nodes = world.cluster.current().nodes().iter();
+            let mut users = nodes.flat_map(|node| node.hsm().users());
+            users.any(|user| user.name() == *name && user.has_password(&made_up))
+        })?;
+        Some(format!(
+            "This is a copy of a real cluster, so `{name}` has a made-up password. Use the one in \
+             the copy's `README.txt`."
+        ))
     }
 
     fn value_behind(&self, failure: Failure) -> Option<String> {

@@ -117,12 +117,23 @@ fn side_effects(before: &World, after: &World, files: &Files) -> Vec<String> {
     problems
 }
 
-fn differences(original: &Findings, copy: &Findings) -> Vec<String> {
+fn differences(world: &World, original: &Findings, copy: &Findings) -> Vec<String> {
+    let mut nodes = world.cluster.current().nodes().iter();
+    let has_unseen_hsm = nodes.any(|node| !node.faults().is_reachable());
     let mut problems = Vec::new();
     for (check, old) in original {
         let new = &copy[check];
         let may_differ = new.status == ReviewStatus::NotApplicable && !DECIDED.contains(check);
-        if new.status != old.status && !may_differ {
+        // No file shows who's locked out on an HSM that the client couldn't reach.
+        let is_unknowable = has_unseen_hsm
+            && old.status == ReviewStatus::Passed
+            && [ReviewCheck::SecondAdmin, ReviewCheck::LockedUsers].contains(check);
+        let expected = if is_unknowable {
+            ReviewStatus::NotApplicable
+        } else {
+            old.status
+        };
+        if new.status != expected && !may_differ {
             problems.push(format!(
                 "{check} was {:?} ({}), but is {:?} ({})",
                 old.status, old.title, new.status, new.title
@@ -151,7 +162,7 @@ fn round_trip(mut operator: Operator, first: usize, stride: usize) -> Vec<String
     let mut problems = side_effects(&before, after, &files);
     let original = review(&before);
     match import(&files, after) {
-        Ok(copy) => problems.extend(differences(&original, &copy)),
+        Ok(copy) => problems.extend(differences(&before, &original, &copy)),
         Err(error) => problems.push(format!("the import failed: {error}")),
     }
 
