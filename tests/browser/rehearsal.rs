@@ -133,3 +133,13 @@ async fn a_script_gets_advice_about_controls_and_downloads_as_a_script() {
     assert_eq!(download(&page, "Download corrected script").await, source);
     page.close().await;
 }
+
+#[wasm_bindgen_test]
+async fn a_rehearsal_that_started_from_a_state_file_asks_for_it_again() {
+    let record = include_str!("../samples/rehearsal-3.json");
+    let page = TestPage::with_record("#/rehearse", KEY, record).await;
+    wait_for_text(&page, "Choose a starting point").await;
+    wait_for_text(&page, "copy.json").await;
+    assert_eq!(read_record(KEY).unwrap(), record);
+    page.close().await;
+}

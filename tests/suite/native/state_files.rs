@@ -92,7 +92,7 @@ fn rejects_invalid_state_files_without_modifying_them() {
             "an HSM Dojo state file",
         ),
         ("--state", damaged(&lab), "corrupted"),
-        ("--state", with_format(&lab, 4, 6), "newer version"),
+        ("--state", with_format(&lab, 4, 8), "newer version"),
         ("--state", with_format(&lab, 4, 2), "\"Export this lab\""),
         ("--state", "[".repeat(200), "nested deeper"),
         (
