@@ -121,7 +121,6 @@ pub(crate) fn of_every_check(facts: &Facts) -> Vec<Basis> {
 }
 
 fn decide(check: ReviewCheck, draft: Draft, facts: &Facts) -> Draft {
-    const NO_PASSWORDS: &str = "The files have no passwords";
     let cluster = [facts.cluster_file];
     match check {
         ReviewCheck::Activated => activated(draft.using(cluster), facts),
@@ -152,16 +151,16 @@ fn decide(check: ReviewCheck, draft: Draft, facts: &Facts) -> Draft {
             "Save `describe-clusters` again with a current version of the AWS CLI.",
         ),
         ReviewCheck::Passwords => draft.never(
-            NO_PASSWORDS,
+            "The files don't show whether any password is a default or an example",
             "Ask each user to confirm that their password isn't a default, a placeholder, or an \
              example from a guide. Don't test guesses, because failed logins lock users out.",
         ),
         ReviewCheck::DistinctPasswords => draft.never(
-            NO_PASSWORDS,
+            "The files don't show whether admins share a password",
             "Confirm that each admin set their own password, and that no one else knows it.",
         ),
         ReviewCheck::PasswordStrength => draft.never(
-            NO_PASSWORDS,
+            "The files don't show how strong the passwords are",
             "Confirm that each password is long and was randomly generated.",
         ),
         ReviewCheck::CaKey => draft.never(

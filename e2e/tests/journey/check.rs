@@ -41,7 +41,8 @@ fn home_page_leads_to_a_report_and_a_copy_that_can_be_removed() {
 
     page.click("Open in the sandbox");
     page.await_text(&format!("Copy of {id}"));
-    page.run("aws cloudhsmv2 describe-clusters", LINUX.instance_prompt);
+    let describe = "aws cloudhsmv2 describe-clusters --query 'Clusters[0].ClusterId'";
+    page.run(describe, LINUX.instance_prompt);
     page.await_output(&id);
     page.reload();
     page.await_text(&format!("Copy of {id}"));

@@ -350,3 +350,9 @@ fn a_runbook_is_not_blamed_for_the_copys_made_up_passwords() {
     assert_status(&output, 3);
     assert_contains(&output.stdout, "README.txt");
 }
+
+#[test]
+fn the_review_dates_the_newest_backup() {
+    let title = finding(&imported(), "backups")["title"].to_string();
+    assert_contains(&title, "The newest is from 2026-09-14");
+}

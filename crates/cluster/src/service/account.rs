@@ -190,7 +190,8 @@ pub struct Backup {
     pub(super) cluster: ClusterImage,
     pub(super) hsm_type: String,
     pub(super) mode: String,
-    pub(super) created: LabTime,
+    /// When AWS started the backup.
+    pub created: LabTime,
     /// `(copy time, source Region, source backup ID)` if this backup was copied from another
     /// Region.
     pub(super) copied: Option<(LabTime, String, String)>,

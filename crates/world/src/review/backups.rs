@@ -10,11 +10,13 @@ use super::{
     Finding, Problem,
     network::{live_record, region_option},
 };
+use crate::World;
 
 /// A shorter backup retention period, in days, gets a warning.
 const RETENTION_DAYS_MIN: u16 = 30;
 
-pub(super) fn exist(account: &Account, cluster: &Cluster) -> Finding {
+pub(super) fn exist(world: &World, cluster: &Cluster) -> Finding {
+    let account = &*world.effective_account();
     let Some(record) = live_record(account, cluster)
         .filter(|record| record.is_backed_up && cluster.state() == ClusterState::Active)
     else {
@@ -24,8 +26,14 @@ pub(super) fn exist(account: &Account, cluster: &Cluster) -> Finding {
         backup.cluster_id() == cluster.id() || record.source_backup() == Some(&backup.id)
     };
     let backups = || account.backups.iter().filter(is_relevant);
-    if backups().any(Backup::is_ready) {
-        return Finding::passed("The cluster has a backup to restore from");
+    let ready = backups().filter(|backup| backup.is_ready());
+    if let Some(newest) = ready.map(|backup| backup.created).max() {
+        let title = "The cluster has a backup to restore from";
+        // A copy's files can be older than the import.
+        return Finding::passed(match world.import {
+            Some(_) => format!("{title}. The newest is from {}", newest.format("%F")),
+            None => title.to_owned(),
+        });
     }
     if backups().any(|backup| backup.deletion_time.is_none()) {
         return Finding::not_applicable("The cluster's backup isn't ready yet");

@@ -322,7 +322,7 @@ fn examine(check: ReviewCheck, world: &World, cluster: &Cluster) -> Finding {
         ReviewCheck::MutualTls => hardening::mutual_tls(world, cluster),
         ReviewCheck::ClientsConnect => clients::connect(world, cluster),
         ReviewCheck::LockedUsers => users::locked(cluster),
-        ReviewCheck::Backups => backups::exist(&world.effective_account(), cluster),
+        ReviewCheck::Backups => backups::exist(world, cluster),
         ReviewCheck::PasswordStrength => password_strength::check(&world.salt, cluster),
         ReviewCheck::ClientKeys => clients::private_keys(world, cluster),
     }
