@@ -222,7 +222,7 @@ fn other_stand_ins(facts: &Facts) -> impl Iterator<Item = String> {
         ),
         (
             facts.key_stores().next().is_some(),
-            "The custom key store has no KMS keys in the copy.",
+            "In the copy, the key store has no KMS keys.",
         ),
         (
             true,

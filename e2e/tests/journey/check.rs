@@ -43,7 +43,7 @@ fn home_page_leads_to_a_report_and_a_copy_that_can_be_removed() {
     page.await_text(&format!("Copy of {id}"));
     let describe = "aws cloudhsmv2 describe-clusters --query 'Clusters[0].ClusterId'";
     page.run(describe, LINUX.instance_prompt);
-    page.await_output(&id);
+    page.await_text(&format!("\"{id}\""));
     page.reload();
     page.await_text(&format!("Copy of {id}"));
 

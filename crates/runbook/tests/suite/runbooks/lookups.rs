@@ -19,6 +19,7 @@ const ERRORS: &[(&str, &str)] = &[
     ("degraded-hsm", "hsm-degraded"),
     ("git-bash-ca-subject", "openssl-subject"),
     ("git-bash-client-ca-subject", "openssl-subject"),
+    ("mistyped-instance-to-check", "ec2-request"),
     ("mistyped-test-password", "login-failure"),
     ("key-differs-in-production", "not-replicated"),
     ("miswritten-passphrase", "wrong-passphrase"),
