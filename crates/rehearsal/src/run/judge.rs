@@ -74,7 +74,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         self.trace.has_failed |= has_failed && !self.trace.is_ending;
         let earlier_problems = self.state.ledger.current.problems.len();
         let record = self.state.restart_record();
-        let tree = Tree::new(&record, self.is_status_read_next, &self.state.source);
+        let tree = Tree::new(&record, self.status_test);
         let secrets = Rc::make_mut(&mut self.state.secrets);
         for secret in record.secrets() {
             secrets.add(secret);
@@ -335,7 +335,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             // This failure didn't trigger `set -e`, so it only counts as the script's exit status.
             return index != ROOT || self.is_last_in_script;
         }
-        if index == ROOT && self.is_status_read_next {
+        if index == ROOT && self.status_test.is_some() {
             return false;
         }
         // `[ -f old ] && rm old` may do nothing, but a person reads `[ -f new ] && echo ok` as a check.

@@ -94,8 +94,8 @@ pub(crate) struct StepRun<'a, R> {
     /// The HSM tool that the current command is typed into.
     tool: Option<Tool>,
     is_last_in_script: bool,
-    /// Whether the step's next command tests `$?`.
-    is_status_read_next: bool,
+    /// The first line of the step's next command, if it tests how the current one ended.
+    status_test: Option<&'a str>,
     /// The HSM tool that the commands that didn't run would have left open.
     unrun_tool: Option<Tool>,
     /// Whether the step's previous command left a tool waiting for input.
@@ -127,7 +127,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             trace: Trace::default(),
             tool: None,
             is_last_in_script: false,
-            is_status_read_next: false,
+            status_test: None,
             unrun_tool: None,
             has_open_tool: false,
             made_up_value: None,
@@ -154,10 +154,9 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 if self.is_past_exit(command) {
                     continue;
                 }
-                self.is_status_read_next = step
-                    .commands
-                    .get(index + 1)
-                    .is_some_and(Command::tests_status);
+                self.status_test = (step.commands.get(index + 1))
+                    .filter(|next| next.tests_status())
+                    .and_then(|next| next.text.lines().next());
                 self.is_last_in_script = self.state.read_as != Source::Runbook
                     && command.line == self.state.overview.last_line;
                 self.run_command(command, step).await?;

@@ -21,8 +21,8 @@ pub(super) struct Tree<'r> {
     pub children: Vec<Vec<usize>>,
     /// How each exit status is used, without regard to the command's ancestors.
     pub checks: Vec<Check>,
-    /// Whether a test of a pipeline can see the status of every stage.
-    sees_stages: bool,
+    /// Whether the next statement starts by reading `PIPESTATUS`.
+    is_pipe_status_read: bool,
 }
 
 impl Index<usize> for Tree<'_> {
@@ -34,15 +34,15 @@ impl Index<usize> for Tree<'_> {
 }
 
 impl<'r> Tree<'r> {
-    /// `is_status_read` says whether the next statement tests `$?`. `script` is the whole document.
-    pub(super) fn new(record: &'r Record, is_status_read: bool, script: &str) -> Self {
+    /// `status_test` is the next statement's first line, if that tests how this one ended.
+    pub(super) fn new(record: &'r Record, status_test: Option<&str>) -> Self {
         let commands = record.commands();
         let mut tree = Self {
             commands,
             calls: commands.iter().map(invocation).collect(),
             children: vec![Vec::new(); commands.len()],
             checks: commands.iter().map(|command| command.check).collect(),
-            sees_stages: script.contains("PIPESTATUS"),
+            is_pipe_status_read: status_test.is_some_and(|it| it.contains("PIPESTATUS")),
         };
         for (index, command) in commands.iter().enumerate().skip(1) {
             let only_prints = ["echo", "printf"].contains(&tree.calls[index].program());
@@ -54,7 +54,7 @@ impl<'r> Tree<'r> {
             }
             tree.children[command.parent].push(index);
         }
-        if is_status_read {
+        if status_test.is_some() {
             tree.mark_status_read(ROOT);
         }
         tree
@@ -108,7 +108,9 @@ impl<'r> Tree<'r> {
                     return self.check(at) == Check::Condition;
                 }
                 Kind::Stage => {
-                    !self.sees_stages && !self.has_failed(parent) && !self.tests_output(parent)
+                    !self.has_failed(parent)
+                        && !self.tests_stages(parent)
+                        && !self.tests_output(parent)
                 }
                 _ => parent != ROOT && self[parent].kind == Kind::Call && self.is_ignored(at),
             };
@@ -132,6 +134,20 @@ impl<'r> Tree<'r> {
         }
     }
 
+    /// Returns `true` if the command after `pipeline` reads the status of each stage.
+    fn tests_stages(&self, pipeline: usize) -> bool {
+        match self.next_sibling(pipeline) {
+            Some(next) => self[next].source.contains("PIPESTATUS"),
+            None => self.is_pipe_status_read,
+        }
+    }
+
+    fn next_sibling(&self, index: usize) -> Option<usize> {
+        let siblings = &self.children[self[index].parent];
+        let position = siblings.partition_point(|at| *at <= index);
+        siblings.get(position).copied()
+    }
+
     /// Returns `true` if a stage of `pipeline` looks for something in its input.
     fn tests_output(&self, pipeline: usize) -> bool {
         let stages = self.children[pipeline].iter();
@@ -143,10 +159,8 @@ impl<'r> Tree<'r> {
 
     /// Returns `true` if the next command after `index` doesn't use its exit status.
     fn is_ignored(&self, index: usize) -> bool {
-        let siblings = &self.children[self[index].parent];
-        let next = siblings.get(siblings.partition_point(|at| *at <= index));
-        next.is_some_and(|at| {
-            self.calls[*at].words != ["return"] && !syntax::reads_status(&self[*at].source)
+        self.next_sibling(index).is_some_and(|at| {
+            self.calls[at].words != ["return"] && !syntax::reads_status(&self[at].source)
         })
     }
 

@@ -143,6 +143,14 @@ fn an_error_that_a_script_misses_fails_it_with_or_without_errexit() {
                 "set +e\nout=$(CREATE app)\nif [ $(jq .error_code <<<$out) != 0 ]; then :; fi",
                 Succeeded,
             ),
+            (
+                "echo ${PIPESTATUS[0]}\nCREATE app | tee log || exit 1",
+                Failed,
+            ),
+            (
+                "set +e\nadd() { CREATE app | cat; [ ${PIPESTATUS[0]} = 0 ] || :; }\nadd",
+                Succeeded,
+            ),
             ("CREATE app || echo exists", Succeeded),
             ("add() { CREATE app; }\nadd || echo exists", Succeeded),
             (
