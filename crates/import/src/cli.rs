@@ -12,7 +12,7 @@ use dojo_world::probe::Component;
 use serde::Deserialize;
 use serde_json::Value;
 
-/// What CloudHSM CLI prints in place of a value that differs between HSMs.
+/// What CloudHSM CLI prints instead of a value that differs between HSMs.
 pub(crate) const INCONSISTENT: &str = "inconsistent";
 
 /// Which HSMs something is true on.

@@ -57,7 +57,7 @@ impl Runbook {
 
     /// Returns the values that the steps in `marks` were checked with, where the `new` ones differ.
     /// The reader checked them with the `old` values, except for those already in `replaced`. A
-    /// blank value with no default wasn't used, so filling it in replaces nothing.
+    /// missing value with no default wasn't used, so filling it in replaces nothing.
     pub fn replaced_values(
         &self,
         marks: &BTreeSet<String>,

@@ -95,7 +95,7 @@ impl Variable {
         (!value.is_empty()).then_some(value)
     }
 
-    /// Returns the value that the commands use, unless they have a placeholder for a blank one.
+    /// Returns the value that the commands use, unless they have a placeholder for an empty one.
     pub(super) fn value_or_default<'a>(&'a self, values: &'a Values) -> Option<&'a str> {
         self.value_in(values).or(self.default_value())
     }

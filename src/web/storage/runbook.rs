@@ -47,7 +47,7 @@ impl RunbookRecord {
     pub(crate) fn open(id: &str) -> Self {
         let record = tab_store::read_text(&key(id))
             .and_then(|text| Self::parse(&text))
-            // A blank runbook has nothing to lose.
+            // An empty runbook has nothing to lose.
             .filter(|record| *record != Self::default())
             .unwrap_or_else(|| Self::read(id));
         record.save_for_tab(id);
