@@ -3,6 +3,23 @@
 //! Each cause in the catalog says which rejections it can explain. Where several causes share a
 //! reason, a [`Finding`] from the lab's state decides between them. Without one, they're only
 //! possibilities.
+//!
+//! The lab only remembers the last failure, without saving it, so an explanation can't affect a
+//! result or hold up a command.
+//!
+//! # Adding an error
+//!
+//! 1. Add a variant to `Reason` in `crates/base/src/reason.rs`, and report it where the command
+//!    fails. If a released version reported nothing for that failure, list the variant in
+//!    `is_visible_to_lessons` so that verdicts don't change.
+//! 2. Add a cause in `static/errors/`, under the entry for the message that a person sees. The
+//!    header of `applications.toml` there lists the fields.
+//! 3. If the reason has several causes, tell them apart in this module. A tool can attach a `Clue`
+//!    to its rejection for anything that the lab's state doesn't show. If several causes tie, or
+//!    the winner has no limit and its reason has other causes, the lab lists possibilities instead
+//!    of stating a cause.
+//! 4. Add commands that trigger the cause to `crates/reference/tests/suite/diagnosis/cases/`, and
+//!    run `cargo test -p dojo-reference diagnosis`.
 
 mod choice;
 mod connection;

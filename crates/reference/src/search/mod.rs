@@ -8,6 +8,18 @@
 //! unless that message is generic. Any other is only similar. A person's own words can have typos
 //! and extra words, so their matches are followed by the closest entries by BM25. A program's
 //! output is held to a stricter standard, so that another product's error matches nothing.
+//!
+//! A course lesson is also found by its recap, questions, and step titles. A troubleshooting
+//! scenario isn't, because they could give away its cause.
+//!
+//! # Fixing a search that misses
+//!
+//! Add a wording or a keyword to the entry in `static/errors/`, `static/commands/`, or
+//! `static/answers/`. The first file in each directory describes the fields. Then add the query to
+//! `tests/searches/lookups.tsv`, and run `cargo test -p dojo-reference lookup::`.
+//!
+//! Never tune the search or an entry on `tests/searches/held-out-questions.tsv`, which measures how
+//! well the search answers new questions.
 
 mod excerpt;
 mod index;

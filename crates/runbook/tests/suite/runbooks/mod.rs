@@ -1,4 +1,20 @@
 //! Follows each runbook in the simulated shell, both correctly and with one thing wrong.
+//!
+//! Run `cargo test runbooks` for the simulated shell and `make test-programs ONLY=runbooks` for
+//! real Bash. When you add a step:
+//!
+//! - If it has `expect`, add an entry to `mistakes.rs` that makes it fail.
+//! - To test its advice, add a row to `static/runbooks/problems.toml`. The test stages the problem,
+//!   requires the named step to fail before the next irreversible one, and follows the remedy to
+//!   the end. The run then has to match a clean one in its damage, review findings, rules, HSMs,
+//!   users, and keys.
+//! - If a problem makes a program print an error, name its Reference entry in `lookups.rs`.
+//! - `static/runbooks/surprises.toml` lists the problems that learners can meet, and `surprises.rs`
+//!   plays each one carefully and carelessly.
+//!
+//! To find out whether a preflight check is missing, add a kind of drift to `simulation/drift.rs`.
+//! The simulated reader follows a remedy only if `on_failure` names it. `HSM_DOJO_TEST_EFFORT=full`
+//! tries 200 combinations, and a failure prints the seed that repeats it.
 
 mod final_backup;
 mod forms;
