@@ -1,4 +1,12 @@
 //! Defines the valid events, and the patterns that a goal uses to check whether one has happened.
+//!
+//! # Adding an event
+//!
+//! 1. Add a `ToolEvent` variant in `crates/base/src/event.rs`, or an `HsmChange` variant if it
+//!    changes an HSM.
+//! 2. Add an `EVENTS` row with its fields and its message. A test compares the two.
+//! 3. Call `console.report` where it occurs.
+//! 4. Document it and regenerate the JSON Schema, as `facts.rs` describes for a fact.
 
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;

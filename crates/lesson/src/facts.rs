@@ -1,8 +1,18 @@
 //! Facts: conditions on the current state that a goal can check.
 //!
-//! To add one, add a [`Fact`] variant and a row in [`FACTS`]. Compiler errors then show you where
-//! to add its default message (`loader/missing.rs`) and the code that evaluates it
-//! (`crates/lab/src/course/goal/mod.rs`).
+//! # Adding a fact
+//!
+//! 1. Add a [`Fact`] variant, and a row in [`FACTS`] that parses it. Custom lessons save the
+//!    variant's name.
+//! 2. In `loader/missing.rs`, add the message that learners see while it's false.
+//! 3. Evaluate it in `crates/lab/src/course/goal/mod.rs`.
+//! 4. Document it in `docs/lesson-format.md`, whose tables `make lint` checks against the code.
+//! 5. Describe any new field name in `GOAL_FIELDS` in `loader/schema.rs`. Then regenerate the JSON
+//!    Schema with `RENEW=1 cargo test the_schema`.
+//!
+//! To offer it in tasks too, add it to `CRITERION_KINDS` in
+//! `crates/classroom/src/authoring/criteria.rs`. To offer it in `hsm-dojo check`, add it to `FORMS`
+//! in `crates/cli/src/commands/check.rs`.
 
 use std::{net::Ipv4Addr, str::FromStr};
 

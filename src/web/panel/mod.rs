@@ -7,6 +7,16 @@
 //! lives in [`PanelState`](super::state::panel::PanelState), so it survives switching tabs. A tab
 //! gets its data from [`dojo_view`] and changes the lab only by sending an
 //! [`Input`](dojo_lab::Input).
+//!
+//! # Adding a tab
+//!
+//! 1. Compute the tab's data in `crates/view/src/`, and test it in `tests/suite/lab/view.rs`.
+//! 2. In `src/web/state/panel.rs`, add the tab to `PanelTab`, with its name and any state that it
+//!    keeps.
+//! 3. Render the tab in a new file here, add its match arms to `tabs.rs`, and put its styles in
+//!    `static/styles/panel.css`.
+//! 4. Test the tab in `tests/browser/`, and add it to the list of audited pages, `SCENES`, in
+//!    `e2e/tests/journey/page_audits.rs`.
 
 mod audit;
 mod commands;

@@ -13,6 +13,30 @@
 //! either as a single document or in chunks, use a single document whenever possible.
 //!
 //! `docs/saving.md` lists the current versions.
+//!
+//! # Adding a field
+//!
+//! 1. Mark the field `#[serde(default)]`, and add `skip_serializing_if` if it's rarely set. Always
+//!    store a tool password as a `Secret`. A new field of `Lesson` or `Step` must be omitted when
+//!    it's unset, because a lab saves its custom lesson, whose ID is a digest of its JSON.
+//! 2. `World`, sessions, file contents, user keys, audit logs, and CMU each have a separate type
+//!    for saving, next to the main one. If you change either type, update the other to match.
+//! 3. Make sure `tests/samples/saved.txt` has a record of the state you're changing, saved with the
+//!    old code. Then add a record that includes the new field, as shown below. Never edit an
+//!    existing record.
+//! 4. If you added a `lab` record, add an entry to `CONTINUED` in `tests/suite/saving/samples.rs`
+//!    with the commands to run after the lab is loaded and the output to expect. Skip this step if
+//!    the record's name starts with `lesson-` or `drill-`.
+//! 5. Add the field's name to `fuzz/lab.dict` and `fuzz/world.dict`. If the field is rarely set,
+//!    add a lab that uses it to `tests/suite/saving/damaged.rs`.
+//!
+//! ```sh
+//! printf 'pwd\n' | HSM_DOJO_SEED=1 cargo run -q -- --lesson users --state ../lab.json
+//! printf 'name my-record\nlab %s\n' "$(cat ../lab.json)" >> tests/samples/saved.txt
+//! ```
+//!
+//! For a state file without a lesson, start the record's second line with `world` instead of `lab`.
+//! To get any other kind of record, copy it from the web app's `localStorage`.
 
 pub(crate) mod embedded;
 mod lazy;

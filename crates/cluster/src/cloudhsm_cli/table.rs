@@ -1,5 +1,40 @@
 //! The record of each CloudHSM CLI command (`docs/reference/cloudhsm-cli.md` §6), which drives
 //! parsing, help, completion, masking, and rehearsal.
+//!
+//! # Adding a command
+//!
+//! 1. Describe the command in `docs/reference/cloudhsm-cli.md`, or in
+//!    `docs/reference/cloudhsm-cli-keys.md` if it's about keys or mutual TLS.
+//! 2. Write the handler as a method of `CloudhsmCli`, in the module for its group, or in a new one
+//!    like `user_replicate.rs`. It returns the JSON to print. Put behavior that any client would
+//!    share, such as key availability or quorum rules, in `ClusterClient`. `client_errors.rs` turns
+//!    each `ClientError` into a message.
+//! 3. Add a `CliCommand` record here, or to `keys/table.rs` for a `key` or `crypto` command, and
+//!    list it in its group. `record.rs` describes the fields. If AWS has published the help text,
+//!    put it in `help.rs`.
+//! 4. Add a test to `tests/suite/tools/`, or to `tests/suite/keys/` for a key command.
+//! 5. Make the updates below that apply. Then run `cargo test` and `make check-repository`.
+//!
+//! If the command:
+//!
+//! - Is used in a lesson, or needs an example or keywords, add it to
+//!   `static/commands/cloudhsm-cli.toml` under its Reference entry's ID, such as
+//!   `cli-user-replicate`.
+//! - Replaces a CMU or `key_mgmt_util` command, update that command's `replaced_by` in
+//!   `static/commands/`.
+//! - Starts with `user`, add it to `cloudhsm_cli_commands_are_listed_with_supported_options` in
+//!   `tests/suite/lab/view.rs`.
+//! - Has a subcommand for each algorithm or mechanism, update the count in
+//!   `tables_define_every_simulated_command` here.
+//! - Is newer than version 5.8, add it to the table in `docs/reference/cloudhsm-cli.md` §16, whose
+//!   rows a test runs. Also change any row that says it's not simulated.
+//! - Has a published example in `docs/reference/cloudhsm-cli-keys.md`, replay that in
+//!   `tests/suite/keys/reference/cli.rs`.
+//! - Prints text that no public source confirms, add the text to the crate's `inferred.rs` and to
+//!   the reference page's table of messages (`docs/reference/cloudhsm-cli.md` §15).
+//! - Fails in a new way, add the error as `crates/reference/src/diagnosis/mod.rs` describes.
+//! - Changes users or keys, update the model-based tests in `tests/suite/models/`.
+//! - Works with keys, add it to the supported commands in `docs/keys.md`.
 
 use dojo_base::arguments::{CommandSpec, HelpLayout, Opt, Value};
 

@@ -1,7 +1,31 @@
 //! The table of CMU commands, which drives parsing, help, and completion.
 //!
-//! To add a command, define its [`CmuCommand`] and stage functions in a module under `commands`,
-//! and list it in [`COMMANDS`].
+//! # Adding a command
+//!
+//! First, make sure `docs/reference/cmu.md` and `docs/reference/errors.md` describe the command's
+//! behavior. Cite a public source, or tag the behavior `[INF]` (inferred) if you can't find one.
+//!
+//! 1. Define a [`CmuCommand`] in `commands/`, using `..CmuCommand::DEFAULT` for the default field
+//!    values. Then write a function for each stage of the command (see `task.rs`). Use
+//!    `Run::Servers` to run on every server, and `task.replay()` to request files, input lines, and
+//!    jobs. For a complete example, see `COLLECT` in the tests in `commands/mod.rs`.
+//! 2. Add the command to [`COMMANDS`], in the order that `help` lists it.
+//! 3. Give each parameter a `ParamKind`. `Word` accepts anything, so the command's `prepare` stage
+//!    can check it. Handle a new kind in `is_optional` and `is_word` here, in `line.rs`, and in
+//!    `tests/suite/tools/bad_input.rs` (`valid_argument` and `invalid_arguments`).
+//! 4. For a new kind of prompt, add a `WaitsFor` variant in `task.rs`, handle it in `run.rs` and
+//!    `saved_form.rs`, and map it to an `InputKind` in `mod.rs`.
+//! 5. If a public source confirms a message's wording, put the message in `wording.rs`. Otherwise,
+//!    put it in the crate's `inferred.rs`, with a doc comment whose last line cites the reference.
+//! 6. Add a transcript to `tests/transcripts/`, and update any matching `Ambiguous command` list
+//!    there. In `tests/suite/tools/`, add a row to `errors.rs` for each error, and update the
+//!    `help` listing in `transcripts.rs`. If the command changes users, update
+//!    `tests/suite/models/users/`.
+//! 7. Add the command's name to `fuzz/lines.dict`. To let faults target it, add it to `COMMANDS` in
+//!    the crate's `cloud/fault.rs`.
+//! 8. In `static/commands/cmu.toml`, give it an entry with `replaced_by`, or with a `note` that
+//!    says why CloudHSM CLI has no equivalent.
+//! 9. Run `cargo test -- tools:: lookup::` and `make check-repository`.
 
 use super::{
     Cmu, Context, Request,

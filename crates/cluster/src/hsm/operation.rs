@@ -1,4 +1,20 @@
 //! The requests that a client can send to an HSM, and the HSM's replies.
+//!
+//! # Adding an operation
+//!
+//! You don't need a new operation just to read an HSM's state.
+//!
+//! 1. Add a variant to `Operation`. Put its authorization rule in `rules.rs`. Its effect and its
+//!    opcode (`audit_subject`) go in `perform.rs`.
+//! 2. If it changes state that shouldn't survive a backup and restore, reset that state in
+//!    `Hsm::restored` in `setup.rs`.
+//! 3. If it fails in a new way, add an `HsmError` with its `Reason`, as
+//!    `crates/reference/src/diagnosis/mod.rs` describes.
+//! 4. Name it in `command_of` in the crate's `cloud/fault.rs` so that simulated faults can target
+//!    it.
+//! 5. If AWS logs it with a new opcode, add that to `audit.rs`, and its label in the cluster
+//!    diagram to `crates/view/src/pulse.rs`. Then run the operation from
+//!    `world_with_every_audit_event` in `tests/suite/native/audit.rs`.
 
 use super::{
     Approval, KeyChange, KeyOperation, MaskedKey, MtlsOperation, Service, Token, TokenScope, User,

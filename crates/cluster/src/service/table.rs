@@ -3,6 +3,17 @@
 //!
 //! The table is client-independent. Each client, such as the AWS CLI, derives its options and
 //! validation from it.
+//!
+//! # Adding an operation
+//!
+//! 1. Add a row with the parameters and constraints from AWS's model, and write the operation's
+//!    handler. `tests/suite/aws/constraints.rs` tests each constraint by sending a request that
+//!    violates it.
+//! 2. If the handler reads the contents of a backup, add the operation to `may_read_backups` in the
+//!    crate's `aws_cli/mod.rs`.
+//!
+//! To call an operation from other code, use `service::invoke`, which applies the same validation
+//! for every client.
 
 use dojo_base::clock::Era;
 

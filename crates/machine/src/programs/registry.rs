@@ -4,6 +4,18 @@
 //! determines how a shell finds it. IDs appear in saved sessions, so they must not change. The
 //! programs are divided into three lists so that the web app can download each list's code
 //! separately.
+//!
+//! # Adding a program
+//!
+//! The shells and Unix programs grow only when a lesson or a real procedure needs it.
+//!
+//! 1. Copy `programs/whoami.rs`, or build on `support/filter.rs`, `support/each_file.rs`, or
+//!    `kernel/launch.rs`.
+//! 2. Add the module to `programs/mod.rs` and to a list here. The list determines its chunk (see
+//!    `docs/loading.md`), so use `OTHER_CODE` unless learners need it for their first few commands.
+//! 3. Remove its name from the `missing` list in `kernel/installed.rs`.
+//! 4. Add test commands to `crates/machine/tests/suite/real_shell/`, and record the real output
+//!    with `make oracle RENEW=1`.
 
 use super::*;
 use crate::{

@@ -2,6 +2,24 @@
 //!
 //! `docs/reference/best-practices.md` has the source and threshold for each check. The review reads
 //! only the [`World`], so it gives the same answer however the cluster got into its state.
+//!
+//! # Adding a check
+//!
+//! 1. Record the check's source and thresholds in that reference page.
+//! 2. Add a `ReviewCheck` variant, unless an existing check is about the same thing. The released
+//!    IDs can't change.
+//! 3. Write the check in this module, and call it from `examine`. It returns a `Finding` for the
+//!    cluster that it's given, with one `Problem` for each user, key, or other subject, so that
+//!    rehearsals and the damage check notice a new one. Give every finding a risk and a fix, using
+//!    `fix_with_new_cluster` if the existing cluster can't be fixed. If the simulator might only
+//!    have guessed the data, add a case to `blind_spots.rs`.
+//! 4. Test each status that the check can return in `crates/world/tests/suite/review.rs`, and
+//!    update the totals in `tests/suite/native/review.rs` and
+//!    `tests/suite/lessons/production_course.rs`. If a well-built cluster doesn't pass the check,
+//!    update `crates/runbook/tests/suite/runbooks/mod.rs` and the text of the `review-cluster`
+//!    lesson. A new must-fix finding also affects `e2e/tests/journey/review.rs`, and counts as
+//!    damage in every built-in exercise.
+//! 5. Describe the problem in `docs/production.md`. Then run `cargo test -- review runbooks`.
 
 mod backups;
 mod blind_spots;
