@@ -6,6 +6,8 @@
 //! - [`aws_shell::Shell`] wraps a `Terminal` to return each command's output and exit status.
 //! - [`StandaloneTool`] runs one HSM tool directly against a simulated `World`, without a lab.
 //! - [`learner::Learner`] records attempts the way the web app does, for tests of result files.
+//!
+//! To run a command through its delays on a lab of your own, use `lab::Driver`.
 
 #![allow(
     clippy::disallowed_macros,

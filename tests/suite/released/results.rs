@@ -1,4 +1,5 @@
-//! Checks that results from earlier releases are still verified and earn the same credit.
+//! Checks that results from earlier releases still open, and keep their credit unless they relied
+//! on a wrong verdict.
 //!
 //! A sample has a `case` that says what the learner did, the `credit` that the release gave, and the
 //! `result`.
