@@ -7,6 +7,8 @@
 //! A program never opens a file itself if the file might be on the user's real computer. Instead,
 //! it makes a [`FileRequest`] and receives the result as an event. Slow computations are requested
 //! the same way, with a [`Job`].
+//!
+//! To sign a file, a program requests only its digest, so the file can be any size.
 
 use serde::Serialize;
 use strum::IntoStaticStr;

@@ -1,5 +1,9 @@
 //! Replaces the passwords in a lab's input with [stand-ins](dojo_base::passwords), and puts them back
 //! where the learner or a cryptographic job needs them.
+//!
+//! An HSM tool hashes the passwords that it reads, so this covers the lines that other programs
+//! get, at the positions that `crates/world/src/passwords/` lists. A lesson's setup and a rehearsal
+//! use no stand-ins.
 
 use dojo_base::{
     console::Effect,

@@ -2,6 +2,10 @@
 //!
 //! Replaying an attempt's inputs in a new lab with the same [`Start`] reproduces its outcome.
 //! **Start over** begins a new attempt, and undoing it resumes the previous attempt.
+//!
+//! Each input is recorded with the simulated time since the previous one. A password is recorded as
+//! a stand-in that contains its digest, which `Secret::new` accepts. Only a job that used a
+//! passphrase is recorded with its output.
 
 use std::{collections::BTreeSet, rc::Rc};
 

@@ -2,6 +2,9 @@
 //!
 //! Every lab is still prepared from scratch, so a lesson can be opened, replayed, and graded alone.
 //! Only the resource IDs are shared. Passwords and keys still depend on the lab's own seed.
+//!
+//! A lesson also starts with the files that earlier lessons keep (`leaves` in the course manifest).
+//! The lab's seed is random, so it salts passwords and reveals copied results.
 
 use dojo_cluster::secret::Salt;
 use dojo_lesson::{Lesson, Stage, WorldChange, loader::library::KeptFiles};

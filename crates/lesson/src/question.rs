@@ -1,4 +1,6 @@
 //! The questions that check a learner's understanding after a step or a lesson.
+//!
+//! Answers never enter the lab, so they can't affect a score.
 
 use serde::{Deserialize, Serialize};
 

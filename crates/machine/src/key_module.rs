@@ -1,5 +1,9 @@
 //! The interface through which a simulator gives `openssl` an engine and a provider, so that it can
 //! sign with keys that aren't on the machine.
+//!
+//! The engine and the provider share one signing path, and `openssl` knows only this interface. The
+//! simulator implements it with the client that its other tools use, so logins, sharing, key
+//! availability, and mutual TLS need no rules of their own.
 
 use dojo_base::{
     bytes::Bytes,

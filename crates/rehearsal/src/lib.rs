@@ -2,6 +2,21 @@
 //!
 //! A [`Document`] is a runbook's steps. A [`Rehearsal`] runs them in order, and a [`Report`] says
 //! what happened.
+//!
+//! `document/` reads the runbook, `start/` infers its starting point, `run/` judges it, and
+//! `report/` arranges the results. A saved rehearsal holds only the user's choices, and its results
+//! are recomputed.
+//!
+//! - On request, the shell and the session fill in a `Record` (`crates/base/src/record.rs`) of each
+//!   command's expanded words, status, events, and secrets. Verdicts and counts come from that
+//!   record. Output is searched only for pass conditions and for the ID in a "not found" error.
+//! - `syntax/` reads commands without running them, and splits up a recorded line that's for an HSM
+//!   tool or wraps another command. Masking uses both the record and `syntax/`, so that it covers
+//!   commands that never ran.
+//! - A Bash script goes to a non-interactive shell one top-level command at a time
+//!   (`crates/machine/src/shell/bash/recording.rs`), so that its steps can be skipped or edited.
+//! - A command that isn't completed leaves `Need`s in a ledger, and only those or a `Guess` can put
+//!   a later failure in doubt.
 
 /// Compiles a constant regular expression on first use.
 macro_rules! regex {

@@ -1,4 +1,7 @@
 //! Identifies check marks, and decides which still apply after a value or a step changes.
+//!
+//! A check mark records what it approved, as a fingerprint of the step's commands and pass
+//! condition.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -2,6 +2,10 @@
 //!
 //! Bash 5.1 and later read a whole paste before they run any of it, so its lines never reach a
 //! program that an earlier line starts. Everywhere else, a paste is the same as typing ahead.
+//!
+//! Pastes and the Up arrow key's history belong to the front ends, which share this module and
+//! `PendingEntry`. The lab gets one line at a time, so piped input and replay don't depend on how a
+//! line was entered.
 
 use std::collections::VecDeque;
 

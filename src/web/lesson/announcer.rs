@@ -3,6 +3,8 @@
 //!
 //! Notes and lesson text are read from the page, so what's spoken can't differ from what's shown or
 //! give away something that's hidden.
+//!
+//! To announce something new in a lab, add a selector here instead of a live region.
 
 use std::{cell::RefCell, mem, rc::Rc};
 

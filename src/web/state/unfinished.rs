@@ -1,5 +1,8 @@
 //! Collects and restores what the learner has typed that isn't part of the lab: waiting lines, a
 //! file's draft, and the command history on Windows.
+//!
+//! Input that no program has read is stored only if it can't be a password. Its record names the
+//! lab's clock, so a line never runs twice.
 
 use std::collections::VecDeque;
 

@@ -16,6 +16,9 @@
 //! `recovery.rs` keeps copies of records that can't be read or are about to be replaced. Anything
 //! that the browser won't store stays in memory (`unsaved.rs` and `fallback_store.rs`), every page
 //! says so (`status.rs`), and the browser asks for confirmation before the page closes.
+//!
+//! Every write goes through `BrowserStorage::write`, which evicts only undo history and terminal
+//! output. Except for settings and save dates, an unreadable record is never overwritten.
 
 mod attempts;
 mod browser_storage;

@@ -6,6 +6,9 @@
 //! main download.
 //!
 //! See [`x509`] for certificate operations and [`keys`] for HSM key operations.
+//!
+//! The HSM authorizes an operation and stores the job's result. A quorum or two-factor signature
+//! reaches it as a `Proof` for a specific key and digest, so it's the HSM that rejects a bad one.
 
 pub mod der;
 mod digest;

@@ -1,5 +1,9 @@
 //! Verifies a result file by replaying each attempt's inputs and comparing the actual outcome with
 //! the reported one.
+//!
+//! Steps and coach notes are compared by ID, so rewording a lesson doesn't invalidate results.
+//! Another build's result also verifies if the replay does better, and the replayed outcome is the
+//! one that's graded.
 
 use std::{fmt, rc::Rc};
 

@@ -1,4 +1,8 @@
 //! Keeps a key from standing in for the one that a lesson is about just by having its label.
+//!
+//! In a built-in lesson, a signature matches a pattern's `label` only if it came from the key that
+//! the lesson provides, or else from one that meets the lesson's first `key` condition for that
+//! label.
 
 use dojo_base::{
     console::Console,

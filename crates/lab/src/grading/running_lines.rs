@@ -1,4 +1,7 @@
 //! Decides whether the learner's work has finished running, so that it can be judged.
+//!
+//! Goals are checked after each command of a line or script, but a lesson is completed only when
+//! the whole line has finished.
 
 use dojo_base::{console::PromptKind, program::Waiting};
 use dojo_lesson::{Fact, Inline, Step};

@@ -2,6 +2,10 @@
 //!
 //! The exercise's [`Lesson`] has only each step's ID and title. Everything else comes from the
 //! [`Runbook`], with the lab's values and sample passwords filled in as it's shown.
+//!
+//! Its starting world comes from the lesson that teaches the procedure, and its ending from each
+//! step's goal in `static/runbooks/results.toml`. The learner checks off each step, and nothing is
+//! recorded. `Exercise::find` leaves practice labs out, so only the web app's lab page opens one.
 
 mod debrief;
 mod effort;

@@ -1,4 +1,8 @@
 //! Decides which steps a surprise has, and which problem it hides.
+//!
+//! A surprise is a practice lab with a number, which picks a stretch of the runbook and a row of
+//! `problems.toml`. The lab saves only the learner's decisions, and the debrief is worked out from
+//! those and the world.
 
 use dojo_lab::{
     Lab,

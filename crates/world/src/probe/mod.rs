@@ -4,6 +4,8 @@
 //! Each client runs its own startup code as the learner's account, with its default configuration
 //! file. It then logs in as a throwaway crypto user and uses a throwaway key, so the cluster's own
 //! users and keys affect neither the result nor the cost. Scheduled faults are ignored.
+//!
+//! The review, goals, and the damage comparison all use this probe.
 
 mod sandbox;
 mod sdk3;

@@ -3,6 +3,9 @@
 //! A [`CourseResult`] embeds ordinary results, which are verified and graded like any others.
 //! [`Submissions`] collects files of both kinds, and a [`CourseReport`] arranges their grades by
 //! learner and lesson.
+//!
+//! Only replay grades a ticket's requirements, which keeps them out of the lab during an exam and
+//! lets earlier files earn them.
 
 mod exam_rules;
 mod file;

@@ -1,5 +1,14 @@
 //! Applies the damage comparison to an exercise: what counts, when the learner is told, and what
 //! prevents completion.
+//!
+//! The lab is compared with its starting world. Damage that the lesson doesn't excuse holds back
+//! the last step. A new must-fix finding in the review is damage too, except in tasks and in custom
+//! lessons that don't opt in. The comparison runs only after a change, and the review and the probe
+//! run only when work is judged or a ticket forbids an outage.
+//!
+//! The starting world is rebuilt, not saved. If a saved lab was staged differently by another
+//! release, whatever already differs when it's opened is excused, except that an admin must be able
+//! to log in.
 
 mod judge;
 mod needs;

@@ -1,4 +1,7 @@
 //! Works out what a goal's events prove, so that it can be tested again when the work is judged.
+//!
+//! When a scenario or ticket is judged, the clients and keys that its events proved are probed
+//! again, so a repair that was undone doesn't count.
 
 use dojo_lesson::{ClientKind, ClusterOrigin, EventPattern, Goal, Step};
 use dojo_world::{
