@@ -7,7 +7,7 @@
 //! - [`StandaloneTool`] runs one HSM tool directly against a simulated `World`, without a lab.
 //! - [`learner::Learner`] records attempts the way the web app does, for tests of result files.
 //!
-//! To run a command through its delays on a lab of your own, use `lab::Driver`.
+//! To run a command through its delays on a lab of your own, use `dojo_lab::Driver`.
 
 #![allow(
     clippy::disallowed_macros,

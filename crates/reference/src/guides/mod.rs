@@ -3,8 +3,8 @@
 //! The index is small enough for the web app's search. The full text isn't, so the web app may
 //! call [`Guide::markdown`] and [`GuideSection::markdown`] only from code that loads on demand.
 //!
-//! In practice that's the Teaching chunk, and the same goes for `matching_sentences`. This module
-//! also resolves the guides' links and picks each page's Help section.
+//! Only the Teaching chunk may call those methods or `matching_sentences`. This module also
+//! resolves the guides' links and picks each page's Help section.
 
 mod help;
 mod links;
