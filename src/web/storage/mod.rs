@@ -17,8 +17,8 @@
 //! that the browser won't store stays in memory (`unsaved.rs` and `fallback_store.rs`), every page
 //! says so (`status.rs`), and the browser asks for confirmation before the page closes.
 //!
-//! Every write goes through `BrowserStorage::write`, which evicts only undo history and terminal
-//! output. Except for settings and save dates, an unreadable record is never overwritten.
+//! To make room for a write, `BrowserStorage` evicts only undo history and terminal output. Except
+//! for settings and save dates, an unreadable record is never overwritten.
 
 mod attempts;
 mod browser_storage;
