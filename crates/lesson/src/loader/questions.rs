@@ -15,19 +15,21 @@ const OPTION_COUNT: RangeInclusive<usize> = 2..=6;
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawQuestion {
-    /// A short identifier that's unique among the lesson's questions.
+    /// A short, unique identifier.
     pub id: Spanned<String>,
-    /// The question, as one paragraph of Markdown.
+    /// The question.
     text: Spanned<String>,
-    /// Two to six options for a multiple-choice question. Learners see them in a random order.
+    /// Two to six options for multiple choice, which are shuffled.
     #[serde(default)]
     options: Vec<RawOption>,
-    /// The correct answers to a short-answer question. They can contain placeholders.
+    /// The accepted short answers, instead of `options`. If none of their placeholders has a value,
+    /// the question is left out.
     #[serde(default)]
     answers: Vec<Spanned<String>>,
-    /// Where to find a short answer and why it matters. Shown after every try.
+    /// Required with `answers`. It follows every try, so say where to look without giving the
+    /// value.
     explanation: Option<Spanned<String>>,
-    /// The evidence for the answer. HSM Dojo doesn't display it.
+    /// Your evidence, which isn't displayed.
     pub source: Option<String>,
 }
 
@@ -36,14 +38,14 @@ pub(super) struct RawQuestion {
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawStepQuestion {
-    /// The question, as one paragraph of Markdown.
+    /// The question.
     text: Spanned<String>,
-    /// The correct answers. They can contain placeholders.
+    /// The accepted answers.
     answers: Spanned<Vec<Spanned<String>>>,
-    /// Two to six choices to offer instead of a text field. Exactly one must be in `answers`.
+    /// Two to six choices, with exactly one in `answers`.
     #[serde(default)]
     choices: Vec<Spanned<String>>,
-    /// Where to find the answer, without giving it away. Shown after every try.
+    /// Where to find the answer, without giving it away.
     explanation: Spanned<String>,
 }
 
@@ -54,7 +56,7 @@ pub(super) struct RawStepQuestion {
 struct RawOption {
     /// The option's label.
     text: Spanned<String>,
-    /// Marks the answer. Set this on exactly one option.
+    /// `true` for exactly one option.
     #[serde(default)]
     correct: bool,
     /// Why the option is right or wrong.

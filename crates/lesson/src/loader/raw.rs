@@ -1,7 +1,8 @@
 //! The deserialized, unvalidated form of a lesson file.
 //!
 //! The doc comments on the types that derive `JsonSchema` become the descriptions in
-//! `static/lesson.schema.json`, so they're written for lesson authors.
+//! `static/lesson.schema.json` and `docs/lesson-reference.md`, so they're written for lesson
+//! authors.
 
 use std::{collections::BTreeMap, fmt, ops::Deref};
 
@@ -45,55 +46,56 @@ pub(super) struct RawLesson {
     /// The format version: 2, or 1 for a file without per-host overrides.
     #[allow(dead_code, reason = "the loader reads this field before deserializing")]
     pub format: u32,
-    /// A short identifier for the lesson, such as `new-application`.
+    /// A short identifier, such as `unlock-bob`.
     pub id: Spanned<String>,
     /// For a built-in lesson, the revision that new attempts begin at.
     #[serde(default)]
     pub revision: u32,
     /// The title that learners see.
     pub title: Spanned<String>,
-    /// One or two sentences that describe what the lesson covers.
+    /// One or two sentences about what the lesson covers.
     pub summary: Spanned<String>,
-    /// The estimated time to complete the lesson, in minutes.
+    /// The estimated duration.
     pub minutes: u32,
     /// Who the lesson is for.
     pub audience: Spanned<String>,
-    /// The operating system of the learner's computer and the client instance: `linux` or
-    /// `windows`.
+    /// The operating system of both machines: `linux` or `windows`.
     pub host: Spanned<String>,
-    /// The preset that the lesson starts in, such as `single` or `three-hsms`.
+    /// The starting preset, such as `single`. `big` isn't allowed.
     pub world: Spanned<String>,
     /// The software on the client instance: `sdk-3` (CMU, the default), `sdk-5` (CloudHSM CLI),
-    /// `both`, or `none`.
+    /// `both`, or `none`. The `active-cluster` and `non-fips-cluster` presets always have CloudHSM
+    /// CLI.
     #[serde(default = "default_client")]
     pub client: Spanned<String>,
-    /// A password that "Show me" sets for a user and then reveals to the learner.
+    /// The password that a solution sets, so that "Show me" can tell the learner.
     pub chooses: Option<RawChoice>,
-    /// The starting logins that the learner is given. They're shown with every step.
+    /// The logins to show with every step.
     #[serde(default)]
     pub credentials: Vec<RawCredential>,
     /// Changes to the preset, applied in order.
     #[serde(default)]
     pub changes: Vec<Spanned<RawChange>>,
-    /// The introduction, in Markdown.
+    /// The introduction.
     pub text: Spanned<String>,
-    /// The tab that the cluster panel opens on: `audit` (the audit log), `picture` (the
-    /// cluster diagram), or `trust` (the chain of trust).
+    /// The tab to open first and in projector view: `audit`, `picture` (the diagram), or `trust`
+    /// (before activation). The default is Users or Keys, or Commands if the first step hides that
+    /// tab.
     pub shows: Option<Spanned<String>>,
-    /// What was wrong with the cluster, one sentence per problem. Shown when the lesson is
-    /// complete.
+    /// A list of what was wrong, shown after completion. Until then, the Diagram, Trust, Users, and
+    /// Keys tabs are hidden.
     #[serde(default)]
     pub findings: Vec<Spanned<String>>,
-    /// The main points to remember, one sentence each. Shown when the lesson is complete.
+    /// A list of points to remember, shown after completion.
     #[serde(default)]
     pub recap: Vec<Spanned<String>>,
-    /// How an expert would have found the problem, one step per item. Shown when the lesson is
-    /// complete.
+    /// The steps that an expert would take to find the problem, shown after completion.
     #[serde(default)]
     pub diagnosis: Vec<Spanned<String>>,
-    /// The error message that a troubleshooting scenario starts with, as the real tool prints it.
+    /// The error message that a troubleshooting scenario starts with.
     pub symptom: Option<Spanned<String>>,
-    /// Offers the production readiness review during the lesson and at the end.
+    /// If `true`, offers the readiness review, and shows its conclusion at the end. For an inactive
+    /// cluster, the web app shows that only if a fix takes a new cluster.
     #[serde(default)]
     pub review: bool,
     /// Deprecated. This field has no effect.
@@ -101,37 +103,34 @@ pub(super) struct RawLesson {
     pub prerequisites: Vec<Spanned<String>>,
     /// The ID of the built-in lesson to suggest next.
     pub next: Option<Spanned<String>>,
-    /// For a CMU lesson, the ID of the built-in lesson that does the same job with CloudHSM CLI.
+    /// For a CMU lesson, the ID of the equivalent built-in CloudHSM CLI lesson.
     pub current_tool_version: Option<Spanned<String>>,
     /// The built-in coach notes and situations to include, by ID or by group.
     #[serde(default)]
     pub shared: Vec<Spanned<String>>,
-    /// Turns on the damage check, and lists the damage that the lesson intends, such as
-    /// `user old_app`. The list can be empty.
+    /// Turns on the damage check, and lists any intended damage, such as `user old_app`.
     pub intends: Option<Vec<Spanned<String>>>,
-    /// Damage that the lesson causes and later repairs. It counts only if it remains at the end.
+    /// Like `intends`, for damage that must be repaired by the end.
     #[serde(default)]
     pub intends_temporarily: Vec<Spanned<String>>,
-    /// Turns on the damage check, and extends it to lost credentials and to new must-fix findings
-    /// in the readiness review.
+    /// If `true`, turns on the damage check and includes the readiness review and lost credentials.
     #[serde(default)]
     pub damage_uses_review: bool,
     /// The lesson's steps, in order.
     pub steps: Vec<RawStep>,
-    /// States that a learner can end up in where a step's solution won't work, each with
-    /// instructions for recovering.
+    /// States in which a step's solution won't work.
     #[serde(default)]
     pub situations: Vec<RawSituation>,
-    /// Notes that the coach shows in response to what the learner does.
+    /// Notes that respond to what the learner enters.
     #[serde(default)]
     pub coach: Vec<RawNote>,
-    /// Tests that cover other paths through the lesson.
+    /// Tests of other paths through the lesson.
     #[serde(default)]
     pub routes: Vec<Spanned<RawRoute>>,
-    /// Questions that check the learner's understanding. They don't affect progress or scores.
+    /// Ungraded questions that follow the lesson.
     #[serde(default)]
     pub questions: Vec<RawQuestion>,
-    /// A version of the lesson that gives the learner only a ticket.
+    /// A version that gives the learner only a ticket.
     pub unaided: Option<RawUnaided>,
 }
 
@@ -189,17 +188,17 @@ pub(super) struct RawKey {
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RawRoute {
-    /// The lines to enter, starting from the beginning of the lesson.
+    /// The lines to enter, from the start of the lesson.
     pub lines: Vec<String>,
-    /// The IDs of steps that must be complete afterward.
+    /// The steps that must be complete afterward.
     #[serde(default)]
     pub reaches: Vec<String>,
-    /// The IDs of steps that must not be complete afterward.
+    /// The steps that must not be complete afterward.
     #[serde(default)]
     pub misses: Vec<String>,
-    /// The IDs of all the coach notes that must appear after the last line, in order.
+    /// All the coach notes that the last line must trigger, in order.
     pub says: Option<Vec<String>>,
-    /// Text that must appear in the message about what the current step is missing.
+    /// Part of the message about what's missing, without Markdown.
     pub feedback: Option<String>,
 }
 
@@ -208,9 +207,9 @@ pub struct RawRoute {
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawChoice {
-    /// The user whose password is set.
+    /// The username.
     pub name: String,
-    /// The password that the solutions use.
+    /// The new password.
     pub password: String,
 }
 
@@ -223,7 +222,7 @@ pub(super) struct RawCredential {
     pub name: Spanned<String>,
     /// `CO`, `PCO`, `PRECO`, or `CU` for CMU, or `admin` or `crypto-user` for CloudHSM CLI.
     pub role: Spanned<String>,
-    /// The password that the user starts with.
+    /// The starting password.
     pub password: Spanned<String>,
 }
 
@@ -233,48 +232,48 @@ pub(super) struct RawCredential {
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawChange {
-    /// Applies the change when the step with this ID is completed. By default, changes apply at the
-    /// start.
+    /// Delays the change until this step is completed.
     pub after: Option<String>,
-    /// Clears any remaining planned fault when the step with this ID is completed.
+    /// Cancels a planned fault when this step is completed.
     pub until: Option<String>,
-    /// The HSM to change, identified by its IP address. By default, the change applies to every
-    /// HSM.
+    /// The IP address of the only HSM to change.
     pub server: Option<String>,
     /// The revision of a built-in lesson that added the change. Earlier attempts don't get it.
     pub since: Option<u32>,
-    /// Sets a fault: `slow`, `unreachable`, `healthy`, or a planned fault such as
-    /// `fails createUser 1 invalid-input`.
+    /// Sets a fault: `slow`, `unreachable`, `healthy`, or a planned one such as `fails createUser 1
+    /// invalid-input`.
     pub fault: Option<String>,
-    /// Creates, changes, or deletes a user.
+    /// Changes a user. Set exactly one of its optional fields.
     pub user: Option<RawUser>,
     /// Sets the HSM IP addresses in the client tools' configuration files.
     pub lists: Option<Vec<String>>,
-    /// Sets the state of the issuing certificate: `missing`, `foreign` (from another CA), or
-    /// `to-install`.
+    /// Removes the client's issuing certificate (`missing`) or replaces it with another CA's
+    /// (`foreign`), leaving the correct one in the home directory. `to-install` is like `missing`,
+    /// but names that copy `customerRootCA.crt`.
     pub certificate: Option<String>,
-    /// Creates a file in the learner's home directory on the client instance.
+    /// Creates a file in the home directory. Set exactly one of its optional fields.
     pub file: Option<RawFile>,
-    /// Expires every quorum token.
+    /// If `true`, expires every quorum token.
     #[serde(default)]
     pub tokens_expired: bool,
-    /// Lines to run on the client instance as if someone else had entered them. They leave audit
-    /// log records.
+    /// A list of lines that someone else runs on the client instance, leaving audit records.
     pub typed: Option<Vec<String>>,
-    /// The cluster setup stages to complete for the learner, in order, such as
-    /// `["cluster", "hsm"]`.
+    /// A list of cluster setup stages to complete, in order.
     pub road: Option<Vec<String>>,
-    /// Creates a key. Specify `MATERIAL LABEL OWNER` followed by any attributes, such as
-    /// `aes-1 transport alice extractable=false`.
+    /// Creates a key from its material, label, owner, and any attributes, as in `aes-1 transport
+    /// alice extractable=false`. The material is `aes-1` through `aes-3`, `secret-1`, `rsa-1`,
+    /// `ec-1`, or `ec-2`. End an AES key with `store=NAME` to create a KMS key in that connected
+    /// key store, with the label as its description.
     pub key: Option<String>,
-    /// Makes the HSM fail, so that AWS replaces it a few minutes later.
+    /// If `true`, the HSM fails, and AWS replaces it a few minutes later.
     #[serde(default)]
     pub replaced: bool,
-    /// Gives the client instance an IAM role, so that the AWS CLI works without an access key.
+    /// If `true`, gives the client instance an IAM role for the AWS CLI. The `empty-account`
+    /// presets, `active-cluster`, and `non-fips-cluster` already have one.
     #[serde(default)]
     pub instance_role: bool,
-    /// Replaces the machines and HSMs with their 2026 versions, with CloudHSM CLI installed and
-    /// configured. Put this change first.
+    /// If `true`, switches to Amazon Linux 2023 and `hsm2m.medium`, with CloudHSM CLI configured.
+    /// Put this change first.
     #[serde(default)]
     pub current_versions: bool,
 }
@@ -284,13 +283,13 @@ pub(super) struct RawChange {
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawFile {
-    /// The file's name in the learner's home directory.
+    /// The file's name.
     pub name: String,
     /// The file's contents.
     pub text: Option<String>,
-    /// Writes the private key of a built-in key pair, `officer1` through `officer4`.
+    /// Writes the private key of a built-in pair, `officer1` through `officer4`.
     pub key: Option<String>,
-    /// Writes the public key of a built-in key pair, `officer1` through `officer4`.
+    /// Writes the public key of a built-in pair.
     pub public: Option<String>,
 }
 
@@ -304,18 +303,17 @@ pub(super) struct RawUser {
     pub user_type: String,
     /// The username.
     pub name: String,
-    /// Sets the user's password, creating the user if necessary.
+    /// Sets the password, creating the user if necessary.
     pub password: Option<String>,
-    /// Sets the number of failed login attempts for an existing user. Six failures lock the user
-    /// out.
+    /// Sets the failed login count. Six failures lock the user out.
     pub failures: Option<u32>,
-    /// Deletes the user. The HSM doesn't reuse the user's ID.
+    /// If `true`, deletes the user. The ID isn't reused.
     #[serde(default)]
     pub absent: bool,
-    /// Logs the user in from another session.
+    /// If `true`, logs the user in from another session.
     #[serde(default)]
     pub elsewhere: bool,
-    /// Registers a built-in key pair, `officer1` through `officer4`, for quorum authentication.
+    /// Registers a built-in key pair, `officer1` through `officer4`, as the quorum key.
     pub key: Option<String>,
 }
 
@@ -324,27 +322,28 @@ pub(super) struct RawUser {
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawStep {
-    /// A short identifier that's unique among the lesson's steps.
+    /// A short, unique identifier.
     pub id: Spanned<String>,
     /// The title that learners see.
     pub title: Spanned<String>,
-    /// Lets the learner skip the step.
+    /// If `true`, the learner can skip the step.
     #[serde(default)]
     pub optional: bool,
-    /// Keeps offering an optional step after the learner completes a later one.
+    /// If `true`, completing a later step doesn't skip this optional one.
     #[serde(default)]
     pub stays_open: bool,
     /// The revision of a built-in lesson that added the step. Labs started earlier skip it.
     pub since: Option<u32>,
     /// For a built-in lesson, what replaces `goal` in attempts that began before a revision.
     pub earlier: Option<RawEarlierGoal>,
-    /// A warning that explains why the step can't be undone on a real cluster.
+    /// A warning about why the step can't be undone on a real cluster.
     pub irreversible: Option<Spanned<String>>,
-    /// The instructions, in Markdown.
+    /// The instructions.
     pub text: Spanned<String>,
-    /// What the step's output means, in Markdown. Shown after the step is completed.
+    /// What the output means, shown after the step is completed.
     pub explanation: Option<Spanned<String>>,
-    /// A question to ask after the step is completed, before its explanation is shown.
+    /// A question about the output. The explanation and the next step wait until it's answered or
+    /// skipped.
     pub question: Option<RawStepQuestion>,
     /// Deprecated. This field has no effect.
     pub expect: Option<Spanned<String>>,
@@ -353,33 +352,32 @@ pub(super) struct RawStep {
     /// Deprecated. This field has no effect.
     #[serde(default)]
     pub lab_only: bool,
-    /// Extra instructions that appear only while a condition is true.
+    /// Conditional instructions.
     #[serde(default)]
     pub asides: Vec<RawAside>,
-    /// What to hide during the step: `users`, `keys`, `audit` (the audit log), or `picture` (the cluster
-    /// diagram).
+    /// A list of tabs to hide: `users`, `keys`, `audit`, or `picture` (Diagram and Trust).
     #[serde(default)]
     pub conceals: Vec<Spanned<String>>,
-    /// Adds an "I'm done" button. The learner doesn't see what's missing until they choose that
-    /// button.
+    /// If `true`, the learner must choose "I'm done" to see what's missing or, on the last step, to
+    /// finish.
     #[serde(default)]
     pub by_word: bool,
-    /// Facts that the instructions assume. The tests check that these facts are true when the step
-    /// begins.
+    /// Facts that the tests check when the step begins.
     pub states: Option<Spanned<RawGoal>>,
     /// One or more hints, ordered from a gentle nudge to the exact command.
     pub hints: Spanned<Vec<Spanned<String>>>,
-    /// The lines that "Show me" enters, including answers to prompts.
+    /// The lines that "Show me" enters, including answers to prompts. It continues from the
+    /// previous solution.
     pub solution: Spanned<Vec<String>>,
     /// The condition that completes the step.
     pub goal: Spanned<RawGoal>,
-    /// Conditions that must each be met at some point before the step can be completed.
+    /// Goals to meet at some point before the step is completed.
     #[serde(default)]
     pub checkpoints: Vec<RawCheckpoint>,
-    /// Test inputs that solve the step in other ways. Each one must complete the step.
+    /// Tests that must complete the step. Each is a list of lines, entered from its start.
     #[serde(default)]
     pub alternatives: Vec<Spanned<Vec<String>>>,
-    /// Test inputs that must not complete the step.
+    /// Tests that must not complete the step.
     #[serde(default)]
     pub near_misses: Vec<Spanned<Vec<String>>>,
 }
@@ -389,12 +387,11 @@ pub(super) struct RawStep {
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawCheckpoint {
-    /// A short identifier that's unique among the steps and checkpoints. An event's `after` field
-    /// can refer to it.
+    /// An identifier that's unique among the steps and checkpoints.
     pub id: Spanned<String>,
     /// The condition to meet.
     pub goal: Spanned<RawGoal>,
-    /// When the learner has to meet the condition again. Only events from the latest input match.
+    /// When the learner has to meet it again. Only events from the latest command match.
     pub undone_by: Option<Spanned<RawGoal>>,
 }
 
@@ -403,9 +400,9 @@ pub(super) struct RawCheckpoint {
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawAside {
-    /// When to show the text. Use facts only, not events.
+    /// The facts that must be true.
     pub when: Spanned<RawGoal>,
-    /// The extra instructions, in Markdown.
+    /// The text to show.
     pub text: Spanned<String>,
 }
 
@@ -414,24 +411,23 @@ pub(super) struct RawAside {
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawSituation {
-    /// A short identifier that's unique among the lesson's situations.
+    /// A short, unique identifier.
     pub id: Spanned<String>,
-    /// The IDs of the steps where the situation applies. By default, it applies in every step.
+    /// The steps where it applies. The default is all of them.
     #[serde(default)]
     pub steps: Vec<Spanned<String>>,
-    /// The IDs of steps where the situation doesn't apply. Use this instead of `steps`.
+    /// The steps where it doesn't apply, instead of `steps`.
     #[serde(default)]
     pub except: Vec<Spanned<String>>,
-    /// Facts that the text assumes. The tests check that these facts are true after `example`.
+    /// Facts that the tests check after `example`.
     pub states: Option<Spanned<RawGoal>>,
-    /// The condition that identifies the situation. Use facts only, not events.
+    /// The facts that identify the situation.
     pub when: Spanned<RawGoal>,
-    /// The first hint that the learner gets in this situation, in Markdown.
+    /// The first hint in this situation.
     pub text: Spanned<String>,
-    /// The lines that "Show me" enters to recover from the situation before it runs the step's
-    /// solution.
+    /// The lines that "Show me" enters before the solution.
     pub way: Vec<String>,
-    /// Test input that leads from the start of the lesson to this situation.
+    /// Test lines that lead here from the start of the lesson.
     pub example: Spanned<Vec<String>>,
 }
 
@@ -440,30 +436,28 @@ pub(super) struct RawSituation {
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawNote {
-    /// A short identifier that's unique among the lesson's notes.
+    /// A short, unique identifier.
     pub id: Spanned<String>,
-    /// When to show the note. Events match only if the most recent input caused them.
+    /// The trigger. Only events from the latest line match. With only facts, the note repeats while
+    /// they're true.
     pub when: Spanned<RawGoal>,
-    /// The note, in Markdown.
+    /// The message.
     pub text: Spanned<String>,
-    /// A one-sentence takeaway for the learner's result. Setting this makes the note count as a
-    /// mistake.
+    /// A one-sentence takeaway for the learner's results. It makes the note count as a mistake.
     pub teaches: Option<Spanned<String>>,
-    /// Offers "Undo" with the note. Use this for mistakes that the learner can't fix with a
-    /// command.
+    /// `true` if no command can fix the mistake. The note offers to undo or start over.
     #[serde(default)]
     pub dead_end: bool,
-    /// Suppresses other notes about mistakes, because this note explains the root cause.
+    /// `true` if the note explains the root cause. It suppresses other notes about mistakes.
     #[serde(default)]
     pub overrides: bool,
     /// The revision of a built-in lesson that added the note. Labs started earlier don't show it.
     pub since: Option<u32>,
-    /// Facts that the note assumes. The tests check that these facts are true after `example`.
+    /// Facts that the tests check after `example`.
     pub states: Option<Spanned<RawGoal>>,
-    /// Test input, entered from the start of the lesson. The note must appear after the last line
-    /// and no earlier.
+    /// Test lines, entered from the start of the lesson. Only the last must trigger the note.
     pub example: Spanned<Vec<String>>,
-    /// Test inputs that must not trigger this note on their last line.
+    /// Tests whose last line must not trigger the note.
     #[serde(default)]
     pub never: Vec<Vec<String>>,
 }

@@ -31,40 +31,43 @@ const MAX_TEST_BYTES: usize = 50_000;
 #[cfg_attr(any(test, feature = "schema"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawUnaided {
-    /// The ticket, in Markdown: every requirement and the facts to work with, but no commands.
+    /// The ticket. State everything that's checked and the facts that the learner needs, but no
+    /// commands.
     text: Spanned<String>,
     /// The logins that the ticket gives. The guided lesson's aren't inherited.
     #[serde(default)]
     credentials: Vec<RawCredential>,
-    /// Changes to apply after the guided lesson's starting changes.
+    /// More changes to the starting state.
     #[serde(default)]
     changes: Vec<Spanned<RawChange>>,
-    /// The IDs of guided steps whose goals must be met at the end.
+    /// The guided steps whose goals must be met at the end.
     #[serde(default)]
     steps: Vec<Spanned<String>>,
-    /// Anything else that must be met at the end.
+    /// Any other goal. Set this, `steps`, or both.
     goal: Option<Spanned<RawGoal>>,
     /// For a built-in lesson, what replaces `goal` in attempts that began before a revision.
     earlier: Option<RawEarlierGoal>,
-    /// Conditions that are met at the start and must still be met at the end.
+    /// Goals that are met at the start and must still be met at the end.
     #[serde(default)]
     safeguards: Vec<Spanned<RawGoal>>,
-    /// The damage that the ticket intends, if it differs from the guided lesson's.
+    /// Replaces the guided lesson's intended damage.
     intends: Option<Vec<Spanned<String>>>,
-    /// Damage that fails the ticket even if it's repaired, such as `application pkcs11`.
+    /// Damage that fails the ticket even if it's repaired, such as `application pkcs11` for an
+    /// outage. Editing a client's files counts only if the cluster also stops accepting the
+    /// original ones.
     #[serde(default)]
     forbids: Vec<Spanned<String>>,
-    /// Conditions that must each be met at some point.
+    /// As in a step. Here, an event's `after` must name a checkpoint.
     #[serde(default)]
     checkpoints: Vec<RawCheckpoint>,
-    /// What to hide: `users`, `audit` (the audit log), or `picture` (the cluster diagram).
+    /// The tabs to hide, as in a step.
     #[serde(default)]
     conceals: Vec<Spanned<String>>,
-    /// One or more hints. A learner who asks for one doesn't earn Unaided.
+    /// One or more hints. Using one forfeits Unaided.
     hints: Spanned<Vec<Spanned<String>>>,
-    /// Test inputs that must complete the ticket.
+    /// Tests that must complete the ticket. `^STEP` and `^before STEP` refer to the guided steps.
     solutions: Spanned<Vec<Spanned<Vec<String>>>>,
-    /// Tests for harmful or incomplete work.
+    /// Tests that must not complete the ticket.
     #[serde(default)]
     shortcuts: Vec<RawShortcut>,
 }
@@ -87,7 +90,7 @@ pub(super) struct RawEarlierGoal {
 struct RawShortcut {
     /// The lines to enter.
     lines: Spanned<Vec<String>>,
-    /// Text that must appear in the message about what's wrong.
+    /// Part of the expected message.
     feedback: String,
 }
 
