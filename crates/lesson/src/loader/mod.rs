@@ -3,10 +3,12 @@
 //! [`check`] parses the file, applies its per-host overrides, merges in the shared notes and
 //! situations that it includes, and validates the result. It returns the lesson together with its
 //! tests (see [`LoadedLesson`]) and every problem that it found. [`load`] and [`load_all`] return
-//! only the first error. `docs/lesson-format.md` describes the format for authors.
+//! only the first error. `docs/lesson-reference.md` describes the format for authors.
 
 mod compile;
 mod convert;
+#[cfg(any(test, feature = "schema"))]
+mod descriptions;
 mod fields;
 mod hosts;
 pub mod library;

@@ -9,6 +9,7 @@ use schemars::{
 };
 
 use super::{
+    descriptions::{EVENT_DESCRIPTIONS, FACT_DESCRIPTIONS},
     hosts::{FIXED_FIELDS, HOSTS},
     raw::{RawGoal, RawLesson, Spanned},
 };
@@ -19,12 +20,12 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("address", "The HSM's IP address."),
     (
         "after",
-        "A step ID. The event counts only if it happens after that step is completed.",
+        "Counts the event only once this step or checkpoint is completed.",
     ),
     (
         "alone",
-        "Whether CMU was in server mode when the change was made. For the `password-shown` event, \
-         whether the password was entered on a line by itself.",
+        "Whether CMU was in server mode. For `password-shown`, whether the password had its own \
+         line.",
     ),
     (
         "answer",
@@ -39,7 +40,8 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("at", "The path of a file on the client instance."),
     (
         "because",
-        "The message that the learner sees while this part of the goal isn't met.",
+        "Tells the learner what's missing. It's required where there's no default, as with `key` \
+         and most facts inside `not`.",
     ),
     ("by", "The logged-in user who made the change."),
     (
@@ -52,14 +54,18 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("client", "The client: `cli` or `pkcs11`."),
     (
         "cluster",
-        "The cluster to check instead of the current one: `original`, `restored`, or `newest`.",
+        "The cluster that a fact is about, instead of the one used last: `original` (the oldest \
+         not created from a backup), `restored` (the oldest that was), or `newest`.",
     ),
     ("command", "The name of the command that failed."),
     (
         "common-name",
         "Words that the subject's common name must contain.",
     ),
-    ("count", "A number such as `3`, or a minimum such as `3+`."),
+    (
+        "count",
+        "A number such as `\"3\"`, or a minimum such as `\"3+\"`.",
+    ),
     (
         "days",
         "A number of days such as `90`, or a minimum such as `90+`.",
@@ -120,7 +126,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("mode", "The CMU mode: `global`, `server`, or `limited`."),
     (
         "name",
-        "The username. For a fact about a file, the file name.",
+        "The username. For a fact about a file, its name in the home directory.",
     ),
     ("names", "The allowed usernames, separated by spaces."),
     ("new", "Whether this login attempt caused the lockout."),
@@ -155,8 +161,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("ports", "A TCP port or range. The default is `2223-2225`."),
     (
         "program",
-        "The name of the program, such as `cloudhsm_mgmt_util`, `cloudhsm-cli`, or \
-         `key_mgmt_util`.",
+        "A program, such as `cloudhsm_mgmt_util` or `cloudhsm-cli`.",
     ),
     (
         "prompt",
@@ -164,7 +169,8 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ),
     (
         "reason",
-        "Why the command failed, such as `login-failure` or `not-logged-in`.",
+        "An ID from the error reference, such as `login-failure`, `not-logged-in`, \
+         `not-permitted`, `usage`, or `unknown-command`. An unknown one gets a warning.",
     ),
     ("region", "An AWS Region, such as `us-east-1`."),
     (
@@ -188,7 +194,8 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("status", "The program's exit status."),
     (
         "type",
-        "The user type: `PRECO`, `CO`, `PCO`, `CU`, or `AU`.",
+        "The user type: `PRECO`, `CO` (also CloudHSM CLI's `admin`), `PCO`, `CU`, or `AU` \
+         (appliance user).",
     ),
     (
         "unchanged",
@@ -197,8 +204,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("user", "The name of the user that the event applies to."),
     (
         "user-type",
-        "The user type in the tool's own terminology, such as `CU` in CMU or `crypto-user` in \
-         CloudHSM CLI.",
+        "The tool's own term: `CO` or `CU` in CMU, and `admin` or `crypto-user` in CloudHSM CLI.",
     ),
     ("value", "The new quorum minimum value."),
     (
@@ -347,23 +353,28 @@ impl JsonSchema for RawGoal {
         let any = goal_list("Alternative goals. At least one must be met.");
         let not = json_schema!({ "description": "A goal that must not be met.", "allOf": [goal] });
         let mut variants = vec![
-            goal_variant("all", &all, &[]),
-            goal_variant("any", &any, &[]),
-            goal_variant("not", &not, &[]),
+            goal_variant("all", &all, &[], &[]),
+            goal_variant("any", &any, &[], &[]),
+            goal_variant("not", &not, &[], &[]),
         ];
 
         for fact in FACTS {
-            let name = constant(fact.name, "A condition that must be true now.");
-            variants.push(goal_variant(
-                "fact",
-                &name,
-                &[fact.fields, &["cluster"]].concat(),
-            ));
+            let (_, required, description) = FACT_DESCRIPTIONS
+                .iter()
+                .find(|(name, ..)| *name == fact.name)
+                .unwrap_or_else(|| panic!("add {} to FACT_DESCRIPTIONS", fact.name));
+            let name = constant(fact.name, description);
+            let fields = [fact.fields, &["cluster"]].concat();
+            variants.push(goal_variant("fact", &name, &fields, required));
         }
         for event in EVENTS {
-            let name = constant(event.name, "Something that must have happened.");
+            let (_, description) = EVENT_DESCRIPTIONS
+                .iter()
+                .find(|(name, _)| *name == event.name)
+                .unwrap_or_else(|| panic!("add {} to EVENT_DESCRIPTIONS", event.name));
+            let name = constant(event.name, description);
             let fields: Vec<_> = event.all_fields().chain(["after"]).collect();
-            variants.push(goal_variant("event", &name, &fields));
+            variants.push(goal_variant("event", &name, &fields, &[]));
         }
 
         let opcode = json_schema!({
@@ -371,7 +382,7 @@ impl JsonSchema for RawGoal {
             "type": "string",
         });
         let audit_fields = [AUDIT_FIELDS, &["after"]].concat();
-        variants.push(goal_variant("audit", &opcode, &audit_fields));
+        variants.push(goal_variant("audit", &opcode, &audit_fields, &[]));
 
         json_schema!({
             "description": "A fact, an event, or a combination of goals.",
@@ -385,8 +396,9 @@ fn constant(value: &str, description: &str) -> Schema {
 }
 
 /// Returns the schema for one kind of goal: a table with a required `key` field whose schema is
-/// `value`. `because` and the fields listed in `fields` are optional.
-fn goal_variant(key: &str, value: &Schema, fields: &[&str]) -> Schema {
+/// `value`. It can also have `because` and any of `fields`, and must have those in `required`.
+fn goal_variant(key: &str, value: &Schema, fields: &[&str], required: &[&str]) -> Schema {
+    let required: Vec<&str> = [key].into_iter().chain(required.iter().copied()).collect();
     let mut properties = json_schema!({ key: value });
     for field in fields.iter().chain(&["because"]) {
         properties.insert(
@@ -397,7 +409,7 @@ fn goal_variant(key: &str, value: &Schema, fields: &[&str]) -> Schema {
     json_schema!({
         "type": "object",
         "properties": properties,
-        "required": [key],
+        "required": required,
         "additionalProperties": false,
     })
 }
