@@ -51,7 +51,8 @@ REMAP_PATHS := $(shell printf '%s\037%s' \
 	test-programs test-plain test-journey test-release test-shipped audit test-firefox test-webkit test-long test-opentofu \
 	test-java test-valgrind oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools \
 	check-compatibility check-repository raise-version save-release serve-tools compile-app compile-release compile-xtask test-runner \
-	test-development test-fast-signing lesson-list test-lesson ci-tools background-lint check-release test-browser-runner
+	test-development test-fast-signing lesson-list lesson-reference test-lesson ci-tools background-lint check-release \
+	test-browser-runner
 
 LIST_TARGETS = awk -F ':.*\#\# ' '/^\#\#\# / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
 	/^[a-z0-9-]+:.*\#\# / { printf "  make %-19s %s\n", $$1, $$2 }'
@@ -178,6 +179,9 @@ check-repository: setup ## Check the docs' links and tables, citations, and the 
 
 lesson-list: setup ## Regenerate the lists in docs/lessons.md from the manifest
 	RENEW=1 cargo test --quiet --locked --test repository lesson_list::
+
+lesson-reference: setup ## Regenerate the lists in docs/lesson-reference.md from the lesson schema
+	RENEW=1 cargo test --quiet --locked --test repository lesson_reference::
 
 test-lesson: lesson-list ## Run the lesson tests, with the slowest limited to one lesson (ONLY=ID)
 	$(if $(ONLY),HSM_DOJO_LESSON=$(ONLY)) cargo test --locked --test suite lessons::

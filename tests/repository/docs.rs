@@ -1,7 +1,7 @@
-//! Checks that the documentation's paths and links resolve, and that its tables match the code.
+//! Checks that the documentation's paths and links resolve, and that its lists match the code.
 
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
     fs,
     path::{Path, PathBuf},
 };
@@ -86,65 +86,50 @@ fn loads_without(fact: &FactKind, omitted: &str) -> bool {
     Fact::parse(fact.name, &fields).is_ok()
 }
 
-/// Formats the expected "Fields" table cell for a fact or event in `docs/lesson-format.md`.
-fn fields_cell(fields: &[&str], is_marked_optional: impl Fn(&str) -> bool) -> String {
-    if fields.is_empty() {
-        return "None".to_owned();
-    }
-    let entries: Vec<_> = fields
-        .iter()
-        .map(|field| {
-            let suffix = if is_marked_optional(field) {
-                " (optional)"
-            } else {
-                ""
-            };
-            format!("`{field}`{suffix}")
-        })
-        .collect();
-    entries.join(", ")
+/// Formats a fact's or event's fields as `docs/lesson-reference.md` does.
+fn labels(fields: &[&str], is_required: impl Fn(&str) -> bool) -> BTreeSet<String> {
+    let label = |field: &&str| {
+        if is_required(field) {
+            format!("**`{field}`**")
+        } else {
+            format!("`{field}`")
+        }
+    };
+    fields.iter().map(label).collect()
 }
 
-/// Finds the Markdown table whose header starts with `header`. Returns each row's first `columns`
-/// cells, joined with `|`.
-fn table_rows(markdown: &str, header: &str, columns: usize) -> BTreeSet<String> {
+/// Returns the name and fields of each entry in the generated list with this `title`.
+fn entries<'a>(markdown: &'a str, title: &str) -> BTreeMap<&'a str, BTreeSet<String>> {
+    let marker = format!("<!-- generated: {title} -->");
     markdown
         .lines()
-        .skip_while(|line| !line.starts_with(header))
+        .skip_while(|line| *line != marker)
         .skip(2)
         .take_while(|line| !line.is_empty())
-        .map(|row| {
-            let cells: Vec<_> = row
-                .split('|')
-                .skip(1)
-                .take(columns)
-                .map(str::trim)
-                .collect();
-            cells.join("|")
+        .map(|line| {
+            let (term, _) = line.split_once(": ").unwrap();
+            let (name, fields) = term.trim_start_matches("- `").split_once('`').unwrap();
+            let fields = fields.trim_matches([' ', '(', ')']).split_terminator(", ");
+            (name, fields.map(str::to_owned).collect())
         })
         .collect()
 }
 
 #[test]
 fn every_fact_and_event_is_listed_with_its_fields() {
-    let text = read("docs/lesson-format.md");
+    let text = read("docs/lesson-reference.md");
 
     let facts = FACTS.iter().map(|fact| {
-        format!(
-            "`{}`|{}",
-            fact.name,
-            fields_cell(fact.fields, |field| loads_without(fact, field))
-        )
+        let fields = labels(fact.fields, |field| !loads_without(fact, field));
+        (fact.name, fields)
     });
-    assert_eq!(table_rows(&text, "| Fact |", 2), facts.collect());
+    assert_eq!(entries(&text, "facts"), facts.collect());
 
-    let events = EVENTS.iter().map(|event| {
-        format!(
-            "`{}`|{}|{}",
-            event.name,
-            fields_cell(event.fields, |_| false),
-            if event.has_origin { "Yes" } else { "No" }
-        )
-    });
-    assert_eq!(table_rows(&text, "| Event |", 3), events.collect());
+    for (title, has_origin) in [("events", false), ("per-HSM events", true)] {
+        let events = EVENTS
+            .iter()
+            .filter(|event| event.has_origin == has_origin)
+            .map(|event| (event.name, labels(event.fields, |_| false)));
+        assert_eq!(entries(&text, title), events.collect());
+    }
 }

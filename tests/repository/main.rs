@@ -13,4 +13,5 @@ mod docs;
 mod helpers;
 mod inferred_messages;
 mod lesson_list;
+mod lesson_reference;
 mod tidy;
