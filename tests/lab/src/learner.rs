@@ -98,7 +98,7 @@ impl Learner {
         (0..limit).new_tree(&mut self.random).unwrap().current()
     }
 
-    /// Runs the script in `lines`, expanding the shortcuts described in `docs/lesson-format.md`.
+    /// Runs the script in `lines`, expanding the shortcuts described in `docs/lesson-reference.md`.
     pub fn play(&mut self, lines: &[&str]) -> &mut Self {
         script::run(self, lines).unwrap();
         self

@@ -130,7 +130,7 @@ impl Terminal {
     }
 
     /// Runs the script in `lines`, expanding the shortcuts and placeholders described in
-    /// `docs/lesson-format.md`.
+    /// `docs/lesson-reference.md`.
     pub fn play(&mut self, lines: &[impl AsRef<str>]) {
         script::run(self, lines).unwrap();
     }

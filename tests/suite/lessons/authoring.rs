@@ -136,12 +136,14 @@ fn tests_give_the_same_outcome_when_a_runner_handles_cryptography() {
     }
 }
 
-/// Returns the fenced code blocks in `docs/lesson-format.md` that are tagged with `language`.
+/// Returns the fenced code blocks in the lesson tutorial and reference that are tagged with
+/// `language`.
 fn guide_blocks(language: &str) -> impl Iterator<Item = &'static str> {
-    let blocks = include_str!("../../../docs/lesson-format.md")
-        .split("```")
-        .skip(1)
-        .step_by(2);
+    let pages = concat!(
+        include_str!("../../../docs/lesson-format.md"),
+        include_str!("../../../docs/lesson-reference.md"),
+    );
+    let blocks = pages.split("```").skip(1).step_by(2);
     blocks.filter_map(move |block| block.strip_prefix(language)?.strip_prefix('\n'))
 }
 

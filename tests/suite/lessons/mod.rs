@@ -1,6 +1,6 @@
 //! Tests for built-in lessons, drills, and custom lessons.
 //!
-//! Most tests drive a lesson with script lines, which are described in `docs/lesson-format.md`. A
+//! Most tests drive a lesson with script lines, which are described in `docs/lesson-reference.md`. A
 //! line that starts with `^` is a shortcut: `^log-in` runs the solution of the step `log-in`, and
 //! `^before log-in` completes every earlier step.
 //!

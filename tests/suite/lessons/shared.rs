@@ -33,7 +33,7 @@ fn a_group_can_include_only_what_is_defined_before_it() {
 
 #[test]
 fn lesson_can_use_every_documented_group() {
-    let rows = include_str!("../../../docs/lesson-format.md")
+    let rows = include_str!("../../../docs/lesson-reference.md")
         .lines()
         .skip_while(|line| !line.starts_with("| Topic | IDs |"))
         .take_while(|line| !line.is_empty());

@@ -2,7 +2,7 @@
 //!
 //! A script is a list of input lines, which are entered after their placeholders are expanded. The
 //! prefixes `$ ` and `> ` mark input for a shell (see [`Lab::route_line`]). A line that starts with
-//! `^` is a shortcut, such as `^start`. `docs/lesson-format.md` lists the shortcuts.
+//! `^` is a shortcut, such as `^start`. `docs/lesson-reference.md` lists the shortcuts.
 
 use dojo_lab::{
     FIRST_TERMINAL, Input, Lab, TerminalId,
