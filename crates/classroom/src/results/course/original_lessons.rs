@@ -1,4 +1,6 @@
 //! The lessons that the courses had before course results listed them.
+//!
+//! These always count, so an older release or a forged file can avoid only the newer lessons.
 
 use dojo_lab::course::CourseLesson;
 
