@@ -45,6 +45,13 @@ async fn a_renamed_section_opens_its_guide_and_an_unknown_guide_is_not_found() {
 }
 
 #[wasm_bindgen_test]
+async fn a_moved_section_opens_in_its_new_guide() {
+    let page = TestPage::fresh("#/reference/guide/instructors/warnings").await;
+    wait_until("the section", || focused_id() == "reference-warnings").await;
+    assert_eq!(page.text("h1"), "Grade reference");
+}
+
+#[wasm_bindgen_test]
 async fn help_opens_the_section_for_the_page() {
     for (route, heading) in [
         ("#/practice", "reference-keep-practicing"),

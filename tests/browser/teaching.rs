@@ -433,7 +433,7 @@ async fn format_reference_links_to_its_own_sections() {
     let page = TestPage::fresh("#/instructors/reference?goals").await;
     wait_for_text(&page, "Lesson format reference").await;
     assert_eq!(page.text("#reference-goals"), "Goals");
-    assert_eq!(page.text(".reference th"), "Task");
+    assert_eq!(page.text(".reference th"), "Stage");
 
     let broken_links = run_js(
         "return [...a.querySelectorAll('.reference a[href*=\"?\"]')].map(link => link.hash.split('?')[1])

@@ -57,6 +57,10 @@ impl Article {
     /// Looks up an entry by its [path](Self::path).
     pub fn find(path: &str) -> Option<&'static Self> {
         let (kind, id) = path.split_once('/')?;
+        let id = match GuideSection::moved_from(id) {
+            Some(section) if kind.eq_ignore_ascii_case("guide") => section.id(),
+            _ => id,
+        };
         articles()
             .iter()
             .find(|it| it.id == id && it.kind().eq_ignore_ascii_case(kind))

@@ -16,19 +16,19 @@ use super::{
     pages::{guide_list, not_found},
 };
 
-const LESSON_FORMAT: &str = "lesson-format";
+const LESSON_REFERENCE: &str = "lesson-reference";
 
 /// The part of the app that a guide appears in.
 #[derive(Clone, Copy, PartialEq)]
 enum Placement {
     Reference,
-    /// The lesson format also has its own URL, next to the lesson editor.
+    /// The lesson format reference also has its own URL, next to the lesson editor.
     LessonEditor,
 }
 
 impl Placement {
     fn hash(self, section: &GuideSection) -> String {
-        if self == Self::LessonEditor && section.guide().id() == LESSON_FORMAT {
+        if self == Self::LessonEditor && section.guide().id() == LESSON_REFERENCE {
             format!("{}/reference?{}", addresses::INSTRUCTORS, section.anchor())
         } else {
             guide_hash(section.id())
@@ -38,13 +38,17 @@ impl Placement {
 
 /// Renders the guide that contains the section with this ID, scrolled to that section.
 pub(super) fn page(section_id: &str) -> Html {
+    let section_id = match GuideSection::moved_from(section_id) {
+        Some(section) => section.id(),
+        None => section_id,
+    };
     let (guide, anchor) = section_id.split_once('/').unwrap_or((section_id, ""));
     open(guide, anchor, Placement::Reference).unwrap_or_else(|| not_found(&guide_hash(section_id)))
 }
 
 /// Renders the lesson format as an instructor page, scrolled to the heading with this anchor.
 pub(crate) fn lesson_format(anchor: &str) -> Html {
-    open(LESSON_FORMAT, anchor, Placement::LessonEditor).unwrap_or_default()
+    open(LESSON_REFERENCE, anchor, Placement::LessonEditor).unwrap_or_default()
 }
 
 fn open(guide: &str, anchor: &str, placement: Placement) -> Option<Html> {
@@ -65,12 +69,12 @@ struct GuidePageProps {
 #[function_component]
 fn GuidePage(&GuidePageProps { section, placement }: &GuidePageProps) -> Html {
     let guide = section.guide();
-    let (back, title) = match placement {
-        Placement::Reference => (back_link(addresses::REFERENCE, "Reference"), guide.title()),
+    let title = guide.title();
+    let back = match placement {
+        Placement::Reference => back_link(addresses::REFERENCE, "Reference"),
         Placement::LessonEditor => {
             let editor = format!("{}/lesson", addresses::INSTRUCTORS);
-            let back = back_link(editor, "Write a custom lesson");
-            (back, "Lesson format reference")
+            back_link(editor, "Write a custom lesson")
         }
     };
     let blocks = use_memo(placement, |placement| markdown::render(guide, *placement));

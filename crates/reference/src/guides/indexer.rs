@@ -22,7 +22,13 @@ const AUDIENCES: [(&str, &[&str]); 4] = [
     ),
     (
         "Instructors",
-        &["instructors", "lesson-format", "learning-platforms"],
+        &[
+            "instructors",
+            "grades",
+            "lesson-format",
+            "lesson-reference",
+            "learning-platforms",
+        ],
     ),
     ("Developers", &["native", "ci", "pkcs11", "stable-names"]),
     ("Operators", &["operators", "hosting"]),

@@ -19,6 +19,13 @@ pub use self::{
 
 include!(concat!(env!("OUT_DIR"), "/guides.rs"));
 
+/// Each guide that was split, and the guide that took some of its sections. Their anchors are the
+/// same, so that released links and entry IDs keep working.
+const SPLITS: [(&str, &str); 2] = [
+    ("instructors", "grades"),
+    ("lesson-format", "lesson-reference"),
+];
+
 /// One page of the manual.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Guide {
@@ -96,6 +103,14 @@ impl GuideSection {
     /// Looks up a section by its [ID](Self::id).
     pub fn find(id: &str) -> Option<&'static Self> {
         SECTIONS.iter().find(|it| it.id == id)
+    }
+
+    /// Looks up a section by the [ID](Self::id) that it had before it moved to another guide.
+    pub fn moved_from(id: &str) -> Option<&'static Self> {
+        let (guide, anchor) = id.split_once('/')?;
+        let (_, successor) = SPLITS.into_iter().find(|&(old, _)| old == guide)?;
+        let section = Guide::find(successor)?.section(anchor)?;
+        (!anchor.is_empty() && Self::find(id).is_none()).then_some(section)
     }
 
     /// Returns the guide's ID and the heading's anchor, such as `instructors/give-an-exam`. An

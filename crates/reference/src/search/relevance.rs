@@ -22,7 +22,12 @@ const LENGTH_DISCOUNT: f32 = 0.4;
 const ANSWER: f32 = 1.25;
 /// The weight of the entries that have many words but rarely answer a question.
 const SPECIALIZED: f32 = 0.6;
-const SPECIALIZED_GUIDES: [&str; 3] = ["lesson-format", "stable-names", "hosting"];
+const SPECIALIZED_GUIDES: [&str; 4] = [
+    "lesson-format",
+    "lesson-reference",
+    "stable-names",
+    "hosting",
+];
 
 const RESULTS_MAX: usize = 5;
 /// Results that score less than this share of the best one are dropped.

@@ -2,7 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use dojo_reference::guides::{Guide, GuideSection, LinkTarget, guides, html_image, sections};
+use dojo_reference::{
+    Article,
+    guides::{Guide, GuideSection, LinkTarget, guides, html_image, sections},
+};
 use dojo_test_lab::root;
 use pulldown_cmark::{Event, Options, Parser, Tag};
 
@@ -19,6 +22,18 @@ fn sections_cover_each_guide_and_have_unique_ids() {
     for section in sections() {
         assert_eq!(GuideSection::find(section.id()), Some(section));
     }
+}
+
+#[test]
+fn a_moved_section_is_found_by_its_old_id() {
+    for (old, new) in [
+        ("guide/instructors/warnings", "guide/grades/warnings"),
+        ("guide/lesson-format/facts", "guide/lesson-reference/facts"),
+        ("guide/lesson-format", "guide/lesson-format"),
+    ] {
+        assert_eq!(Article::find(old).unwrap().path(), new);
+    }
+    assert_eq!(GuideSection::moved_from("instructors/give-an-exam"), None);
 }
 
 #[test]
