@@ -280,6 +280,11 @@ pub(super) const MISTAKES: &[(&str, &str, Mistake)] = &[
         "list-own-keys",
         Typo("Daitokuji2", "Daitokuji3"),
     ),
+    (
+        "create-check-directory",
+        "create-check-directory",
+        Before("mkdir \"$CLUSTER_ID-check\""),
+    ),
     ("save-aws-responses", "create-check-directory", Skip),
     (
         "save-aws-responses",
