@@ -122,6 +122,11 @@ fn write_hsms(directory: &Path, count: usize) {
         hsms.push(hsm);
     }
     write(directory, "clusters.json", &output);
+
+    let mut info = sample("hsm-info.json");
+    let row = |number| json!({ "serial-number": format!("5.3G1953-ICM{number:06}") });
+    info["data"]["hsms"] = (0..count).map(row).collect();
+    write(directory, "hsm-info.json", &info);
 }
 
 /// Adds crypto users until there are `count` users, and returns every crypto user's name.

@@ -25,6 +25,8 @@ const ADD_KEYS: &str = "Add an admin's `key list`, and each crypto user's `key l
     --max-items 20000`. Only a key's users can see its coverage and quorum, so no list describes \
     the keys of a custom key store.";
 const FIX_DRIFT: &str = "Fix the differences between the HSMs, and then save the files again.";
+const ADD_HSMS: &str = "Add the output of `cloudhsm-cli cluster hsm-info`.";
+const NO_HSMS: &str = "The files don't show whether every `ACTIVE` HSM responds";
 const NO_USERS: &str = "The user list is missing";
 const NO_QUORUMS: &str = "The quorum values are missing";
 
@@ -72,7 +74,7 @@ impl Draft {
             Passed
         };
         let responding = facts.responding.map_or(count, |(_, hsms)| hsms.len());
-        self.doubt(
+        self.using(file(facts.responding)).doubt(
             facts.is_cli_ambiguous,
             MustFix,
             "The files describe several clusters, and don't show which one CloudHSM CLI used",
@@ -91,6 +93,7 @@ impl Draft {
             "CloudHSM CLI didn't reach every HSM",
             "Save the files again when `cloudhsm-cli cluster hsm-info` lists every HSM.",
         )
+        .doubt(facts.responding.is_none(), status, NO_HSMS, ADD_HSMS)
     }
 }
 
@@ -240,15 +243,23 @@ fn two_zones(draft: Draft, facts: &Facts) -> Draft {
         *zones.entry(&hsm.availability_zone).or_default() += 1;
     }
     let most_in_a_zone = zones.values().copied().max().unwrap_or(0);
-    draft.using(file(facts.responding)).doubt(
-        zones.len() > 1
-            && facts
-                .responding
-                .is_some_and(|(_, hsms)| hsms.len() <= most_in_a_zone),
-        Passed,
-        "CloudHSM CLI didn't reach every HSM, so the working ones might all be in one zone",
-        "Find out why `cloudhsm-cli cluster hsm-info` doesn't list every HSM.",
-    )
+    draft
+        .using(file(facts.responding))
+        .doubt(
+            zones.len() > 1
+                && facts
+                    .responding
+                    .is_some_and(|(_, hsms)| hsms.len() <= most_in_a_zone),
+            Passed,
+            "CloudHSM CLI didn't reach every HSM, so the working ones might all be in one zone",
+            "Find out why `cloudhsm-cli cluster hsm-info` doesn't list every HSM.",
+        )
+        .doubt(
+            zones.len() > 1 && facts.responding.is_none(),
+            Passed,
+            NO_HSMS,
+            ADD_HSMS,
+        )
 }
 
 fn security_groups(draft: Draft, facts: &Facts) -> Draft {

@@ -19,11 +19,11 @@ fn assert_status(files: &Files, check: ReviewCheck, status: ReviewStatus) {
 }
 
 #[test]
-fn the_description_alone_decides_four_checks() {
+fn the_description_alone_decides_three_checks() {
     let mut files = Files::example();
     files.0.retain(|name, _| name == "clusters.json");
     let review = Review::of(&files.import().unwrap().world);
-    assert_contains(&review.headline(), "4 of the 23 checks");
+    assert_contains(&review.headline(), "3 of the 23 checks");
     for (check, finding) in review.findings {
         if finding.status == NotApplicable {
             assert!(!finding.fix.is_empty(), "{check}");
@@ -54,6 +54,29 @@ fn removing_a_file_only_skips_checks() {
             assert!(allowed.contains(&finding.status), "{check} without {name}");
         }
     }
+}
+
+#[test]
+fn an_active_hsm_counts_only_if_it_responded() {
+    let files = Files::example();
+    let first = files.json("hsm-info.json")["data"]["hsms"][0].clone();
+    let one_down = (files.clone()).set("hsm-info.json", "/data/hsms", json!([first]));
+    let unknown = files.clone().without("hsm-info.json");
+    for check in [
+        ReviewCheck::TwoZones,
+        ReviewCheck::SecondAdmin,
+        ReviewCheck::LockedUsers,
+        ReviewCheck::AdminQuorum,
+        ReviewCheck::Approvers,
+        ReviewCheck::KeysInSync,
+    ] {
+        assert_status(&files, check, Passed);
+        assert_status(&one_down, check, NotApplicable);
+        assert_status(&unknown, check, NotApplicable);
+        assert_contains(&unknown.finding(check).fix, "cluster hsm-info");
+    }
+    let locked = unknown.set("users.json", "/data/users/4/locked", "true");
+    assert!(locked.finding(ReviewCheck::LockedUsers).is_problem());
 }
 
 #[test]
