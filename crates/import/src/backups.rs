@@ -42,6 +42,7 @@ impl<'a> Backups<'a> {
         for backup in relevant.filter(|it| it.backup_state != "DELETED") {
             let state = backup.backup_state.as_str();
             let is_known = is_id(&backup.backup_id, "backup")
+                && aws::time(&backup.create_timestamp).is_some()
                 && matches!(state, "READY" | "CREATE_IN_PROGRESS" | "PENDING_DELETION");
             match region_of(backup) {
                 Some(region) if is_known => found.push((backup, region)),

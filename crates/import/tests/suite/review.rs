@@ -179,6 +179,28 @@ fn only_active_hsms_and_ready_backups_count() {
 }
 
 #[test]
+fn a_backup_passes_only_with_its_date() {
+    let check = ReviewCheck::Backups;
+    let created = |time: Value| {
+        let mut backup = Files::example().json("backups.json")["Backups"][0].clone();
+        backup["CreateTimestamp"] = time;
+        Files::example().set("backups.json", "/Backups", json!([backup]))
+    };
+    assert_eq!(
+        Files::example().finding(check).title,
+        "The cluster had a backup when the files were saved. The newest is from 2026-09-14, 113 \
+         days before the import"
+    );
+    assert_eq!(
+        created(json!("2027-01-05T12:00:00+00:00"))
+            .finding(check)
+            .title,
+        "The cluster has a backup to restore from. The newest is from 2027-01-05"
+    );
+    assert_status(&created(Value::Null), check, NotApplicable);
+}
+
+#[test]
 fn drift_fails_but_its_absence_proves_nothing_about_passwords() {
     assert_status(&Files::example(), ReviewCheck::UsersInSync, NotApplicable);
     for member in ["cluster-coverage", "role", "quorum/0/status"] {

@@ -1,5 +1,6 @@
 //! Checks that the cluster could be restored.
 
+use dojo_base::{clock::LabTime, text::pluralize};
 use dojo_cluster::{
     cloud::{Cluster, ClusterState},
     service::{Account, Backup},
@@ -28,12 +29,7 @@ pub(super) fn exist(world: &World, cluster: &Cluster) -> Finding {
     let backups = || account.backups.iter().filter(is_relevant);
     let ready = backups().filter(|backup| backup.is_ready());
     if let Some(newest) = ready.map(|backup| backup.created).max() {
-        let title = "The cluster has a backup to restore from";
-        // A copy's files can be older than the import.
-        return Finding::passed(match world.import {
-            Some(_) => format!("{title}. The newest is from {}", newest.format("%F")),
-            None => title.to_owned(),
-        });
+        return Finding::passed(describe_newest(newest, world));
     }
     if backups().any(|backup| backup.deletion_time.is_none()) {
         return Finding::not_applicable("The cluster's backup isn't ready yet");
@@ -55,6 +51,22 @@ pub(super) fn exist(world: &World, cluster: &Cluster) -> Finding {
             "Add an HSM, which makes AWS take a backup. If you don't need that HSM, delete it \
              afterward.",
         ),
+    }
+}
+
+/// Dates a copy's newest backup, because the files don't say when they were saved.
+fn describe_newest(created: LabTime, world: &World) -> String {
+    const TITLE: &str = "The cluster has a backup to restore from";
+    let Some(import) = &world.import else {
+        return TITLE.to_owned();
+    };
+    let newest = format!("The newest is from {}", created.format("%F"));
+    match usize::try_from((import.at.utc() - created.utc()).whole_days()) {
+        Ok(days @ 1..) => format!(
+            "The cluster had a backup when the files were saved. {newest}, {} before the import",
+            pluralize(days, "day")
+        ),
+        _ => format!("{TITLE}. {newest}"),
     }
 }
 
