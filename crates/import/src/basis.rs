@@ -22,8 +22,8 @@ use crate::{
 const ADD_USERS: &str = "Add the output of `cloudhsm-cli user list`.";
 const ADD_QUORUMS: &str = "Add the output of `cloudhsm-cli quorum token-sign list-quorum-values`.";
 const ADD_KEYS: &str = "Add an admin's `key list`, and each crypto user's `key list --verbose \
-    --max-items 20000`. Only a key's users can see its coverage and quorum, so no list describes \
-    the keys of a custom key store.";
+    --max-items 20000`, all without `--filter`. Only a key's users can see its coverage and quorum, \
+    so no list describes the keys of a custom key store.";
 const FIX_DRIFT: &str = "Fix the differences between the HSMs, and then save the files again.";
 const ADD_HSMS: &str = "Add the output of `cloudhsm-cli cluster hsm-info`.";
 const NO_HSMS: &str = "The files don't show whether every `ACTIVE` HSM responds";

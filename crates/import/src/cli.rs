@@ -145,9 +145,9 @@ pub(crate) struct KeyPage {
     /// Who listed the keys, if the file also has their login.
     #[serde(skip)]
     pub viewer: Option<(String, Role)>,
-    /// Whether the file shows that the command had a `--filter`.
+    /// Whether the command had a `--filter`, or `None` if the file doesn't show the command.
     #[serde(skip)]
-    pub is_filtered: bool,
+    pub is_filtered: Option<bool>,
     #[serde(skip)]
     pub references: Vec<u64>,
     #[serde(skip)]

@@ -214,41 +214,37 @@ fn drifted(listed: &ListedKey, key: &Rc<Key>) -> Option<Rc<Key>> {
 }
 
 /// Returns `true` if the lists show that the cluster has no more than `total` keys. Only an admin
-/// sees every key, so this takes an admin's list or every crypto user's.
+/// sees every key, so this takes an admin's list or every crypto user's. A response doesn't say
+/// whether it was filtered, so it takes both unless the files also show the commands.
 fn sees_every_key(pages: &[Found<KeyPage>], users: Option<&[User]>, total: usize) -> bool {
-    let pages = pages
-        .iter()
-        .map(|(_, page)| *page)
-        .filter(|page| !page.is_filtered);
+    let mut pages: Vec<_> = pages.iter().map(|(_, page)| *page).collect();
+    pages.retain(|page| page.is_filtered != Some(true));
     let role = |page: &KeyPage| page.viewer.as_ref().map(|(_, role)| *role);
-    if let Some(page) = pages.clone().find(|page| role(page) == Some(Role::Admin)) {
+    let mut admins = pages.iter().filter(|page| role(page) == Some(Role::Admin));
+    if let Some(page) = admins.find(|page| page.is_filtered == Some(false)) {
         return page.total == total;
     }
-
-    let whole = pages
-        .clone()
-        .filter(|page| page.references.len() == page.total);
-    let viewers: BTreeSet<_> = (whole.clone())
-        .filter_map(|page| Some(page.viewer.as_ref()?.0.to_ascii_lowercase()))
-        .collect();
-    let owners = users.map(|users| users.iter().filter(|user| user.may_be(Role::CryptoUser)));
-    let is_viewer = |user: &User| viewers.contains(&user.name.to_ascii_lowercase());
-    if owners
-        .clone()
-        .is_some_and(|mut owners| owners.all(is_viewer))
-    {
-        return true;
-    }
+    let Some(users) = users else {
+        return false;
+    };
 
     // With no login in its file, an admin's list looks like a crypto user's without `--verbose`.
-    let may_be_admins =
-        |page: &KeyPage| !page.is_verbose && role(page).is_none() && page.total == total;
-    let detailed = whole.filter(|page| page.is_verbose || page.total == 0);
-    let has_more_than_any_owner = total > 0
-        && pages
-            .clone()
-            .filter(|page| page.is_verbose)
-            .all(|page| page.total < total);
-    pages.clone().any(may_be_admins)
-        && (has_more_than_any_owner || owners.is_some_and(|it| detailed.count() >= it.count()))
+    let admins_list = pages.iter().position(|page| {
+        page.total == total && role(page).map_or(!page.is_verbose, |role| role == Role::Admin)
+    });
+    match admins_list {
+        Some(index) => _ = pages.remove(index),
+        None => pages.retain(|page| page.is_filtered == Some(false) && page.viewer.is_some()),
+    }
+
+    pages.retain(|page| page.references.len() == page.total);
+    let viewers: BTreeSet<_> = (pages.iter())
+        .filter_map(|page| Some(page.viewer.as_ref()?.0.to_ascii_lowercase()))
+        .collect();
+    let unseen = (users.iter())
+        .filter(|user| user.may_be(Role::CryptoUser))
+        .filter(|user| !viewers.contains(&user.name.to_ascii_lowercase()));
+    let unnamed =
+        (pages.iter()).filter(|page| page.viewer.is_none() && (page.is_verbose || page.total == 0));
+    unseen.count() <= unnamed.count()
 }

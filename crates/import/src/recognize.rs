@@ -147,7 +147,8 @@ fn responses(name: &str, mut text: &str) -> Result<Vec<Document>, String> {
         )) = first_document(rest)
         {
             data.viewer.clone_from(&viewer);
-            data.is_filtered = typed.contains("--filter");
+            let has_filter = typed.contains("--filter");
+            data.is_filtered = (has_filter || typed.contains("key list")).then_some(has_filter);
             documents.push(Document::Keys(data));
             text = rest;
             continue;

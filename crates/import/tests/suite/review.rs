@@ -116,6 +116,51 @@ fn a_login_in_a_transcript_says_whose_list_it_is() {
 }
 
 #[test]
+fn a_filter_that_the_file_does_not_show_hides_no_key() {
+    let check = ReviewCheck::KeysInSync;
+    // Only `invoices` can see this key.
+    let coverage = "/data/matched_keys/2/key-info/cluster-coverage";
+    let files = Files::example().set("keys-invoices.json", coverage, "inconsistent");
+    assert_status(&files, check, MustFix);
+
+    let filtered = |files: Files, name: &str, count: usize| {
+        let keys = files.json(name)["data"]["matched_keys"].clone();
+        files
+            .set(
+                name,
+                "/data/matched_keys",
+                &keys.as_array().unwrap()[..count],
+            )
+            .set(name, "/data/total_key_count", count)
+            .set(name, "/data/returned_key_count", count)
+    };
+    // This is what `tee` saves, which has the responses but not the commands.
+    let logged_in = |files: Files, name: &str, user: &str, role: &str| {
+        let login = json!({ "error_code": 0, "data": { "username": user, "role": role } });
+        let text = format!("{login:#}\n{:#}", files.json(name));
+        files.with(name, text)
+    };
+    let as_owners = |files: Files| {
+        let files = logged_in(files, "keys-billing.json", "billing", "crypto-user");
+        logged_in(files, "keys-invoices.json", "invoices", "crypto-user")
+    };
+    let as_admin = |files: Files| logged_in(files, "keys.json", "admin", "admin");
+    assert_status(&as_admin(as_owners(Files::example())), check, Passed);
+
+    let owners_filtered = as_owners(filtered(files.clone(), "keys-invoices.json", 2));
+    let mut admin_filtered = filtered(files.without("keys-invoices.json"), "keys.json", 1);
+    admin_filtered = filtered(admin_filtered, "keys-billing.json", 1);
+    for files in [
+        owners_filtered.clone(),
+        owners_filtered.without("keys.json"),
+        admin_filtered.clone(),
+        as_admin(admin_filtered),
+    ] {
+        assert_status(&files, check, NotApplicable);
+    }
+}
+
+#[test]
 fn subnets_pass_only_with_private_route_tables() {
     let check = ReviewCheck::PrivateSubnets;
     let with_gateway = |gateway: &str| {
