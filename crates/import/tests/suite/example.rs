@@ -39,6 +39,15 @@ impl Files {
         self
     }
 
+    pub(crate) fn in_region(mut self, region: &str) -> Self {
+        for bytes in self.0.values_mut() {
+            *bytes = String::from_utf8_lossy(bytes)
+                .replace("us-west-2", region)
+                .into();
+        }
+        self
+    }
+
     /// Sets the member at the JSON `pointer`, whose parent must exist.
     pub(crate) fn set(self, name: &str, pointer: &str, value: impl Into<Value>) -> Self {
         let mut json = self.json(name);

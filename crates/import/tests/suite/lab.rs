@@ -18,16 +18,11 @@ fn open(files: &Files) -> Shell {
 
 #[test]
 fn the_tools_work_in_another_region_with_mutual_tls() {
-    let mut files = Files::example().set(
+    let files = Files::example().in_region("eu-west-1").set(
         "mtls-enforcement.json",
         "/data/mtls-enforcement-level",
         "cluster",
     );
-    for bytes in files.0.values_mut() {
-        *bytes = String::from_utf8_lossy(bytes)
-            .replace("us-west-2", "eu-west-1")
-            .into();
-    }
     let mut shell = open(&files);
     let cli = format!(
         "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=billing:{COPY_PASSWORD} /opt/cloudhsm/bin/cloudhsm-cli"

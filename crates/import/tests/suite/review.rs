@@ -258,3 +258,29 @@ fn drift_fails_but_its_absence_proves_nothing_about_passwords() {
         assert_status(&files, ReviewCheck::Approvers, MustFix);
     }
 }
+
+#[test]
+fn every_aws_command_names_the_region() {
+    let ssh = "/SecurityGroups/0/IpPermissions/0/IpRanges";
+    let example = Files::example()
+        .set("clusters.json", "/Clusters/0/Hsms/1/State", "DEGRADED")
+        .set("backups.json", "/Backups/0/BackupState", "PENDING_DELETION")
+        .set("backups.json", "/Backups/1/BackupState", "PENDING_DELETION")
+        .set(
+            "security-groups.json",
+            ssh,
+            json!([{ "CidrIp": "0.0.0.0/0" }]),
+        );
+    for region in ["us-west-2", "eu-west-1"] {
+        let files = example.clone().in_region(region);
+        for check in [
+            ReviewCheck::TwoZones,
+            ReviewCheck::SecurityGroups,
+            ReviewCheck::Backups,
+            ReviewCheck::BackupRetention,
+        ] {
+            let command = files.finding(check).command.unwrap();
+            assert_contains(&command, &format!(" --region {region}"));
+        }
+    }
+}

@@ -45,7 +45,7 @@ pub(super) fn exist(world: &World, cluster: &Cluster) -> Finding {
             .command(format!(
                 "aws cloudhsmv2 restore-backup --backup-id {}{}",
                 backup.id,
-                region_option(record)
+                region_option(&record.placement)
             )),
         None => finding.fix(
             "Add an HSM, which makes AWS take a backup. If you don't need that HSM, delete it \
@@ -93,6 +93,6 @@ pub(super) fn retention(account: &Account, cluster: &Cluster) -> Finding {
             "aws cloudhsmv2 modify-cluster --cluster-id {} --backup-retention-policy \
              Type=DAYS,Value=90{}",
             record.cluster.id(),
-            region_option(record)
+            region_option(&record.placement)
         ))
 }

@@ -6,7 +6,7 @@ use dojo_cluster::{
     cloud::{Cluster, ClusterState},
     service::{
         Account, ClusterRecord,
-        network::{HSM_PORTS, RDP_PORT, REGION, Rule, SSH_PORT, cidr_contains},
+        network::{HSM_PORTS, Placement, RDP_PORT, Rule, SSH_PORT, SecurityGroup, cidr_contains},
     },
 };
 
@@ -34,12 +34,9 @@ pub(super) fn live_record<'a>(
     })
 }
 
-/// Returns the text to append to an `aws` command so that it reaches the cluster's Region.
-pub(super) fn region_option(record: &ClusterRecord) -> String {
-    match record.placement.region.as_str() {
-        REGION => String::new(),
-        region => format!(" --region {region}"),
-    }
+/// Returns the text to append to an `aws` command, since the user's default Region can be any.
+pub(super) fn region_option(placement: &Placement) -> String {
+    format!(" --region {}", placement.region)
 }
 
 fn replace_subnets(record: &ClusterRecord) -> &'static str {
@@ -185,7 +182,7 @@ pub(super) fn create_hsm_command(account: &Account, record: &ClusterRecord) -> O
         "aws cloudhsmv2 create-hsm --cluster-id {} --availability-zone {}{}",
         record.cluster.id(),
         subnet.zone,
-        region_option(record)
+        region_option(&record.placement)
     ))
 }
 
@@ -211,7 +208,7 @@ pub(super) fn security_groups(account: &Account, cluster: &Cluster) -> Finding {
         } else {
             "The HSM ports are open to IP addresses outside your VPC"
         };
-        return too_open(Finding::must_fix(title), record, group, rule);
+        return too_open(Finding::must_fix(title), group, rule);
     }
 
     if let Some(finding) = remote_access(account) {
@@ -229,7 +226,6 @@ pub(super) fn security_groups(account: &Account, cluster: &Cluster) -> Finding {
     match hsm_rules.iter().find(|(_, rule)| is_broad(rule)) {
         Some((group, rule)) => too_open(
             Finding::warning("The HSM ports are open to other instances in your VPC"),
-            record,
             group,
             rule,
         ),
@@ -262,13 +258,16 @@ fn remote_access(account: &Account) -> Option<Finding> {
     Some(finding)
 }
 
-/// Iterates over the rules in the groups `ids`, pairing each rule with its group's ID.
-fn rules<'a>(account: &'a Account, ids: &'a [String]) -> impl Iterator<Item = (&'a str, &'a Rule)> {
+/// Iterates over the rules in the groups `ids`, pairing each rule with its group.
+fn rules<'a>(
+    account: &'a Account,
+    ids: &'a [String],
+) -> impl Iterator<Item = (&'a SecurityGroup, &'a Rule)> {
     account
         .groups
         .iter()
         .filter(|group| ids.contains(&group.id))
-        .flat_map(|group| group.rules.iter().map(|rule| (group.id.as_str(), rule)))
+        .flat_map(|group| group.rules.iter().map(move |rule| (group, rule)))
 }
 
 /// Returns the number after the slash in a CIDR block, or `None` if `source` is a security group.
@@ -284,7 +283,7 @@ fn is_private(source: &str) -> bool {
     })
 }
 
-fn too_open(finding: Finding, record: &ClusterRecord, group: &str, rule: &Rule) -> Finding {
+fn too_open(finding: Finding, group: &SecurityGroup, rule: &Rule) -> Finding {
     finding
         .risk(format!(
             "The cluster's security group allows traffic from `{}`. {ZEROIZE_RISK}",
@@ -295,10 +294,10 @@ fn too_open(finding: Finding, record: &ClusterRecord, group: &str, rule: &Rule) 
              then remove the rule. A client that can't join the group needs a rule for its own IP \
              address.",
         )
-        .command(revoke_command(group, rule) + &region_option(record))
+        .command(revoke_command(group, rule))
 }
 
-fn revoke_command(group: &str, rule: &Rule) -> String {
+fn revoke_command(group: &SecurityGroup, rule: &Rule) -> String {
     let ports = match rule.ports {
         _ if rule.protocol == "-1" => String::new(),
         (from, to) if from == to => format!(" --port {from}"),
@@ -314,8 +313,10 @@ fn revoke_command(group: &str, rule: &Rule) -> String {
         None => "--source-group",
     };
     format!(
-        "aws ec2 revoke-security-group-ingress --group-id {group} --protocol {protocol}{ports} \
-         {source} {}",
-        rule.source
+        "aws ec2 revoke-security-group-ingress --group-id {} --protocol {protocol}{ports} \
+         {source} {}{}",
+        group.id,
+        rule.source,
+        region_option(&group.placement)
     )
 }
