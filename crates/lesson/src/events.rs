@@ -6,7 +6,7 @@
 //!    changes an HSM.
 //! 2. Add an `EVENTS` row with its fields and its message. A test compares the two.
 //! 3. Call `console.report` where it occurs.
-//! 4. Document it and regenerate the JSON Schema, as `facts.rs` describes for a fact.
+//! 4. Describe it and regenerate the schema and reference, as `facts.rs` describes for a fact.
 
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;

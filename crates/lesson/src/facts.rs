@@ -6,9 +6,9 @@
 //!    variant's name.
 //! 2. In `loader/missing.rs`, add the message that learners see while it's false.
 //! 3. Evaluate it in `crates/lab/src/course/goal/mod.rs`.
-//! 4. Document it in `docs/lesson-format.md`, whose tables `make lint` checks against the code.
-//! 5. Describe any new field name in `GOAL_FIELDS` in `loader/schema.rs`. Then regenerate the JSON
-//!    Schema with `RENEW=1 cargo test the_schema`.
+//! 4. Describe it in `loader/descriptions.rs`, and any new field name in `GOAL_FIELDS` in
+//!    `loader/schema.rs`.
+//! 5. Run `RENEW=1 cargo test the_schema`, and then `make lesson-reference`.
 //!
 //! To offer it in tasks too, add it to `CRITERION_KINDS` in
 //! `crates/classroom/src/authoring/criteria.rs`. To offer it in `hsm-dojo check`, add it to `FORMS`
