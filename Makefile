@@ -318,8 +318,8 @@ needs.picture = $(needs.build) browser
 picture: build ## Regenerate the README's animated demo and every screenshot in docs/
 	$(SHIPPED) --include-ignored readme_demo:: screenshots::
 
-raise-version: setup ## Give the next release its number, in Cargo's files and the changelog
-	$(XTASK) raise-version "$$(date -u +%F)"
+raise-version: setup ## Number the next release in Cargo's files and the changelog (PART=minor)
+	$(XTASK) raise-version $(if $(PART),--part $(PART)) "$$(date -u +%F)"
 
 save-release: setup ## Record the last commit's names, and its sample results and labs, as released
 	@git diff --quiet HEAD || { echo 'Commit your changes first. The samples are named after the commit.' >&2; exit 1; }

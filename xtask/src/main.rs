@@ -7,6 +7,7 @@
 use std::path::PathBuf;
 
 use clap::{Arg, ArgAction, Command, value_parser};
+use xtask::release::version::Part;
 
 fn main() -> anyhow::Result<()> {
     let matches = command().get_matches();
@@ -21,7 +22,13 @@ fn main() -> anyhow::Result<()> {
         "notes" => xtask::release::notes::run(text("tag"), text("link-base")),
         "record" if args.get_flag("save") => xtask::release::record::save(),
         "record" => xtask::release::record::check(),
-        "raise-version" => xtask::release::version::raise(text("DATE").expect("it's required")),
+        "raise-version" => {
+            let part = match text("part") {
+                Some("minor") => Part::Minor,
+                _ => Part::Patch,
+            };
+            xtask::release::version::raise(part, text("DATE").expect("it's required"))
+        }
         _ => unreachable!("clap rejects unknown tasks"),
     }
 }
@@ -67,7 +74,14 @@ fn command() -> Command {
                 ),
             Command::new("raise-version")
                 .about("Give the next release its number")
-                .arg(Arg::new("DATE").help("The release date").required(true)),
+                .arg(Arg::new("DATE").help("The release date").required(true))
+                .arg(
+                    Arg::new("part")
+                        .long("part")
+                        .help("The part of the number to raise")
+                        .value_parser(["patch", "minor"])
+                        .default_value("patch"),
+                ),
         ])
 }
 

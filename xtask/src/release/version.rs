@@ -1,8 +1,6 @@
 //! Gives the next release its number.
-//!
-//! Only the last part of the number goes up, because Cargo treats any other change as incompatible.
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use fs_err as fs;
 
 use super::{CHANGELOG, VERSION, root};
@@ -11,10 +9,19 @@ use super::{CHANGELOG, VERSION, root};
 /// needs the network.
 const CARGO_FILES: [&str; 3] = ["Cargo.toml", "Cargo.lock", "fuzz/Cargo.lock"];
 
+/// The part of the version number that goes up.
+#[derive(Clone, Copy)]
+pub enum Part {
+    /// For a release that changes a default.
+    Minor,
+    /// For any other release.
+    Patch,
+}
+
 /// Raises the workspace's version, and heads the changelog's Unreleased section with that version
 /// and `date`.
-pub fn raise(date: &str) -> Result<()> {
-    let next = next(VERSION)?;
+pub fn raise(part: Part, date: &str) -> Result<()> {
+    let next = next(VERSION, part)?;
     let changelog = fs::read_to_string(root().join(CHANGELOG))?;
     let mut files = vec![(CHANGELOG, with_heading(&changelog, &next, date)?)];
     for name in CARGO_FILES {
@@ -30,9 +37,15 @@ pub fn raise(date: &str) -> Result<()> {
     Ok(())
 }
 
-fn next(version: &str) -> Result<String> {
-    let (series, patch) = version.rsplit_once('.').context("a version has dots")?;
-    Ok(format!("{series}.{}", patch.parse::<u32>()? + 1))
+fn next(version: &str, part: Part) -> Result<String> {
+    let numbers: Result<Vec<u32>, _> = version.split('.').map(str::parse).collect();
+    let [major, minor, patch] = numbers?[..] else {
+        bail!("{version} doesn't have three parts");
+    };
+    Ok(match part {
+        Part::Minor => format!("{major}.{}.0", minor + 1),
+        Part::Patch => format!("{major}.{minor}.{}", patch + 1),
+    })
 }
 
 fn with_heading(changelog: &str, version: &str, date: &str) -> Result<String> {
@@ -63,8 +76,9 @@ mod tests {
     use crate::release::notes;
 
     #[test]
-    fn only_the_last_part_goes_up() {
-        assert_eq!(next("0.1.9").unwrap(), "0.1.10");
+    fn the_chosen_part_goes_up() {
+        assert_eq!(next("0.1.9", Part::Patch).unwrap(), "0.1.10");
+        assert_eq!(next("0.1.9", Part::Minor).unwrap(), "0.2.0");
     }
 
     #[test]
