@@ -194,17 +194,21 @@ pub(crate) fn use_chunk(chunk: Option<Chunk>, urgency: Urgency) -> Option<Html> 
         fetch(chunk, Box::new(on_done));
     });
 
-    let on_timeout = start_download.clone();
+    let start = start_download.clone();
     use_effect_with((chunk, status, urgency), move |_| {
         let delay = match (status, urgency) {
-            (Status::Loading, Urgency::Now) => Some(0),
+            // Even a zero-length timer would wait for the page to be laid out and painted.
+            (Status::Loading, Urgency::Now) => {
+                start.emit(());
+                None
+            }
             (Status::Loading, Urgency::Soon) => Some(POSTPONE_MILLIS),
             (Status::Failed, _) => Some(RETRY_DELAY_MILLIS),
             (Status::Loading, Urgency::Later) | (Status::Retrying, _) => None,
         };
         let timer = chunk
             .and(delay)
-            .map(|delay| Timeout::new(delay, move || on_timeout.emit(())));
+            .map(|delay| Timeout::new(delay, move || start.emit(())));
         move || drop(timer)
     });
 

@@ -1,5 +1,7 @@
 //! Prepares the chunks that download after the first screen (see `src/web/deferred.rs`).
 
+use std::{cmp::Reverse, collections::BTreeSet};
+
 use anyhow::{Context, Result};
 
 use super::asset::Asset;
@@ -29,6 +31,8 @@ pub(super) fn add(app: &mut Files, split: &Files, tools: &impl Tools) -> Result<
         "instantiate(await src, imports)",
     )?;
 
+    request_largest_first(&mut loader, split)?;
+
     for file in split.names_ending_with(".wasm") {
         let label = label(&needed_by(file, &loader)?)?;
         let effort = match label {
@@ -47,6 +51,23 @@ pub(super) fn add(app: &mut Files, split: &Files, tools: &impl Tools) -> Result<
         )?;
     }
     Ok(loader.text().to_owned())
+}
+
+/// Sorts each split point's shared files by size. Over HTTP/1.1, a browser makes six requests at a
+/// time, and the connection would sit idle if they were all for small files.
+fn request_largest_first(loader: &mut Document, split: &Files) -> Result<()> {
+    let lists = BTreeSet::from_iter(loader.find_all(r"\[(__chunk_[^\]]+)\]")?);
+    for list in lists {
+        let mut files = Vec::new();
+        for variable in list.split(", ") {
+            let file = format!("{}.wasm", variable.trim_start_matches('_'));
+            files.push((Reverse(split.get(&file)?.len()), variable));
+        }
+        files.sort();
+        let sorted: Vec<_> = files.into_iter().map(|(_, variable)| variable).collect();
+        loader.replace_all(&format!("[{list}]"), &format!("[{}]", sorted.join(", ")))?;
+    }
+    Ok(())
 }
 
 /// Returns the comma-separated split points that need `file`. For a shared file, the loader lists
@@ -105,6 +126,21 @@ mod tests {
         for code in ["fetchModule(", "timeout(30000)", "instantiate(await src"] {
             assert_eq!(loader.matches(code).count(), 2, "{code}");
         }
+    }
+
+    #[test]
+    fn largest_file_is_requested_first() {
+        let split = Files::from([
+            ("chunk_1.wasm", "a"),
+            ("chunk_2.wasm", "abc"),
+            ("chunk_10.wasm", "ab"),
+        ]);
+        let mut loader = Document::new(LOADER, "[__chunk_1, __chunk_2, __chunk_10] [__chunk_1] []");
+        request_largest_first(&mut loader, &split).unwrap();
+        assert_eq!(
+            loader.text(),
+            "[__chunk_2, __chunk_10, __chunk_1] [__chunk_1] []"
+        );
     }
 
     #[test]
