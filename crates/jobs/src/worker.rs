@@ -28,7 +28,7 @@ pub fn start() {
         let job = event
             .data()
             .as_string()
-            .and_then(|text| saved::read::<Job>(&text).ok());
+            .and_then(|text| saved::try_read::<Job>(&text));
         reply(job.as_ref().map(crate::run));
     });
     scope.set_onmessage(Some(on_message.into_js_value().unchecked_ref()));

@@ -216,9 +216,9 @@ impl Settings {
     /// Parses the output of [`Settings::to_json`]. Unknown or corrupted data is ignored, so the
     /// affected settings keep their defaults.
     pub fn read(text: &str) -> Self {
-        let pairs = match saved::read(text) {
-            Ok(SavedSettings { chosen, .. }) => chosen,
-            Err(_) => migrate::settings(text),
+        let pairs = match saved::try_read(text) {
+            Some(SavedSettings { chosen, .. }) => chosen,
+            None => migrate::settings(text),
         };
         pairs.iter().fold(Self::default(), |settings, (id, value)| {
             settings.with(id, value)

@@ -139,7 +139,7 @@ impl Runner {
 
     /// Handles a message from the worker. `None` means that the worker failed.
     fn on_message(&self, message: Option<String>) {
-        let response = message.and_then(|text| saved::read::<Option<JobOutput>>(&text).ok());
+        let response = message.and_then(|text| saved::try_read::<Option<JobOutput>>(&text));
         let running = self.0.borrow_mut().running.take();
         match (running, response) {
             // The worker sends `null` once it has started.

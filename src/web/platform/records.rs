@@ -66,7 +66,7 @@ pub(crate) fn learner_seed(learner: Option<&str>) -> u64 {
 pub(super) fn load(address: LabAddress) -> Option<Record> {
     let storage = BrowserStorage::open().ok()?;
     let text = storage.read(&storage_key(address)).ok()??;
-    saved::read(&text).ok()
+    saved::try_read(&text)
 }
 
 /// Writes a lesson's progress record to browser storage, or keeps it in memory if that fails.

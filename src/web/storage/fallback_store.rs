@@ -71,9 +71,7 @@ pub(super) fn parse<T: DeserializeOwned>(text: &str) -> Option<T> {
 pub(super) fn parse_up_to<T: DeserializeOwned>(format: u32, text: &str) -> Option<T> {
     let tree = saved::parse(text).ok()?;
     check_format(&tree, format).ok()?;
-    saved::from_value::<Record<T>>(&tree)
-        .ok()
-        .map(|record| record.value)
+    saved::try_from_value::<Record<T>>(&tree).map(|record| record.value)
 }
 
 pub(crate) fn serialize<T: Serialize>(value: &T) -> String {

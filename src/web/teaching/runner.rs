@@ -113,7 +113,7 @@ impl ReplayRunner for BrowserRunner {
         };
         worker.post_message(&saved::write(job));
         let response = self.next_message().await?;
-        let output = saved::read::<Option<JobOutput>>(&response).ok()??;
+        let output = saved::try_read::<Option<JobOutput>>(&response)??;
         self.worker = Some(worker);
         Some(output)
     }

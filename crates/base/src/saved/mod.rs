@@ -188,6 +188,17 @@ pub fn from_value<T: DeserializeOwned>(value: &Value) -> Result<T, Error> {
     })
 }
 
+/// Like [`read`], for a caller that doesn't report errors. See [`try_from_value`].
+pub fn try_read<T: DeserializeOwned>(text: &str) -> Option<T> {
+    try_from_value(&parse(text).ok()?)
+}
+
+/// Like [`from_value`], for a caller that doesn't report errors. The code that locates an error is
+/// compiled again for each `T`, so leaving it out makes the web app's download smaller.
+pub fn try_from_value<T: DeserializeOwned>(value: &Value) -> Option<T> {
+    T::deserialize(value).ok()
+}
+
 fn segment_name(segment: &Segment) -> Option<String> {
     match segment {
         Segment::Seq { index } => Some(index.to_string()),

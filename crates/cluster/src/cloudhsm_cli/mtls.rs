@@ -279,7 +279,7 @@ pub(super) fn issuers(
     let anchors = replay::once(replay, || {
         Ok(saved::write(&mutual_tls_anchors(context.network.cluster())))
     })?;
-    let anchors: Vec<String> = saved::read(&anchors).unwrap_or_default();
+    let anchors: Vec<String> = saved::try_read(&anchors).unwrap_or_default();
     Ok(check_client_certificate(
         certificate,
         key,

@@ -100,7 +100,7 @@ impl CloudhsmCli {
             .unwrap_or_default();
         let notice = file.and_then(|file| diagnosis::explain(path, &file, Expected::Text));
         context.console.explain(notice);
-        self.logging = saved::from_value(&json["logging"]).ok();
+        self.logging = saved::try_from_value(&json["logging"]);
         let parsed = saved::from_value(&json)
             .map_err(|_| config::unreadable_message(path))
             .and_then(Config::all_servers);

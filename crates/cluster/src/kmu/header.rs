@@ -56,7 +56,7 @@ impl Header {
             .strip_prefix(MARKER.as_bytes())?
             .splitn(2, |byte| *byte == b'\n');
         let json = std::str::from_utf8(parts.next()?).ok()?;
-        Some((saved::read(json).ok()?, parts.next()?))
+        Some((saved::try_read(json)?, parts.next()?))
     }
 
     /// Copies the original key's attributes to the unwrapped `key`.

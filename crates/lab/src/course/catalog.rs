@@ -10,7 +10,6 @@ use dojo_lesson::{
     Lesson,
     loader::library::{KeptFiles, LessonKind},
 };
-use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
 use super::{
@@ -131,9 +130,7 @@ impl Entry {
     /// # Errors
     /// Fails if `text` isn't a lesson.
     pub fn read_trusted(text: &str) -> Result<Lesson, LessonMismatch> {
-        // `saved::read` would add the code that locates an error to the web app's first download.
-        let json = saved::parse(text).map_err(|_| LessonMismatch)?;
-        Lesson::deserialize(&json).map_err(|_| LessonMismatch)
+        saved::try_read(text).ok_or(LessonMismatch)
     }
 }
 

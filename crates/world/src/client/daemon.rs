@@ -124,7 +124,7 @@ pub(super) fn configured_host(machine: &Machine) -> String {
     let config = machine
         .read_file(machine.daemon_config())
         .and_then(|bytes| std::str::from_utf8(bytes).ok())
-        .and_then(|text| saved::read::<saved::Value>(text).ok())
+        .and_then(|text| saved::parse(text).ok())
         .unwrap_or_default();
     config["server"]["hostname"]
         .as_str()

@@ -65,11 +65,11 @@ impl ClientConfig {
             return Self::default();
         };
         let json = saved::parse(&text).unwrap_or_default();
-        let server_lists = saved::from_value::<Config>(&json).map(Config::all_servers);
+        let server_lists = saved::try_from_value::<Config>(&json).map(Config::all_servers);
         let (server_lists, is_malformed) = match server_lists {
-            Ok(Ok(lists)) => (lists, false),
-            Ok(Err(_)) => (Vec::new(), !text.contains(ADDRESS_PLACEHOLDER)),
-            Err(_) => (Vec::new(), true),
+            Some(Ok(lists)) => (lists, false),
+            Some(Err(_)) => (Vec::new(), !text.contains(ADDRESS_PLACEHOLDER)),
+            None => (Vec::new(), true),
         };
 
         let mut server_lists = server_lists.into_iter();

@@ -15,7 +15,7 @@ use crate::World;
 /// Returns pregenerated key material by name, such as `aes-1`, `rsa-1`, or `ec-1`.
 pub fn sample_material(name: &str) -> Option<KeyMaterial> {
     let materials = saved::parse(include_str!("numbers.json")).ok()?;
-    saved::from_value(materials.get(name)?).ok()
+    saved::try_from_value(materials.get(name)?)
 }
 
 /// Builds a key or key pair, using the cluster's next free handles. `description` has the form

@@ -200,7 +200,7 @@ fn try_print_version(program: &str, arguments: &[String], context: &mut ProgramC
 /// Decodes CloudHSM CLI's environment variables from the opaque `derived` value that the machine
 /// keeps for each process. Returns an empty environment if the value is invalid.
 pub(crate) fn decode_environment(derived: &Value) -> Environment {
-    saved::from_value(derived).unwrap_or_default()
+    saved::try_from_value(derived).unwrap_or_default()
 }
 
 /// Encodes CloudHSM CLI's environment variables as the opaque value that the machine keeps for each

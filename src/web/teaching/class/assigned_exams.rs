@@ -55,7 +55,7 @@ fn read(key: &str) -> Option<Choice> {
         Some((_, text)) => text,
         None => BrowserStorage::open().ok()?.read(key).ok()??,
     };
-    let choice: Choice = saved::from_value(&saved::parse(&text).ok()?).ok()?;
+    let choice: Choice = saved::try_read(&text)?;
     (choice.format == FORMAT).then_some(choice)
 }
 

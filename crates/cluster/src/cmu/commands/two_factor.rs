@@ -45,7 +45,7 @@ impl Authdata {
     /// signatures, so every server rejects it.
     fn from_task(task: &Task) -> Self {
         let file = task.files().pop();
-        file.and_then(|file| saved::read(&String::from_utf8_lossy(file)).ok())
+        file.and_then(|file| saved::try_read(&String::from_utf8_lossy(file)))
             .unwrap_or_default()
     }
 }
