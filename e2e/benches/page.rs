@@ -30,7 +30,7 @@ const LIGHTHOUSE_RUNS: usize = 5;
 
 /// The maximum allowed slowdown: a command's time at the end of a long session, divided by its time
 /// in a new session.
-const SLOWDOWN_TARGET: f64 = 1.5;
+const SLOWDOWN_TARGET: f64 = 1.2;
 
 /// The target for a first visit's load time, as a fraction of the load time for learnGitBranching
 /// (a comparable in-browser tutorial).

@@ -13,6 +13,7 @@ mod offsets;
 mod promise;
 mod scroll_watcher;
 mod speech;
+mod width_watcher;
 mod window;
 mod worker;
 
@@ -43,6 +44,7 @@ pub(crate) use offsets::{byte_offset, utf16_range};
 pub(crate) use promise::{await_callback, when_settled};
 pub(crate) use scroll_watcher::ScrollWatcher;
 pub(crate) use speech::{ANNOUNCER_ID, announce, spoken_text};
+pub(crate) use width_watcher::WidthWatcher;
 pub(crate) use window::{
     base_url, fit_above_keyboard, is_wide, query_parameter, restart_at_home, scroll_to_top,
     when_idle,

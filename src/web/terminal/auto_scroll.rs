@@ -25,6 +25,8 @@ pub(crate) struct AutoScroll {
     pub is_scrolled_up: bool,
     /// The handler to attach to the scrolling element's `scroll` event.
     pub on_scroll: Callback<Event>,
+    /// The callback to emit when the content is resized without a render.
+    pub on_resize: Callback<()>,
     /// Scrolls to the latest line and resumes auto-scrolling.
     pub jump_to_latest: Callback<()>,
 }
@@ -95,13 +97,16 @@ pub(crate) fn use_auto_scroll(lines_entered: u64) -> AutoScroll {
         let state = state.clone();
         move || state.sync_if_mounted(&scroller)
     });
-    use_effect_with((), {
+    let on_resize = {
         let scroller = scroller.clone();
         let state = state.clone();
+        Callback::from(move |()| state.sync_if_mounted(&scroller))
+    };
+    use_effect_with((), {
+        let on_resize = on_resize.clone();
         move |()| {
-            let listener = web_sys::window().map(|window| {
-                EventListener::new(&window, "resize", move |_| state.sync_if_mounted(&scroller))
-            });
+            let listener = web_sys::window()
+                .map(|window| EventListener::new(&window, "resize", move |_| on_resize.emit(())));
             move || drop(listener)
         }
     });
@@ -134,6 +139,7 @@ pub(crate) fn use_auto_scroll(lines_entered: u64) -> AutoScroll {
         scroller,
         is_scrolled_up: *is_scrolled_up,
         on_scroll,
+        on_resize,
         jump_to_latest,
     }
 }

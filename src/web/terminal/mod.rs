@@ -22,6 +22,7 @@ mod pane;
 mod password_field;
 mod plain_text;
 mod prompt_line;
+mod ruler;
 mod toolbar;
 mod touch;
 mod unsent;

@@ -13,6 +13,7 @@ use super::{
     page::scrollback,
     plain_text,
     prompt_line::PromptLine,
+    ruler::use_ruler,
     toolbar::toolbar,
     touch::touch_row,
 };
@@ -96,6 +97,7 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
     let terminal = handle.terminal_id();
     let screen = &handle.terminal().screen;
     let auto_scroll = use_auto_scroll(handle.terminal().submitted_lines());
+    let ruler = use_ruler(auto_scroll.on_resize);
 
     let on_jump = Callback::from(move |_| {
         auto_scroll.jump_to_latest.emit(());
@@ -117,6 +119,7 @@ fn TerminalPane(TerminalPaneProps { handle, hidden }: &TerminalPaneProps) -> Htm
                 ondblclick={|event: MouseEvent| extend_selection(&event)}
                 oncopy={Callback::from(copy_exact_text)}
             >
+                { ruler }
                 <div class="terminal-content" translate="no">
                     if screen.is_truncated() {
                         <p class="truncation-notice" translate="yes">{ truncation_notice() }</p>
