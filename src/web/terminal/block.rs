@@ -117,7 +117,7 @@ fn long_output(block_id: u64, lines: &[Text]) -> Html {
                 data-open={block_id.to_string()}
                 aria-label={format!("View these {} lines as plain text", lines.len())}
             ></button>
-            { unstyled_lines(lines) }
+            <div class="block">{ unstyled_lines(lines) }</div>
         </>
     }
 }
@@ -144,5 +144,5 @@ pub(crate) fn unstyled_lines<'a>(lines: impl IntoIterator<Item = &'a Text>) -> H
     if line_count > 0 {
         segments.push(html! { <div class="segment">{ text }</div> });
     }
-    html! { <div class="block">{ segments }</div> }
+    segments.into_iter().collect()
 }

@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use dojo_view::{Block, PAGE_BLOCKS, Page, Screen};
 use gloo::timers::callback::Timeout;
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::block::{BlockView, unstyled_lines};
@@ -52,8 +53,23 @@ fn PageView(props: &PageProps) -> Html {
         let timer = is_old.then(|| Timeout::new(CONVERSION_DELAY_MS, move || setter.set(true)));
         move || drop(timer)
     });
+
+    // The browser skips an old page until it scrolls into view, and reserves this many lines for it.
+    let plain_text = use_node_ref();
+    let line_count: usize = page.iter().map(|block| block.visible_lines().len()).sum();
+    use_effect({
+        let plain_text = plain_text.clone();
+        move || {
+            if let Some(element) = plain_text.cast::<HtmlElement>() {
+                _ = element
+                    .style()
+                    .set_property("--lines", &line_count.to_string());
+            }
+        }
+    });
     if *is_plain_text {
-        return unstyled_lines(page.iter().flat_map(|block| block.visible_lines()));
+        let lines = page.iter().flat_map(|block| block.visible_lines());
+        return html! { <div ref={plain_text} class="block old-page">{ unstyled_lines(lines) }</div> };
     }
 
     let last_id = page.last().filter(|_| props.is_last).map(|block| block.id);
