@@ -312,6 +312,19 @@ fn a_script_finds_the_users_files_in_the_home_directory() {
 }
 
 #[test]
+fn the_users_files_stay_in_a_state_file_unless_it_is_a_dry_run() {
+    let native = NativeEnv::new();
+    native.write_file("r.md", "    cat pin.txt\n");
+    native.write_file("pin.txt", "alice:Made-up-1\n");
+    native.bash_ok("hsm-dojo init lab; cp lab before");
+    let rehearse = "hsm-dojo rehearse r.md --state lab --file pin.txt";
+    native.bash_ok(&format!("{rehearse} --dry-run && cmp lab before"));
+    native.bash_ok(rehearse);
+    let saved = native.bash_ok("hsm-dojo --state lab <<< 'cat pin.txt'");
+    assert_contains(&saved, "alice:Made-up-1");
+}
+
+#[test]
 fn a_file_that_cannot_be_copied_is_rejected() {
     let native = NativeEnv::new();
     native.write_file("r.md", "    pwd\n");
