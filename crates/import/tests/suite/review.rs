@@ -121,7 +121,7 @@ fn a_filter_that_the_file_does_not_show_hides_no_key() {
     // Only `invoices` can see this key.
     let coverage = "/data/matched_keys/2/key-info/cluster-coverage";
     let files = Files::example().set("keys-invoices.json", coverage, "inconsistent");
-    assert_status(&files, check, MustFix);
+    assert_status(&files, check, Warning);
 
     let filtered = |files: Files, name: &str, count: usize| {
         let keys = files.json(name)["data"]["matched_keys"].clone();
