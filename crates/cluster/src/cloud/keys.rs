@@ -41,6 +41,10 @@ impl Cluster {
     /// AWS performs this synchronization itself, so it doesn't appear in the audit log
     /// (`docs/reference/hsm-model.md` §10.1).
     pub fn synchronize_keys(&mut self, now: LabTime) {
+        if self.has_synchronized_keys() {
+            return;
+        }
+
         let delay_micros = SYNCHRONIZATION_MINUTES * 60_000_000;
         let due_copies = self
             .nodes
@@ -68,6 +72,15 @@ impl Cluster {
                 }
             }
         }
+    }
+
+    /// Returns `true` if every reachable HSM has the same token keys.
+    fn has_synchronized_keys(&self) -> bool {
+        let reachable = self.nodes.iter().filter(|node| node.faults.is_reachable());
+        let mut lists = reachable.map(|node| node.hsm().key_list().pages());
+        lists
+            .next()
+            .is_none_or(|first| lists.all(|list| list.has_same_token_handles(first)))
     }
 
     /// Records that a key was deleted from one HSM, so that synchronization won't copy it back. The

@@ -40,7 +40,7 @@ impl AuditChunk {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(from = "Vec<AuditEvent>")]
 pub struct AuditLog {
-    sealed: Vec<Rc<AuditChunk>>,
+    sealed: Rc<Vec<Rc<AuditChunk>>>,
     /// The newest events. When there are [`CHUNK_EVENTS`] of them, they move to `sealed`.
     tail: Vec<AuditEvent>,
 }
@@ -49,7 +49,7 @@ impl AuditLog {
     /// Reassembles a log from its full chunks (`sealed`) and the events logged after them (`tail`).
     pub fn from_parts(sealed: Vec<Rc<AuditChunk>>, tail: Vec<AuditEvent>) -> Self {
         let mut log = Self {
-            sealed,
+            sealed: Rc::new(sealed),
             tail: Vec::new(),
         };
         log.extend(tail);
@@ -95,7 +95,7 @@ impl AuditLog {
     pub fn push(&mut self, event: AuditEvent) {
         self.tail.push(event);
         if self.tail.len() == CHUNK_EVENTS {
-            self.sealed
+            Rc::make_mut(&mut self.sealed)
                 .push(Rc::new(AuditChunk(std::mem::take(&mut self.tail))));
         }
     }
@@ -116,13 +116,13 @@ impl Hsm {
     ///
     /// The HSM is unusable until you put them back with [`Hsm::attach_sealed`].
     pub fn detach_sealed(&mut self) -> Vec<Rc<AuditChunk>> {
-        std::mem::take(&mut self.log.sealed)
+        Rc::unwrap_or_clone(std::mem::take(&mut self.log.sealed))
     }
 
     /// Prepends `chunks` to the audit log, undoing [`Hsm::detach_sealed`].
     pub fn attach_sealed(&mut self, mut chunks: Vec<Rc<AuditChunk>>) {
-        chunks.append(&mut self.log.sealed);
-        self.log.sealed = chunks;
+        chunks.extend_from_slice(&self.log.sealed);
+        self.log.sealed = Rc::new(chunks);
     }
 }
 

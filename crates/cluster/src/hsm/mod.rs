@@ -39,8 +39,8 @@ use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 pub use error::HsmError;
 pub use keys::{
     Attribute, AttributeValue, Change, Class, Flag, Flags, Key, KeyCounts, KeyFamily, KeyList,
-    KeyOperation, KeyQuorum, LABEL_MAX, Lifetime, MaskedKey, Requirement, SessionKeyDelta, Source,
-    key_pages,
+    KeyOperation, KeyPages, KeyQuorum, LABEL_MAX, Lifetime, MaskedKey, Requirement,
+    SessionKeyDelta, Source,
 };
 pub use mtls::{MtlsOperation, MutualTls, TrustAnchor};
 pub use operation::{CloseReason, MaskedUser, Operation, Reply};

@@ -10,11 +10,7 @@
 use std::{collections::BTreeMap, rc::Rc};
 
 use dojo_base::saved::{self, PROGRAM, Value};
-use dojo_cluster::{
-    cloud::Cluster,
-    hsm::{PAGE_SIZE, key_pages},
-    service::Account,
-};
+use dojo_cluster::{cloud::Cluster, hsm::PAGE_SIZE, service::Account};
 use dojo_world::World;
 use serde::{
     Deserialize, Serialize,
@@ -123,7 +119,9 @@ impl Detached {
         for hsm in state.world.hsms_mut() {
             sealed.push(writer.add_log(&hsm.detach_sealed()));
             keys.push(
-                key_pages(hsm.detach_keys().as_slice())
+                hsm.detach_keys()
+                    .pages()
+                    .slices()
                     .map(|page| writer.key_page(page))
                     .collect(),
             );

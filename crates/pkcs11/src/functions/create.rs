@@ -27,8 +27,16 @@ impl Request<'_> {
     /// Checks that no other key has the new key's ID. The two halves of a pair can share one.
     pub(super) fn check_unique_id(&self, key: &Key) -> Result<()> {
         let is_duplicate = |other: &Key| other.id == key.id && !other.is_paired_with(key);
-        let visible = || self.client.connections.keys(self.client.network.cluster());
-        if key.id.0.is_empty() || !visible().iter().any(|found| is_duplicate(found.key())) {
+        let cluster = self.client.network.cluster();
+        let is_taken = || {
+            let lists = cluster.nodes().iter().map(|node| node.hsm().key_list());
+            lists
+                .flat_map(|list| list.pages().iter())
+                .filter(|other| other.id == key.id)
+                .filter_map(|other| self.client.connections.key(other.handle, cluster))
+                .any(|visible| is_duplicate(visible.key()))
+        };
+        if key.id.0.is_empty() || !is_taken() {
             return Ok(());
         }
         Err(Code::ATTRIBUTE_VALUE_INVALID.because(

@@ -11,7 +11,7 @@ use std::{
 use dojo_base::saved::Lazy;
 use dojo_cluster::{
     cloud::Cluster,
-    hsm::{AuditChunk, KeyCounts, KeyList, User},
+    hsm::{AuditChunk, KeyCounts, KeyList, KeyPages, User},
     service::{BackupList, BackupSummary},
 };
 use dojo_lab::save::{
@@ -215,10 +215,10 @@ impl ChunkSource for LazySource<'_> {
 
     fn key_list(&mut self, index: &ChunkKey, counts: KeyCounts) -> Result<KeyList, LoadError> {
         let parse = move |reader: &mut ChunkReader<'_>, index: &ChunkKey| {
-            Ok(reader.key_list(index, counts)?.as_slice().to_vec())
+            Ok(reader.key_list(index, counts)?.pages().clone())
         };
         Ok(KeyList::stored(
-            self.parser.unparsed(index, parse, Vec::new),
+            self.parser.unparsed(index, parse, KeyPages::default),
             counts,
         ))
     }

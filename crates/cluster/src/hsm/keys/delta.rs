@@ -23,18 +23,9 @@ impl SessionKeyDelta {
         if old.keys.len() == new.keys.len() || old.log.sealed().len() != new.log.sealed().len() {
             return None;
         }
-        let unchanged = old
-            .keys()
-            .iter()
-            .zip(new.keys())
-            .take_while(|(old, new)| old == new)
-            .count();
         let missing_from = |other: &Hsm, hsm: &Hsm| -> Vec<Rc<Key>> {
-            hsm.keys()[unchanged..]
-                .iter()
-                .filter(|key| other.key(key.handle).is_none())
-                .cloned()
-                .collect()
+            let keys = hsm.keys.pages().missing_from(other.keys.pages());
+            keys.cloned().collect()
         };
         let added = missing_from(old, new);
         let removed = missing_from(new, old);
@@ -51,8 +42,7 @@ impl SessionKeyDelta {
     /// Repeats the changes on `hsm`. Returns `None`, possibly partway through, if they don't fit it.
     pub fn apply(&self, hsm: &mut Hsm) -> Option<()> {
         for handle in &self.removed {
-            let index = hsm.key_index(*handle).ok()?;
-            hsm.keys.make_mut().remove(index);
+            hsm.take_key(*handle)?;
         }
         hsm.log.extend(self.events.iter().cloned());
         self.added.iter().all(|key| hsm.put_key(key)).then_some(())

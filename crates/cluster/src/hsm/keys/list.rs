@@ -5,16 +5,16 @@ use std::rc::Rc;
 use dojo_base::saved::Lazy;
 use serde::{Deserialize, Serialize};
 
-use super::Key;
+use super::{Key, KeyPages};
 
 /// An HSM's keys, in ascending handle order.
 ///
 /// A list read from a state file stays unparsed until a command needs one of its keys. Routine
 /// checks, such as whether a logout has session keys to remove, use its [`KeyCounts`] instead.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-#[serde(from = "Lazy<Vec<Rc<Key>>>", into = "Lazy<Vec<Rc<Key>>>")]
+#[serde(from = "Lazy<KeyPages>", into = "Lazy<KeyPages>")]
 pub struct KeyList {
-    keys: Lazy<Vec<Rc<Key>>>,
+    keys: Lazy<KeyPages>,
     /// The counts that were saved with the list, or `None` once the list has been modified.
     stored_counts: Option<KeyCounts>,
 }
@@ -40,7 +40,7 @@ impl KeyCounts {
 
 impl KeyList {
     /// Creates a list from saved keys and their saved counts, without parsing the keys.
-    pub fn stored(keys: Lazy<Vec<Rc<Key>>>, counts: KeyCounts) -> Self {
+    pub fn stored(keys: Lazy<KeyPages>, counts: KeyCounts) -> Self {
         Self {
             keys,
             stored_counts: Some(counts),
@@ -48,20 +48,18 @@ impl KeyList {
     }
 
     /// Returns the keys in their `Lazy` wrapper, without parsing them.
-    pub fn contents(&self) -> &Lazy<Vec<Rc<Key>>> {
+    pub fn contents(&self) -> &Lazy<KeyPages> {
         &self.keys
     }
 
     /// Returns the total and session key counts, without parsing the keys if saved counts exist.
     pub fn counts(&self) -> KeyCounts {
-        self.stored_counts
-            .unwrap_or_else(|| KeyCounts::of(self.as_slice()))
+        self.stored_counts.unwrap_or_else(|| self.pages().counts())
     }
 
     /// Returns the number of keys, without parsing them if saved counts exist.
     pub fn len(&self) -> usize {
-        self.stored_counts
-            .map_or_else(|| self.as_slice().len(), |counts| counts.total)
+        self.counts().total
     }
 
     /// Returns `true` if there are no keys.
@@ -70,11 +68,11 @@ impl KeyList {
     }
 
     /// Returns the keys, parsing them on first use.
-    pub fn as_slice(&self) -> &[Rc<Key>] {
+    pub fn pages(&self) -> &KeyPages {
         self.keys.get()
     }
 
-    pub(super) fn make_mut(&mut self) -> &mut Vec<Rc<Key>> {
+    pub(super) fn make_mut(&mut self) -> &mut KeyPages {
         self.stored_counts = None;
         self.keys.make_mut()
     }
@@ -88,8 +86,8 @@ impl PartialEq for KeyList {
 
 impl Eq for KeyList {}
 
-impl From<Lazy<Vec<Rc<Key>>>> for KeyList {
-    fn from(keys: Lazy<Vec<Rc<Key>>>) -> Self {
+impl From<Lazy<KeyPages>> for KeyList {
+    fn from(keys: Lazy<KeyPages>) -> Self {
         Self {
             keys,
             stored_counts: None,
@@ -99,11 +97,11 @@ impl From<Lazy<Vec<Rc<Key>>>> for KeyList {
 
 impl From<Vec<Rc<Key>>> for KeyList {
     fn from(keys: Vec<Rc<Key>>) -> Self {
-        Lazy::new(keys).into()
+        Lazy::new(KeyPages::from(keys)).into()
     }
 }
 
-impl From<KeyList> for Lazy<Vec<Rc<Key>>> {
+impl From<KeyList> for Lazy<KeyPages> {
     fn from(list: KeyList) -> Self {
         list.keys
     }

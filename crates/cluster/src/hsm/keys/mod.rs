@@ -13,6 +13,7 @@ mod delta;
 mod key;
 mod list;
 mod operation;
+mod pages;
 mod perform;
 mod rules;
 mod template;
@@ -25,20 +26,15 @@ use dojo_base::bytes::to_hex;
 pub use key::{Class, Key, KeyQuorum, Lifetime};
 pub use list::{KeyCounts, KeyList};
 pub use operation::{KeyOperation, MaskedKey, Source};
+pub use pages::KeyPages;
 pub use rules::LABEL_MAX;
 use sha2::{Digest, Sha256};
 pub use template::{KeyFamily, Requirement};
 
-use super::{Hsm, HsmError, PAGE_SIZE, SessionHandle, User, UserType};
+use super::{Hsm, HsmError, SessionHandle, User, UserType};
 
 /// The lowest handle that an HSM assigns to a key (`docs/reference/hsm-model.md` §6.1).
 const FIRST_KEY: u32 = 6;
-
-/// Splits a sorted key list into pages by handle range. Pages are saved separately, so changing a
-/// key rewrites only one page.
-pub fn key_pages(keys: &[Rc<Key>]) -> impl Iterator<Item = &[Rc<Key>]> {
-    keys.chunk_by(|a, b| a.handle / PAGE_SIZE == b.handle / PAGE_SIZE)
-}
 
 /// Returns `true` unless `key` is a session key that belongs to a different session.
 fn is_visible_in(key: &Key, session: SessionHandle) -> bool {
@@ -54,8 +50,10 @@ fn is_listed_for(key: &Key, user: &User, session: SessionHandle) -> bool {
 
 impl Hsm {
     /// Returns the keys in ascending handle order, parsing them on first use.
+    ///
+    /// The first call after a change copies the whole list, which [`KeyList::pages`] doesn't.
     pub fn keys(&self) -> &[Rc<Key>] {
-        self.keys.as_slice()
+        self.keys.pages().as_slice()
     }
 
     /// Returns the key list. Use this to count or compare saved keys without parsing them.
@@ -65,7 +63,7 @@ impl Hsm {
 
     /// Finds a key by handle, without any access checks.
     pub fn key(&self, handle: u32) -> Option<&Rc<Key>> {
-        self.keys().get(self.key_index(handle).ok()?)
+        self.keys.pages().get(handle)
     }
 
     /// Returns the handle for a new key. Handles aren't reused, even after a key is deleted.
@@ -201,9 +199,6 @@ impl Hsm {
         if !self.can_import_key(key) {
             return false;
         }
-        let Err(index) = self.key_index(key.handle) else {
-            return false;
-        };
 
         let mut key = Rc::clone(key);
         let user_exists = |name: &String| self.user(UserType::Cu, name).is_some();
@@ -212,7 +207,7 @@ impl Hsm {
         }
 
         self.last_key = self.last_key.max(key.handle);
-        self.keys.make_mut().insert(index, key);
+        self.keys.make_mut().insert(key);
         true
     }
 
@@ -220,8 +215,14 @@ impl Hsm {
     /// so it isn't copied unless a key matches.
     pub fn remove_keys(&mut self, predicate: impl Fn(&Key) -> bool) {
         if self.keys().iter().any(|key| predicate(key)) {
-            self.keys.make_mut().retain(|key| !predicate(key));
+            let kept = self.keys().iter().filter(|key| !predicate(key));
+            self.keys = kept.cloned().collect::<Vec<_>>().into();
         }
+    }
+
+    fn take_key(&mut self, handle: u32) -> Option<Rc<Key>> {
+        self.key(handle)?;
+        self.keys.make_mut().remove(handle)
     }
 
     /// Removes the session keys of every session for which `has_ended` returns `true`. This avoids
@@ -249,13 +250,9 @@ impl Hsm {
     }
 
     fn change_key(&mut self, handle: u32, change: impl FnOnce(&mut Key)) {
-        if let Ok(index) = self.key_index(handle) {
-            change(Rc::make_mut(&mut self.keys.make_mut()[index]));
+        if let Some(mut key) = self.take_key(handle) {
+            change(Rc::make_mut(&mut key));
+            self.keys.make_mut().insert(key);
         }
-    }
-
-    /// Returns the index of the key with `handle`, or `Err` with the insertion point.
-    fn key_index(&self, handle: u32) -> Result<usize, usize> {
-        self.keys().binary_search_by_key(&handle, |key| key.handle)
     }
 }

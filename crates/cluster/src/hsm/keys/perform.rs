@@ -78,7 +78,7 @@ impl Hsm {
                 self.put_key(key);
             }
             KeyOperation::Delete(handle) | KeyOperation::Discard(handle) => {
-                self.remove_keys(|key| key.handle == handle);
+                self.take_key(handle);
                 self.tokens.retain(|token| token.key() != Some(handle));
             }
             KeyOperation::Share {

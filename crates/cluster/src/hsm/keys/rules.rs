@@ -248,7 +248,10 @@ impl Hsm {
 
         let is_asymmetric = |key: &Key| key.class != Class::Secret;
         let added = new_keys.iter().filter(|key| is_asymmetric(key)).count();
-        let stored = || self.keys().iter().filter(|key| is_asymmetric(key)).count();
+        let stored = || {
+            let keys = self.keys.pages().iter();
+            keys.filter(|key| is_asymmetric(key)).count()
+        };
         require(
             added == 0 || stored() + added <= ASYMMETRIC_KEYS_MAX,
             HsmError::TooManyKeys,

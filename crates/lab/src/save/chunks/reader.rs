@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, rc::Rc};
 use dojo_base::saved::Lazy;
 use dojo_cluster::{
     cloud::Cluster,
-    hsm::{AuditChunk, Hsm, Key, KeyCounts, KeyList, User},
+    hsm::{AuditChunk, Hsm, Key, KeyCounts, KeyList, KeyPages, User},
     service::{Account, Backup, BackupList, BackupSummary},
 };
 use serde::de::DeserializeOwned;
@@ -251,9 +251,9 @@ impl ChunkSource for ChunkReader<'_> {
     fn key_list(&mut self, index: &ChunkKey, counts: KeyCounts) -> Result<KeyList, LoadError> {
         if !self.key_lists.contains_key(index) {
             let KeyIndex { key_pages } = self.read(index)?;
-            let keys = Lazy::new(self.keys(&key_pages)?);
+            let keys = Lazy::new(KeyPages::from(self.keys(&key_pages)?));
             keys.set_digest(index.as_str());
-            let actual = KeyCounts::of(keys.get());
+            let actual = keys.get().counts();
             self.key_lists
                 .insert(index.clone(), KeyList::stored(keys, actual));
         }

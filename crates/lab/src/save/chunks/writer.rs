@@ -10,7 +10,7 @@ use dojo_base::iter::Gather;
 use dojo_base::saved::{self, Lazy};
 use dojo_cluster::{
     cloud::Cluster,
-    hsm::{AuditChunk, Hsm, Key, KeyList, PAGE_SIZE, User, key_pages, user_pages},
+    hsm::{AuditChunk, Hsm, Key, KeyList, PAGE_SIZE, User, user_pages},
     service::{Account, BackupList},
 };
 
@@ -158,7 +158,9 @@ impl ChunkWriter {
             return key;
         }
         let index = KeyIndex {
-            key_pages: key_pages(keys.as_slice())
+            key_pages: keys
+                .pages()
+                .slices()
                 .map(|page| self.key_page(page))
                 .collect(),
         };
