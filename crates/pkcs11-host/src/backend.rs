@@ -14,7 +14,6 @@ use std::{
 
 use dojo_base::console::Console;
 use dojo_cluster::{client::Network, hsm::Client};
-use dojo_lab::Lab;
 use dojo_machine::Flavour;
 use dojo_pkcs11::{
     Access, Code, Context, Error, Result, Token,
@@ -41,10 +40,10 @@ const NO_STATE_FILE: &str = "The PKCS #11 library doesn't know which state file 
 pub struct Backend {
     pub(super) token: Token,
     handle: WorldHandle,
-    lab: Lab,
     path: PathBuf,
     clock: LabClock,
-    /// The environment as it was when the file had `stamp`. Changes to it are never saved.
+    /// The environment as it was when the file had `stamp`. A write starts by reloading it, so
+    /// anything that a read changes is never saved.
     world: World,
     /// `None` if `world` may be out of date.
     stamp: Option<FileStamp>,
@@ -85,16 +84,14 @@ impl Backend {
         }
         settings.state = Some(path.clone());
 
-        let (mut handle, mut lab) =
-            WorldHandle::open(settings, Flavour::default()).map_err(unusable)?;
-        handle.update(&mut lab, |_| ()).map_err(unusable)?;
-        let world = lab.world().clone();
+        let (mut handle, mut world) =
+            WorldHandle::open_world(settings, Flavour::default()).map_err(unusable)?;
+        handle.update_world(&mut world, |_| ()).map_err(unusable)?;
         Ok(Self {
             token: Token::default(),
             clock: LabClock::new(world.clock, handle.has_fixed_clock(), handle.pace()),
             // The library never writes configuration files, and reads them directly.
             handle: handle.without_directory(),
-            lab,
             path,
             world,
             stamp: None,
@@ -105,7 +102,7 @@ impl Backend {
     /// Reads a real file, or the simulated instance's file if there's no real one.
     pub(super) fn read_file(&self, path: &str) -> Option<Vec<u8>> {
         let file = LocalFile::read(locate(path, self.handle.directory()).as_deref());
-        file.bytes_or_emulated(self.lab.world(), path).ok()
+        file.bytes_or_emulated(&self.world, path).ok()
     }
 
     pub(super) fn config(&self) -> Result<Config> {
@@ -116,7 +113,7 @@ impl Backend {
         let text = match self.read_file(path) {
             Some(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
             None if custom_path.is_none() && locate(path, self.handle.directory()).is_none() => {
-                default_config(self.lab.world(), self.handle.origin.as_ref())
+                default_config(&self.world, self.handle.origin.as_ref())
             }
             None => {
                 return Err(Code::GENERAL_ERROR.because(format!(
@@ -161,18 +158,17 @@ impl Backend {
             self.handle.ensure_intact().map_err(device_error)?;
             outcome
         } else {
-            self.stamp = None;
-            let update = self.handle.update(&mut self.lab, |lab| {
-                let mut world = lab.world().clone();
+            let stamp = self.stamp.take();
+            let update = self.handle.update_world(&mut self.world, |world| {
                 world.clock = world.clock.max(now);
                 world.settle();
-                let outcome = run_in(&mut world, client, |context| {
-                    action(&mut self.token, context)
-                });
-                lab.set_world(world);
-                outcome
+                run_in(world, client, |context| action(&mut self.token, context))
             });
-            self.clock.set(self.lab.world().clock);
+            self.clock.set(self.world.clock);
+            self.is_steady = self.token.is_steady(&self.world.cluster);
+            self.stamp = stamp.and_then(|stamp| {
+                stamp.after_append(&self.path, |metadata| self.handle.is_last_save(metadata))
+            });
             update.map_err(device_error)?
         };
         Ok((result, self.clock.pace().real_duration(micros)))
@@ -196,10 +192,9 @@ impl Backend {
             .is_some_and(|stamp| self.handle.is_current(&stamp.file))
         {
             self.handle
-                .update(&mut self.lab, |_| ())
+                .update_world(&mut self.world, |_| ())
                 .map_err(device_error)?;
         }
-        self.world = self.lab.world().clone();
         // Another process may have skipped ahead in simulated time.
         if self.world.clock > self.clock.now() {
             self.clock.set(self.world.clock);
@@ -211,8 +206,9 @@ impl Backend {
 
     /// Records a call that isn't simulated, so that `hsm-dojo check` can report it.
     pub(super) fn record_unsupported(&mut self, notice: &str) -> Result<()> {
+        self.stamp = None;
         self.handle
-            .record_unsupported(&mut self.lab, notice)
+            .update_world(&mut self.world, |world| world.record_unsupported(notice))
             .map_err(device_error)
     }
 }

@@ -41,7 +41,47 @@ impl FileStamp {
         })
     }
 
+    /// Returns a stamp for what the file has grown into, without reopening it. Returns `None` if the
+    /// file was replaced, or if `is_expected` rejects it.
+    pub(crate) fn after_append(
+        self,
+        path: &Path,
+        is_expected: impl FnOnce(&Metadata) -> bool,
+    ) -> Option<Self> {
+        let metadata = fs::metadata(path).ok()?;
+        (metadata.ino() == self.version.inode && is_expected(&metadata)).then(|| Self {
+            version: metadata.into(),
+            ..self
+        })
+    }
+
     pub(crate) fn is_current(&self, path: &Path) -> bool {
         fs::metadata(path).is_ok_and(|metadata| self.version == metadata.into())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn follows_only_an_expected_append_to_the_same_file() {
+        let directory = tempfile::tempdir().unwrap();
+        let [path, other] = ["state", "other"].map(|name| directory.path().join(name));
+        let is_expected = |metadata: &Metadata| metadata.len() == 2;
+        fs::write(&path, "a").unwrap();
+        let [own, overtaken, replaced] = [(); 3].map(|()| FileStamp::new(&path).unwrap());
+
+        fs::write(&path, "ab").unwrap();
+        let own = own.after_append(&path, is_expected).unwrap();
+        assert!(own.is_current(&path));
+
+        fs::write(&path, "abc").unwrap();
+        assert!(!own.is_current(&path));
+        assert!(overtaken.after_append(&path, is_expected).is_none());
+
+        fs::write(&other, "ab").unwrap();
+        fs::rename(&other, &path).unwrap();
+        assert!(replaced.after_append(&path, is_expected).is_none());
     }
 }

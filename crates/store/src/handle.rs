@@ -3,10 +3,12 @@
 //! Each update locks the file, loads the world, changes it, saves it, and unlocks the file. The
 //! lock is never held while the process waits for input.
 
+use std::fs::{File, Metadata};
+
 use dojo_cluster::hsm::Client;
 use dojo_lab::{FIRST_TERMINAL, Lab, Start};
 use dojo_machine::Flavour;
-use dojo_world::Preset;
+use dojo_world::{Preset, World};
 
 use crate::{
     FileError, Origin, ProcessSlot, SharedWorld, State, StateError, StateFile, StoreError,
@@ -44,6 +46,60 @@ enum Saving {
     Off,
 }
 
+/// A process's own copy of the shared world, with or without a lab around it.
+trait LocalCopy {
+    fn world(&self) -> &World;
+
+    fn set_world(&mut self, world: World);
+
+    fn drop_lost_clients(&mut self, is_alive: impl Fn(Client) -> bool);
+
+    /// Receives the saved world, before an update changes anything.
+    fn compare_with_saved(&mut self, _saved: &World) {}
+}
+
+impl LocalCopy for World {
+    fn world(&self) -> &World {
+        self
+    }
+
+    fn set_world(&mut self, world: World) {
+        *self = world;
+    }
+
+    fn drop_lost_clients(&mut self, is_alive: impl Fn(Client) -> bool) {
+        Self::drop_lost_clients(self, is_alive);
+    }
+}
+
+impl LocalCopy for Lab {
+    fn world(&self) -> &World {
+        Self::world(self)
+    }
+
+    fn set_world(&mut self, world: World) {
+        Self::set_world(self, world);
+    }
+
+    fn drop_lost_clients(&mut self, is_alive: impl Fn(Client) -> bool) {
+        Self::drop_lost_clients(self, is_alive);
+    }
+
+    /// If another process changed the world, clears the undo history so that undo can't revert that
+    /// change. Standalone tools have no history, so they skip the comparison, which would be
+    /// unreliable anyway because those tools don't load backup contents.
+    fn compare_with_saved(&mut self, saved: &World) {
+        let has_history = self
+            .undo_labels()
+            .chain(self.redo_labels())
+            .next()
+            .is_some();
+        if has_history && saved != self.world() {
+            self.clear_undo_history();
+        }
+    }
+}
+
 impl WorldHandle {
     /// Opens the state file named in `settings`. Returns the handle and a lab that holds the saved
     /// world, or a new world if nothing is saved.
@@ -51,6 +107,33 @@ impl WorldHandle {
     /// A new world uses `default_flavour` unless the settings specify an operating system. It isn't
     /// saved until the first [`Self::update`].
     pub fn open(settings: Settings, default_flavour: Flavour) -> Result<(Self, Lab), StoreError> {
+        let origin = settings.origin(default_flavour);
+        let start = origin.start();
+        let (handle, saved) = Self::open_file(settings, origin)?;
+        let Some(world) = saved else {
+            return Ok((handle, Lab::new(start, None)));
+        };
+
+        // The saved world replaces the lab's, so don't waste time on the requested preset. Building
+        // the largest preset takes longer than running a command.
+        let preset = Preset::default();
+        let mut lab = Lab::new(Start { preset, ..start }, None);
+        lab.set_world(world);
+        Ok((handle, lab))
+    }
+
+    /// Like [`Self::open`], but quicker, for a process that has no terminal and so needs no lab.
+    pub fn open_world(
+        settings: Settings,
+        default_flavour: Flavour,
+    ) -> Result<(Self, World), StoreError> {
+        let origin = settings.origin(default_flavour);
+        let (handle, saved) = Self::open_file(settings, origin.clone())?;
+        Ok((handle, saved.unwrap_or_else(|| origin.world())))
+    }
+
+    /// Returns a handle, and the saved world if there is one. `origin` applies only to a new world.
+    fn open_file(settings: Settings, origin: Origin) -> Result<(Self, Option<World>), StoreError> {
         let file = settings
             .state
             .as_deref()
@@ -64,32 +147,19 @@ impl WorldHandle {
             .transpose()?;
         let state = lock.as_ref().map(|lock| lock.read()).transpose()?.flatten();
 
-        let origin = settings.origin(default_flavour);
-        // A saved world will replace this one below, so don't waste time on the requested preset.
-        // Building the largest preset takes longer than running a command.
-        let preset = if state.is_some() {
-            Preset::default()
-        } else {
-            origin.preset
-        };
-        let start = Start {
-            preset,
-            ..origin.start()
-        };
-        let mut lab = Lab::new(start, None);
+        let saved = state.as_ref().map(|state| state.world().clone());
 
         let mut directory = None;
         if let Some(file) = &file {
             if let Some(state) = &state {
                 settings.check(file, state)?;
-                lab.set_world(state.world().clone());
             }
             directory =
                 ClientDirectory::find(file.path(), state.as_ref(), settings.installation.as_ref());
             if let Some(directory) = &directory
                 && !directory.is_linked_from(file.path(), state.as_ref())
             {
-                directory.refresh_untouched(lab.world())?;
+                directory.refresh_untouched(&saved.clone().unwrap_or_else(|| origin.world()))?;
             }
         }
         drop(lock);
@@ -108,7 +178,7 @@ impl WorldHandle {
             syncs_directory: true,
             saving: Saving::On,
         };
-        Ok((handle, lab))
+        Ok((handle, saved))
     }
 
     /// Returns the configuration directory, if the state file belongs to an installation.
@@ -169,6 +239,15 @@ impl WorldHandle {
         self.try_update(lab, |lab| Ok(change(lab)))
     }
 
+    /// Like [`Self::update`], for a handle from [`Self::open_world`].
+    pub fn update_world<T>(
+        &mut self,
+        world: &mut World,
+        change: impl FnOnce(&mut World) -> T,
+    ) -> Result<T, StoreError> {
+        self.update_copy(world, |world| Ok(change(world)))
+    }
+
     /// Makes each update discard its change instead of saving it.
     #[must_use]
     pub fn without_saving(self) -> Self {
@@ -184,19 +263,27 @@ impl WorldHandle {
         lab: &mut Lab,
         change: impl FnOnce(&mut Lab) -> Result<T, E>,
     ) -> Result<T, E> {
+        self.update_copy(lab, change)
+    }
+
+    fn update_copy<C: LocalCopy, T, E: From<StoreError> + From<FileError>>(
+        &mut self,
+        copy: &mut C,
+        change: impl FnOnce(&mut C) -> Result<T, E>,
+    ) -> Result<T, E> {
         let own_client = self.client();
         let is_first_update = !self.has_updated;
         self.has_updated = true;
         self.is_saved = false;
         let Some(file) = &self.file else {
-            return change(lab);
+            return change(copy);
         };
 
         let lock = file.lock()?;
         let (mut state, is_new_file) = match lock.read()? {
             Some(state) => (state, false),
             None if is_first_update && self.is_new => {
-                let shared = SharedWorld::new(lab.world().clone(), self.origin.clone());
+                let shared = SharedWorld::new(copy.world().clone(), self.origin.clone());
                 (State::World(Box::new(shared)), true)
             }
             // Don't recreate a deleted file. This process might not have the older audit records,
@@ -216,13 +303,7 @@ impl WorldHandle {
             }
         }
 
-        // If another process changed the world, clear the undo history so that undo can't revert
-        // that change. Standalone tools have no history, so they skip the comparison, which would
-        // be unreliable anyway because those tools don't load backup contents.
-        let has_history = lab.undo_labels().chain(lab.redo_labels()).next().is_some();
-        if has_history && world != *lab.world() {
-            lab.clear_undo_history();
-        }
+        copy.compare_with_saved(&world);
 
         let speed = (!self.has_fixed_clock()).then_some(1.0);
         if is_first_update && let Some(now) = time_after_pause(&world, file.path(), speed) {
@@ -231,12 +312,12 @@ impl WorldHandle {
         }
 
         let files_before = directory.map(|_| synced_files(&world));
-        // Replace the lab's world even if it equals the loaded world. The state file uses pointer
+        // Replace the copy even if it equals the loaded world. The state file uses pointer
         // identity to tell which audit records are already saved.
-        lab.set_world(world);
+        copy.set_world(world);
         // Client numbers are reused. On the first update, any sessions under this process's number
         // were left by an earlier process.
-        lab.drop_lost_clients(|client| {
+        copy.drop_lost_clients(|client| {
             if client == own_client {
                 !is_first_update
             } else {
@@ -244,7 +325,7 @@ impl WorldHandle {
             }
         });
 
-        let result = change(lab);
+        let result = change(copy);
         file.ensure_intact()?;
         let output = result?;
         if self.saving == Saving::Off {
@@ -252,10 +333,10 @@ impl WorldHandle {
         }
 
         if let Some((directory, files_before)) = directory.zip(files_before) {
-            directory.export(&files_before, lab.world())?;
+            directory.export(&files_before, copy.world())?;
         }
-        if needs_save || state.world() != lab.world() {
-            state.set_world(lab.world().clone());
+        if needs_save || state.world() != copy.world() {
+            state.set_world(copy.world().clone());
             lock.save(&state)?;
         }
         // A mistyped path would otherwise look like a cluster that has lost its changes.
@@ -271,9 +352,16 @@ impl WorldHandle {
         Ok(output)
     }
 
+    /// Returns `true` if `metadata` has the inode and size that the latest update left a journal
+    /// with. An inode can be reused, so the caller must have had it open since before that update.
+    pub fn is_last_save(&self, metadata: &Metadata) -> bool {
+        let file = self.file.as_ref();
+        self.is_saved && file.is_some_and(|file| file.is_last_save(metadata))
+    }
+
     /// Returns `true` if the lab is known to match `file`, a newly opened handle to the state file.
     /// This is much faster than an update.
-    pub fn is_current(&self, file: &std::fs::File) -> bool {
+    pub fn is_current(&self, file: &File) -> bool {
         self.is_saved
             && self
                 .file

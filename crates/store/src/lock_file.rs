@@ -25,6 +25,8 @@ const LOCK_FILE_MODE: u32 = 0o666;
 pub(super) struct LockFile {
     path: PathBuf,
     file: File,
+    /// The open file's device and inode.
+    id: (u64, u64),
     /// Whether the lock file existed before this process opened it.
     pub already_existed: bool,
 }
@@ -73,7 +75,8 @@ impl LockFile {
             io::ErrorKind::PermissionDenied => File::open(path).map_err(|_| error),
             _ => Err(error),
         })?;
-        if file.metadata()?.mode() & 0o777 != LOCK_FILE_MODE {
+        let metadata = file.metadata()?;
+        if metadata.mode() & 0o777 != LOCK_FILE_MODE {
             // This fails harmlessly if another user owns the file.
             let _ = file.set_permissions(Permissions::from_mode(LOCK_FILE_MODE));
         }
@@ -81,6 +84,7 @@ impl LockFile {
         Ok(Self {
             path: path.to_owned(),
             file,
+            id: file_id(&metadata),
             already_existed,
         })
     }
@@ -88,17 +92,17 @@ impl LockFile {
     /// Returns `true` if the path still refers to the open file. A lock on a deleted file is
     /// useless, because another process can create and lock a new file at the same path.
     fn is_linked(&self) -> bool {
-        let file_id = |metadata: Metadata| (metadata.dev(), metadata.ino());
-        match (self.file.metadata(), fs::metadata(&self.path)) {
-            (Ok(opened), Ok(on_disk)) => file_id(opened) == file_id(on_disk),
-            _ => false,
-        }
+        fs::metadata(&self.path).is_ok_and(|on_disk| file_id(&on_disk) == self.id)
     }
 
     /// Deletes the lock file. The lock itself is held until `self` is dropped.
     pub(crate) fn remove(&self) {
         let _ = fs::remove_file(&self.path);
     }
+}
+
+fn file_id(metadata: &Metadata) -> (u64, u64) {
+    (metadata.dev(), metadata.ino())
 }
 
 impl Drop for LockFile {

@@ -28,7 +28,7 @@
 use std::{
     cell::RefCell,
     ffi::OsString,
-    fs::{self, File, OpenOptions},
+    fs::{self, File, Metadata, OpenOptions},
     io::{self, Read, Write},
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
@@ -61,6 +61,8 @@ pub(crate) const BYTES_MAX: u64 = 1 << 30;
 /// The first bytes of every state file. A large file without this prefix is rejected before the
 /// rest of it is read.
 pub(crate) const SIGNATURE: &[u8] = b"{\"program\":\"hsm-dojo\"";
+/// The first bytes of a world that HSM Dojo saved.
+const WORLD_START: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\"";
 /// How many times to retry locking a file that contains a lab. A shell holds that lock until it
 /// exits, so wait only long enough for a short command to finish.
 const LAB_LOCK_RETRIES: u32 = 100;
@@ -82,7 +84,7 @@ pub struct StateFile {
     journal: RefCell<Journal>,
     /// The world most recently read or written by `journal`. Reads reuse it until the file changes.
     cached_world: RefCell<Option<SharedWorld>>,
-    /// The text of the small world that was most recently read, and its parsed form.
+    /// The text of the small world that was most recently read or saved, and its parsed form.
     cached_json: RefCell<Option<(String, Box<SharedWorld>)>>,
     scope: Scope,
     corruption: CorruptionFlag,
@@ -202,6 +204,10 @@ impl StateFile {
         self.journal.borrow().is_current(file)
     }
 
+    pub(crate) fn is_last_save(&self, metadata: &Metadata) -> bool {
+        self.journal.borrow().is_last_save(metadata)
+    }
+
     fn clear_cache(&self) {
         self.journal.take();
         self.cached_world.take();
@@ -212,6 +218,12 @@ impl StateFile {
         let kind = match self.contents()? {
             None => return Ok(None),
             Some(Contents::Journal(_) | Contents::Format3(_) | Contents::Format2(_)) => Kind::World,
+            // Parsing a world now takes little longer than detecting it, and the next read reuses it.
+            Some(Contents::Json(text))
+                if text.starts_with(WORLD_START) && self.read_json(&text).is_ok() =>
+            {
+                Kind::World
+            }
             Some(Contents::Json(text)) => detect_kind(&text).map_err(|error| self.error(error))?,
         };
         Ok(Some(kind))
@@ -340,7 +352,7 @@ impl StateFile {
         }
 
         let mut file = File::open(&self.path).map_err(read_error)?;
-        let mut bytes = Vec::new();
+        let mut bytes = Vec::with_capacity(journal::HEADER.len());
         (&file)
             .take(journal::HEADER.len() as u64)
             .read_to_end(&mut bytes)
@@ -378,7 +390,7 @@ impl StateFile {
     pub fn read(&self) -> Result<Option<State>, FileError> {
         let result = match self.contents()? {
             None => Ok(None),
-            Some(Contents::Json(text)) => self.read_json(text).map(Some),
+            Some(Contents::Json(text)) => self.read_json(&text).map(Some),
             Some(Contents::Format2(file)) => self
                 .read_format_2(file)
                 .map(|shared| Some(State::World(Box::new(shared)))),
@@ -398,16 +410,16 @@ impl StateFile {
         result
     }
 
-    fn read_json(&self, text: String) -> Result<State, FileError> {
+    fn read_json(&self, text: &str) -> Result<State, FileError> {
         let mut cache = self.cached_json.borrow_mut();
         if let Some((cached_text, shared)) = &*cache
-            && *cached_text == text
+            && cached_text == text
         {
             return Ok(State::World(shared.clone()));
         }
-        let state = parse(&text).map_err(|error| self.error(error))?;
+        let state = parse(text).map_err(|error| self.error(error))?;
         if let State::World(shared) = &state {
-            *cache = Some((text, shared.clone()));
+            *cache = Some((text.to_owned(), shared.clone()));
         }
         Ok(state)
     }
@@ -500,7 +512,11 @@ impl StateFile {
             .map_err(|error| self.journal_error(error))?;
         let Some(save) = save else {
             self.clear_cache();
-            return self.write_json(&shared.to_json(&shared.world));
+            let text = shared.to_json(&shared.world);
+            self.write_json(&text)?;
+            self.cached_json
+                .replace(Some((text, Box::new(shared.clone()))));
+            return Ok(());
         };
 
         let written = match save {
@@ -585,12 +601,13 @@ impl FileLock<'_> {
     /// Unlike [`StateFile::read`], this also returns [`StateError::Emptied`] if the file has lost
     /// its contents.
     pub fn read(&self) -> Result<Option<State>, FileError> {
+        let state = self.file.read()?;
         // The lock file only persists after a save, so if it already existed, the state file once
         // had contents. An empty state file with no lock file is new (from `mktemp`, for example).
-        if self.lock.already_existed && self.file.size() == Some(0) {
+        if state.is_none() && self.lock.already_existed && self.file.size() == Some(0) {
             return Err(self.file.error(StateError::Emptied));
         }
-        self.file.read()
+        Ok(state)
     }
 
     /// Marks the state file as in use by this process until the returned slot is dropped.
@@ -723,10 +740,12 @@ mod tests {
             let shared =
                 || SharedWorld::new(Preset::ThreeHsms.world(Flavour::Windows, 3), origin.clone());
             lock.save(&State::World(Box::new(shared()))).unwrap();
-            let Some(State::World(read)) = lock.read().unwrap() else {
-                panic!("expected a world")
-            };
-            assert_eq!(*read, shared());
+            for file in [&file, &StateFile::open(file.path()).unwrap()] {
+                let Some(State::World(read)) = file.read().unwrap() else {
+                    panic!("expected a world")
+                };
+                assert_eq!(*read, shared());
+            }
         }
     }
 }

@@ -51,7 +51,7 @@ mod torn;
 use std::{
     borrow::Cow,
     collections::{BTreeMap, BTreeSet},
-    fs::File,
+    fs::{File, Metadata},
     io::{self, ErrorKind},
     os::unix::fs::{FileExt, MetadataExt},
     path::Path,
@@ -155,10 +155,14 @@ struct LastSave {
 impl LastSave {
     /// Returns `true` if `file` still contains this save, even if later saves have been appended.
     fn is_in(&self, file: &File) -> bool {
-        let length = self.lines.len() as u64;
         file.metadata()
             .is_ok_and(|metadata| metadata.ino() == self.inode)
-            && read_span(file, (self.end - length, length)).is_ok_and(|lines| lines == self.lines)
+            && self.has_same_lines(file)
+    }
+
+    fn has_same_lines(&self, file: &File) -> bool {
+        let length = self.lines.len() as u64;
+        read_span(file, (self.end - length, length)).is_ok_and(|lines| lines == self.lines)
     }
 }
 
@@ -203,9 +207,15 @@ impl Journal {
     pub(crate) fn is_current(&self, file: &File) -> bool {
         self.last.as_ref().is_some_and(|last| {
             file.metadata()
-                .is_ok_and(|metadata| metadata.len() == last.end)
-                && last.is_in(file)
+                .is_ok_and(|metadata| self.is_last_save(&metadata))
+                && last.has_same_lines(file)
         })
+    }
+
+    /// Returns `true` if `metadata` has the inode and size that this process last read or wrote.
+    pub(crate) fn is_last_save(&self, metadata: &Metadata) -> bool {
+        let last = self.last.as_ref();
+        last.is_some_and(|last| metadata.ino() == last.inode && metadata.len() == last.end)
     }
 
     /// Reads the latest save and returns its world line: the JSON for everything that isn't in a
