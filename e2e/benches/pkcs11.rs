@@ -44,6 +44,8 @@ const P384: &[u8] = b"\x06\x05\x2b\x81\x04\x00\x22";
 const P521: &[u8] = b"\x06\x05\x2b\x81\x04\x00\x23";
 const SESSION_KEY_BATCH: usize = 1_000;
 const SESSION_KEY_BATCHES: usize = 10;
+/// The target for a session key's time, as a multiple of SoftHSM's.
+const SESSION_KEY_TARGET: f64 = 2.0;
 const KEY_COUNT: usize = 3_000;
 const RUNS: usize = 5;
 const RUN_TIME: Duration = Duration::from_millis(500);
@@ -241,6 +243,7 @@ fn session_keys(name: &str, tokens: &[Token; 2], destroys: bool) {
         |index: usize| batches.iter().map(|batch| batch[index]).sum::<f64>() / batches.len() as f64;
     report(name, [0, 1].map(mean));
     let [first, .., last] = batches;
+    println!("  target: {SESSION_KEY_TARGET}x or less");
     report("  first batch", first);
     report("  last batch", last);
 }
