@@ -148,7 +148,7 @@ pub(super) const FACT_DESCRIPTIONS: &[(&str, &[&str], &str)] = &[
     (
         "server-number",
         &["on", "is"],
-        "The IP address in `on` has this server number in CMU.",
+        "CMU has this server number for the IP address in `on`.",
     ),
     (
         "mode",
