@@ -300,6 +300,30 @@ fn clicking_earlier_output_keeps_scroll_position() {
 }
 
 #[test]
+fn old_output_is_not_laid_out_but_keeps_its_height() {
+    let page = Page::open("#/sandbox?preset=three-hsms");
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.paste(&"listUsers\n".repeat(100));
+
+    let old = "document.querySelector('.log > .block')";
+    let is_laid_out =
+        format!("{old}?.lastElementChild.checkVisibility({{ contentVisibilityAuto: true }})");
+    page.wait_until_js(
+        "old output to be skipped",
+        &format!("{is_laid_out} === false"),
+    );
+    let missing_lines = format!(
+        "(old => old.textContent.split('\\n').length - 1
+            - old.offsetHeight / parseFloat(getComputedStyle(old).lineHeight))({old})"
+    );
+    assert!(page.eval::<f64>(&missing_lines).abs() < 1.0);
+
+    page.eval::<u32>(&format!("({old}.scrollIntoView(false), 0)"));
+    page.wait_until_js("old output to appear", &is_laid_out);
+}
+
+#[test]
 fn lesson_commands_and_user_list_fit_common_screens() {
     let page = Page::open(LINUX.route);
     page.click("Connect to the client instance");
