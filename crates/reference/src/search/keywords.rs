@@ -135,6 +135,10 @@ impl<'a> Overlap<'a> {
         if is_guess || (self.is_error() && (is_how_to || !self.is_named)) {
             return false;
         }
+        // In "the key store won't connect," the word that matters is too common to weigh much.
+        if is_negative && is_prose(document) && self.share <= ALL {
+            return false;
+        }
         let is_scenario = matches!(document.article.body, Body::Lesson(it) if it.is_repair_drill());
         let could_be_any_program =
             (self.is_error() || is_scenario) && query.origin != Origin::CloudHsm;
