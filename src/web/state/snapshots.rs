@@ -220,7 +220,11 @@ fn truncate(screens: &Screens, ends: &[usize]) -> Screens {
     screens
         .iter()
         .filter_map(|(id, screen)| {
-            let end = ends.chunks_exact(3).find(|end| end[0] == *id as usize)?;
+            let end = ends
+                .as_chunks::<3>()
+                .0
+                .iter()
+                .find(|end| end[0] == *id as usize)?;
             let position = ScreenPosition {
                 next_id: end[1] as u64,
                 line_count: end[2],

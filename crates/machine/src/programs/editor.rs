@@ -108,7 +108,7 @@ impl<const KIND: char> Editor<KIND> {
         };
         context
             .console
-            .notice(format!("Couldn't open {}. {problem}", &self.path));
+            .notice(format!("Couldn't open {}. {problem}", self.path));
         context.reject(Self::NAME, Reason::NoPermission);
         Outcome::Exited(1)
     }

@@ -13,10 +13,8 @@ pub(crate) const UTF_8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
 pub(crate) fn decode(bytes: &[u8]) -> String {
     match bytes.strip_prefix(UTF_16_BOM) {
         Some(pairs) => {
-            let units: Vec<u16> = pairs
-                .chunks_exact(2)
-                .map(|pair| u16::from_le_bytes([pair[0], pair[1]]))
-                .collect();
+            let (pairs, _) = pairs.as_chunks();
+            let units: Vec<u16> = pairs.iter().copied().map(u16::from_le_bytes).collect();
             String::from_utf16_lossy(&units)
         }
         None => {

@@ -42,7 +42,7 @@ impl Scanner {
             if line.trim() == delimiter {
                 self.document = None;
             }
-            let previous_bytes = [b' '].into_iter().chain(line.bytes()).take(line.len());
+            let previous_bytes = " ".bytes().chain(line.bytes()).take(line.len());
             return previous_bytes
                 .map(|byte| {
                     if byte == b'\\' {

@@ -339,14 +339,14 @@ fn assert_hsm_matches(hsm: &Hsm, expected: &HsmModel, secrets: &[Secret]) {
         }
     }
 
-    for client in 0..CLIENT_COUNT {
+    for (client, expected_session) in expected.sessions.iter().enumerate() {
         let mut sessions = hsm.sessions().filter(|(id, _)| *id == client_id(client));
         let session = match sessions.next() {
             None => Session::Closed,
             Some((_, None)) => Session::Anonymous,
             Some((_, Some(user))) => Session::LoggedIn(user.id()),
         };
-        assert_eq!(session, expected.sessions[client]);
+        assert_eq!(session, *expected_session);
         assert_eq!(sessions.count(), 0, "a client has more than one session");
     }
 
