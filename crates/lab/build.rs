@@ -116,10 +116,11 @@ fn compile() -> Result<(), Box<dyn Error>> {
     fs::write(out_dir.join("texts.rs"), format!("&[{includes}]\n"))?;
 
     if is_split {
-        // `OUT_DIR` has the form `<profile>/build/<package>/out`.
+        // `OUT_DIR` is in `<profile>/build`, at a depth that varies with the version of Cargo.
         let profile_dir = out_dir
             .ancestors()
-            .nth(3)
+            .find(|directory| directory.ends_with("build"))
+            .and_then(Path::parent)
             .ok_or("OUT_DIR doesn't have the expected layout")?;
         copy_lessons(&lessons_dir, profile_dir)?;
     }
