@@ -117,17 +117,25 @@ fn side_effects(before: &World, after: &World, files: &Files) -> Vec<String> {
     problems
 }
 
-fn differences(world: &World, original: &Findings, copy: &Findings) -> Vec<String> {
-    let mut nodes = world.cluster.current().nodes().iter();
+fn differences(world: &World, files: &Files, original: &Findings, copy: &Findings) -> Vec<String> {
+    let production = promises::clusters(world).next().unwrap();
+    let mut nodes = production.nodes().iter();
     let has_unseen_hsm = nodes.any(|node| !node.faults().is_reachable());
+    // CloudHSM CLI can't start if the only HSM in its configuration is down.
+    let has_no_client = has_unseen_hsm && !files.contains_key("hsm-info.json");
     let mut problems = Vec::new();
     for (check, old) in original {
         let new = &copy[check];
         let may_differ = new.status == ReviewStatus::NotApplicable && !DECIDED.contains(check);
-        // No file shows who's locked out on an HSM that the client couldn't reach.
-        let is_unknowable = has_unseen_hsm
-            && old.status == ReviewStatus::Passed
-            && [ReviewCheck::SecondAdmin, ReviewCheck::LockedUsers].contains(check);
+        let is_pass = old.status == ReviewStatus::Passed;
+        let is_unknowable = match check {
+            // No file shows the users or quorums on an HSM that the client couldn't reach.
+            ReviewCheck::SecondAdmin | ReviewCheck::AdminQuorum | ReviewCheck::LockedUsers => {
+                has_no_client || (has_unseen_hsm && is_pass)
+            }
+            ReviewCheck::TwoZones => has_no_client && is_pass,
+            _ => false,
+        };
         let expected = if is_unknowable {
             ReviewStatus::NotApplicable
         } else {
@@ -162,7 +170,7 @@ fn round_trip(mut operator: Operator, first: usize, stride: usize) -> Vec<String
     let mut problems = side_effects(&before, after, &files);
     let original = review(&before);
     match import(&files, after) {
-        Ok(copy) => problems.extend(differences(&before, &original, &copy)),
+        Ok(copy) => problems.extend(differences(&before, &files, &original, &copy)),
         Err(error) => problems.push(format!("the import failed: {error}")),
     }
 
