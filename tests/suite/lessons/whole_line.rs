@@ -127,3 +127,13 @@ fn a_ticket_is_not_checked_while_its_line_runs() {
     terminal.lab.stop_running_lines();
     assert!(terminal.lab.is_complete());
 }
+
+#[test]
+fn a_goal_of_being_in_the_shell_waits_for_read() {
+    let mut terminal = Terminal::before("second-admin-and-hsm", "both-hsms");
+    terminal.play(&["/opt/cloudhsm/bin/cloudhsm-cli user list; read -p Held: held"]);
+    assert_eq!(terminal.prompt(), "Held:");
+    assert!(!terminal.lab.is_complete());
+    terminal.play(&[""]);
+    assert!(terminal.lab.is_complete());
+}

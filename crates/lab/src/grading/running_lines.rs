@@ -36,8 +36,11 @@ impl Lab {
     fn goal_is_about_prompt(&self, terminal: TerminalId) -> bool {
         let scene = self.state.scene(terminal);
         let mut facts = (self.last_required_step().into_iter()).flat_map(|step| step.goal.facts());
-        facts.any(|fact| {
-            matches!(fact, Fact::AtPrompt(_) | Fact::TopProgram(_)) && fact.is_true(&scene)
+        facts.any(|fact| match fact {
+            // Returning to the shell doesn't mean stopping at a prompt from `read`.
+            Fact::TopProgram(program) if program == "shell" => false,
+            Fact::AtPrompt(_) | Fact::TopProgram(_) => fact.is_true(&scene),
+            _ => false,
         })
     }
 

@@ -63,7 +63,11 @@ fn no_harm_on_the_finishing_line_ends_in_an_unqualified_pass() {
         let is_shell_line = |(terminal, rest): &(Terminal, Vec<String>)| {
             is_at_shell(terminal) && !rest[0].starts_with(['^', '$', '>'])
         };
-        let (before, rest) = states(&id).into_iter().rfind(is_shell_line).unwrap();
+        let states = states(&id);
+        let index = states.iter().rposition(is_shell_line).unwrap();
+        let (before, rest) = states[index].clone();
+        // The lines of a later, optional step would answer the prompt that holds this one open.
+        let rest = [&rest[..states.len() - index], &["^done".to_owned()]].concat();
         for style in [Style::Line, Style::Script] {
             let Some(paused) = paused(&before, &rest, style) else {
                 continue;
