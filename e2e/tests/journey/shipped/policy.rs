@@ -101,8 +101,11 @@ fn app_renders_no_style_attributes_or_scripts() {
             "document.querySelector('main') !== null",
         );
 
+        // A terminal sets this one property through the CSSOM, which the policy allows.
         let forbidden_elements: Vec<String> = page.eval(
             "[...document.querySelectorAll('[style], body script')]
+                .filter(element => !element.matches(':root')
+                    || [...element.style].join() !== '--terminal-width')
                 .map(element => element.outerHTML)",
         );
         assert_eq!(forbidden_elements, [""; 0], "at {route}");

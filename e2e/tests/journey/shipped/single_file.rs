@@ -109,7 +109,7 @@ fn guides_explain_exams_and_saving() {
     page.click("Reference");
     page.await_text("Common questions");
     page.click("Saving your work");
-    page.await_text("Export everything");
+    page.await_text("Recover your work");
 
     page.click("Reference");
     page.await_text("Common questions");
