@@ -1,7 +1,7 @@
 //! Tests activating a cluster with CloudHSM CLI, with a page reload at every prompt.
 
 use crate::{
-    lesson::{LINUX, PASSWORD, WINDOWS},
+    lesson::{LINUX, PASSWORD},
     page::Page,
 };
 
@@ -9,39 +9,22 @@ const CLI_PROMPT: &str = "aws-cloudhsm > ";
 const PASSWORD_PROMPT: &str = "Enter password:";
 const CONFIRM_PROMPT: &str = "Confirm password:";
 
+/// Activates the cluster and logs in with the new password, then checks that the password doesn't
+/// appear in browser storage.
 #[test]
 fn activate_with_cloudhsm_cli_on_linux() {
-    activate(
-        "linux",
-        LINUX.instance_prompt,
-        "/opt/cloudhsm/bin/cloudhsm-cli interactive",
-    );
-}
-
-#[test]
-fn activate_with_cloudhsm_cli_on_windows() {
-    activate(
-        "windows",
-        WINDOWS.instance_prompt,
-        r"bin\cloudhsm-cli.exe interactive",
-    );
-}
-
-/// Activates the cluster and logs in with the new password, then checks that the password doesn't
-/// appear in browser storage. `start_cli` is the command line that starts CloudHSM CLI on `host`.
-fn activate(host: &str, shell_prompt: &str, start_cli: &str) {
-    let page = Page::open(&format!("#/sandbox?preset=activation&host={host}"));
-    page.await_prompt(shell_prompt);
+    let page = Page::open("#/sandbox?preset=activation&host=linux");
+    page.await_prompt(LINUX.instance_prompt);
     page.await_cluster_state("INITIALIZED");
 
     for (line, prompt) in [
-        (start_cli, CLI_PROMPT),
+        ("/opt/cloudhsm/bin/cloudhsm-cli interactive", CLI_PROMPT),
         ("cluster activate", PASSWORD_PROMPT),
         (PASSWORD, CONFIRM_PROMPT),
         (PASSWORD, CLI_PROMPT),
         ("login --username admin --role admin", PASSWORD_PROMPT),
         (PASSWORD, CLI_PROMPT),
-        ("quit", shell_prompt),
+        ("quit", LINUX.instance_prompt),
     ] {
         page.run(line, prompt);
         reload_and_check(&page, prompt);

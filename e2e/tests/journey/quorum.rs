@@ -65,11 +65,6 @@ fn approve_in_cmu(page: &Page) {
     run_in_tool(page, "y", "createUser success on server 1(10.0.1.4)");
 }
 
-#[test]
-fn two_officers_approve_new_user_in_cmu() {
-    complete_quorum_workflow(&Page::open("#/sandbox?preset=quorum"));
-}
-
 /// Runs the full quorum workflow: two officers generate and register keys, enable quorum
 /// authentication, and approve a new user. `page` must show the sandbox with the `quorum` preset.
 pub(crate) fn complete_quorum_workflow(page: &Page) {

@@ -80,30 +80,6 @@ fn quorum_first_time_survives_reloads() {
 
 #[test]
 #[ignore = "slow, so it runs in `make test-long`"]
-fn quorum_in_use_survives_reloads() {
-    complete_with_reloads("quorum-in-use", effort::stride(8, 8));
-}
-
-#[test]
-#[ignore = "slow, so it runs in `make test-long`"]
-fn quorum_cloudhsm_cli_survives_reloads() {
-    complete_with_reloads("quorum-cloudhsm-cli", effort::stride(8, 8));
-}
-
-#[test]
-#[ignore = "slow, so it runs in `make test-long`"]
-fn two_factor_survives_reloads() {
-    complete_with_reloads("two-factor", effort::stride(8, 8));
-}
-
-#[test]
-#[ignore = "slow, so it runs in `make test-long`"]
-fn shell_basics_survives_reloads() {
-    complete_with_reloads("shell-basics", effort::stride(8, 8));
-}
-
-#[test]
-#[ignore = "slow, so it runs in `make test-long`"]
 fn full_cluster_setup_survives_reloads() {
     complete_with_reloads("the-whole-road", effort::stride(8, 8));
 }

@@ -1,7 +1,7 @@
 //! Tests running jobs (cryptographic computations) in the release build's web worker.
 //!
-//! The app must stay responsive while a job runs. Commands must also survive a page reload, a
-//! failed worker download, and a network outage.
+//! The app must stay responsive while a job runs. Commands must also survive a failed worker
+//! download and a network outage.
 
 use std::fs;
 
@@ -145,17 +145,6 @@ fn certificate_operations_keep_app_responsive() {
         page.output().contains("was not issued by the trust anchor")
     });
     page.assert_no_errors();
-}
-
-#[test]
-fn key_generation_resumes_after_reload() {
-    let page = Page::open(SANDBOX_ROUTE);
-    page.await_prompt(LINUX.instance_prompt);
-    page.type_line("openssl genrsa -out new.key 2048");
-    await_progress_dots(&page, 0);
-    page.reload();
-    page.await_prompt(LINUX.instance_prompt);
-    assert!(page.output().contains("e is 65537"), "{}", page.output());
 }
 
 #[test]

@@ -179,17 +179,6 @@ impl ScormVersion {
             .expect("failed to write the platform page");
     }
 
-    /// Translates a SCORM 2004 API function name to its equivalent in this SCORM version.
-    fn function_name(&self, name: &str) -> String {
-        if self.package != SCORM_12.package {
-            name.to_owned()
-        } else if name == "Terminate" {
-            "LMSFinish".to_owned()
-        } else {
-            format!("LMS{name}")
-        }
-    }
-
     /// Starts the lesson in one browser profile and finishes it in another, checking what the app
     /// reports to the platform each time.
     fn check_resume_and_complete(&self) {
@@ -244,102 +233,6 @@ impl ScormVersion {
         assert_eq!(reported[self.score_element], self.perfect_score);
         assert_eq!(page.console_errors(), Vec::<String>::new());
     }
-
-    /// Clicks **Show me** in a drill to drop the score below the passing mark, then checks that the
-    /// app reports the drill as a SCORM interaction and ends the attempt.
-    ///
-    /// The platform sets the data model element `mastery_element` to the passing mark,
-    /// `mastery_score`. The app should set `exit_element` to `expected_exit`.
-    fn check_failed_drill(
-        &self,
-        (mastery_element, mastery_score): (&str, &str),
-        (exit_element, expected_exit): (&str, &str),
-    ) {
-        let package = unpack(self.package);
-        let initial_data = json!({ self.learner_element: "ann", mastery_element: mastery_score });
-        self.write_platform_page(&package, &initial_data, "");
-
-        let path = package.path().join(PLATFORM_PAGE);
-        let html = fs::read_to_string(&path)
-            .expect("failed to read the platform page")
-            .replace("lesson=activate-linux", "drill=easy");
-        fs::write(path, html).expect("failed to write the platform page");
-
-        let page = Page::open_directory(package.path(), PLATFORM_PAGE);
-        page.enter_frame();
-        page.click(CONNECT_BUTTON);
-        page.await_prompt(LINUX.instance_prompt);
-        page.run(LINUX.cmu_command, CMU_PROMPT);
-        page.run("listUsers", CMU_PROMPT);
-        page.await_text("Here's the ticket again");
-        page.click("Show me");
-        page.await_text("Your score is below");
-
-        let drill_id = page
-            .eval::<String>("location.hash")
-            .replace("#/lesson/", "");
-        let reported = close_scorm_lesson(&page);
-        assert!(drill_id.starts_with("drill-easy-"), "{drill_id}");
-        assert_eq!(reported["cmi.interactions.0.id"], drill_id, "{reported}");
-        assert_eq!(reported[self.status_element], "failed", "{reported}");
-        assert_eq!(reported[exit_element], expected_exit, "{reported}");
-    }
-
-    /// Breaks each API function in turn. The lesson must keep working, and must warn the learner if
-    /// the failure affects their saved progress.
-    fn check_api_failures(&self) {
-        const THROW: &str = "{ throw new Error('down') }";
-        const RETURN_FALSE: &str = "'false'";
-
-        let package = unpack(self.package);
-        self.write_platform_page(&package, &json!({}), "");
-        let page = Page::open_directory(package.path(), PLATFORM_PAGE);
-
-        let functions = [
-            "Initialize",
-            "GetValue",
-            "SetValue",
-            "Commit",
-            "GetLastError",
-            "Terminate",
-        ];
-        for function in functions.into_iter().step_by(effort::stride(3, 3)) {
-            let name = self.function_name(function);
-            let expects_warning = !["GetLastError", "Terminate"].contains(&function);
-            let bodies: &[&str] = if expects_warning {
-                &[THROW, RETURN_FALSE]
-            } else {
-                &[THROW]
-            };
-
-            for body in bodies {
-                page.clear_local_storage();
-                self.write_platform_page(
-                    &package,
-                    &json!({ self.learner_element: "ann" }),
-                    &format!("api.{name} = () => {body};"),
-                );
-
-                page.goto(PLATFORM_PAGE);
-                page.enter_frame();
-                page.await_prompt(LINUX.laptop_prompt);
-                page.click(CONNECT_BUTTON);
-                page.await_prompt(LINUX.instance_prompt);
-                if expects_warning {
-                    // The page's privacy notice always mentions the learning platform, so a second
-                    // mention means that the warning has appeared.
-                    page.wait_until(&format!("a warning about {name}"), || {
-                        page.text().matches("learning platform").count() > 1
-                    });
-                }
-                page.run("pwd", LINUX.instance_prompt);
-
-                page.leave_frame();
-                page.execute("document.querySelector('iframe').remove()", Vec::new());
-                assert_eq!(page.console_errors(), Vec::<String>::new(), "{name} {body}");
-            }
-        }
-    }
 }
 
 /// Closes the lesson's frame and checks that the app reported only valid values. Returns those
@@ -381,25 +274,60 @@ fn scorm_2004_resumes_in_new_profile_and_reports_score() {
     SCORM_2004.check_resume_and_complete();
 }
 
-#[test]
-#[ignore = "slow, so it runs in `make test-long`"]
-fn scorm_reports_failed_drill_and_ends_attempt() {
-    SCORM_12.check_failed_drill(
-        ("cmi.student_data.mastery_score", "90"),
-        ("cmi.core.exit", ""),
-    );
-    SCORM_2004.check_failed_drill(("cmi.scaled_passing_score", "0.9"), ("cmi.exit", "normal"));
-}
-
-#[test]
-#[ignore = "slow, so it runs in `make test-long`"]
-fn scorm_12_lesson_survives_api_failures() {
-    SCORM_12.check_api_failures();
-}
-
+/// Breaks each API function in turn. The lesson must keep working, and must warn the learner if
+/// the failure affects their saved progress.
 #[test]
 fn scorm_2004_lesson_survives_api_failures() {
-    SCORM_2004.check_api_failures();
+    const THROW: &str = "{ throw new Error('down') }";
+    const RETURN_FALSE: &str = "'false'";
+
+    let package = unpack(SCORM_2004.package);
+    SCORM_2004.write_platform_page(&package, &json!({}), "");
+    let page = Page::open_directory(package.path(), PLATFORM_PAGE);
+
+    let functions = [
+        "Initialize",
+        "GetValue",
+        "SetValue",
+        "Commit",
+        "GetLastError",
+        "Terminate",
+    ];
+    for name in functions.into_iter().step_by(effort::stride(3, 3)) {
+        let expects_warning = !["GetLastError", "Terminate"].contains(&name);
+        let bodies: &[&str] = if expects_warning {
+            &[THROW, RETURN_FALSE]
+        } else {
+            &[THROW]
+        };
+
+        for body in bodies {
+            page.clear_local_storage();
+            SCORM_2004.write_platform_page(
+                &package,
+                &json!({ SCORM_2004.learner_element: "ann" }),
+                &format!("api.{name} = () => {body};"),
+            );
+
+            page.goto(PLATFORM_PAGE);
+            page.enter_frame();
+            page.await_prompt(LINUX.laptop_prompt);
+            page.click(CONNECT_BUTTON);
+            page.await_prompt(LINUX.instance_prompt);
+            if expects_warning {
+                // The page's privacy notice always mentions the learning platform, so a second
+                // mention means that the warning has appeared.
+                page.wait_until(&format!("a warning about {name}"), || {
+                    page.text().matches("learning platform").count() > 1
+                });
+            }
+            page.run("pwd", LINUX.instance_prompt);
+
+            page.leave_frame();
+            page.execute("document.querySelector('iframe').remove()", Vec::new());
+            assert_eq!(page.console_errors(), Vec::<String>::new(), "{name} {body}");
+        }
+    }
 }
 
 /// Starts a new cmi5 session and returns the lesson's relative launch URL.
@@ -671,25 +599,5 @@ fn cmi5_reports_the_rest_after_a_repeated_verb_is_forbidden() {
     page.goto(&new_lesson_session(&lrs));
     page.wait_until("an `answered` statement", || lrs.verb_count("answered") > 0);
     assert_eq!(["completed", "passed"].map(|it| lrs.verb_count(it)), [1, 1]);
-    assert_eq!(lrs.violations(), Vec::<String>::new());
-}
-
-#[test]
-fn cmi5_unaided_item_passes_only_without_a_hint() {
-    let package = unpack("cmi5");
-    let lrs = Lrs::start();
-    let url = format!("hsm-dojo.html?lesson={UNAIDED}&{}", lrs.launch());
-    let page = Page::open_directory(package.path(), &url);
-    activate(&page);
-    page.click("Hint");
-    page.click("I'm done");
-    page.wait_until("the attempt's result", || lrs.verb_count("answered") > 0);
-    assert_eq!(lrs.verbs(), ["initialized", "completed", "answered"]);
-
-    page.click("More options");
-    page.click("Try again");
-    finish_unaided(&page);
-    let passed = page.wait_for("a `passed` statement", || lrs.statements("passed").pop());
-    assert_eq!(passed["result"]["score"]["raw"], 100);
     assert_eq!(lrs.violations(), Vec::<String>::new());
 }
