@@ -97,12 +97,6 @@ const page = {
         return element && !element.matches(':disabled') ? element : null;
     },
 
-    // The button in the same note, dialog or form as another one.
-    buttonBeside(other, name) {
-        const beside = page.button(other)?.closest('[role="status"], [role="alert"], dialog, form');
-        return [...(beside?.querySelectorAll('button') ?? [])].find(button => called(button) === name) ?? null;
-    },
-
     // The point of an element that a finger touches, once it is scrolled into view; null if it is hidden or covered.
     spot(element) {
         if (!element || !shown(element)) return null;
@@ -125,10 +119,6 @@ const page = {
     focused() {
         const focused = document.activeElement;
         return focused === document.body ? null : called(focused);
-    },
-
-    links() {
-        return [...document.querySelectorAll('main a[href]')].filter(shown).map(link => link.getAttribute('href'));
     },
 
     // Everything that the browser stores for the page.

@@ -29,11 +29,6 @@ impl Page {
         self.wait_until(&format!("the text {text:?}"), || self.text().contains(text));
     }
 
-    /// Returns the `href` of each visible link in the page's `<main>` element.
-    pub fn links(&self) -> Vec<String> {
-        self.eval("page.links()")
-    }
-
     /// Returns `true` if a button or link with the accessible name `name` is visible.
     pub fn has_button(&self, name: &str) -> bool {
         self.eval(&format!("page.button({}) !== null", json!(name)))

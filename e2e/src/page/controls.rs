@@ -128,17 +128,6 @@ impl Page {
         self.click_on(&format!("page.button({})", json!(name)));
     }
 
-    /// Clicks the button named `name` that's in the same note, dialog, or form as the button named
-    /// `neighbor`. Use this when several buttons have the same name.
-    #[track_caller]
-    pub fn click_beside(&self, neighbor: &str, name: &str) {
-        self.click_on(&format!(
-            "page.buttonBeside({}, {})",
-            json!(neighbor),
-            json!(name)
-        ));
-    }
-
     /// Waits until the JavaScript `expression` evaluates to an enabled element, then clicks it. The
     /// driver would report a click on a disabled one as a success.
     ///

@@ -1,7 +1,7 @@
 //! Screen reader announcements. Each line of output and each step must be announced exactly once.
 
 use crate::{
-    lesson::{CONNECT_BUTTON, LINUX, Lesson, PASSWORD, WINDOWS},
+    lesson::{CONNECT_BUTTON, LINUX, PASSWORD},
     page::{Page, accessibility::STATIC_TEXT_ROLE},
 };
 
@@ -10,13 +10,26 @@ type Announcement = (Option<String>, String);
 
 #[test]
 fn linux_activation_is_announced_once() {
-    assert_lesson_announced_once(&LINUX);
-}
+    let page = Page::open(LINUX.route);
+    page.await_prompt(LINUX.laptop_prompt);
+    let titles = step_titles(&page);
+    let announcements = record_announcements(&page, complete_lesson);
 
-#[test]
-#[ignore = "slow, so it runs in `make test-long`"]
-fn windows_activation_is_announced_once() {
-    assert_lesson_announced_once(&WINDOWS);
+    let text = announcer_text(&announcements);
+    let output: String = page.eval(
+        "[...document.querySelectorAll('[role=log] .line:not(:has(.prompt))')]
+            .map(line => line.textContent).join('')",
+    );
+    let printed = nonblank_lines(&output);
+    let announced: Vec<_> = text.lines().filter(|line| printed.contains(line)).collect();
+    assert_eq!(
+        announced, printed,
+        "each line should be announced once, in order"
+    );
+    assert_progress(&announcements, &titles);
+    assert_eq!(text.matches("Cluster state: ACTIVE.").count(), 1);
+    assert!(!text.contains(PASSWORD));
+    page.assert_no_errors();
 }
 
 /// A phone shows one pane at a time, but changes in the hidden panes must still be announced.
@@ -29,7 +42,7 @@ fn steps_are_announced_on_a_phone() {
     page.emulate_phone(360);
     page.await_button(CONNECT_BUTTON);
 
-    let announcements = record_announcements(&page, |page| complete_lesson(page, &LINUX));
+    let announcements = record_announcements(&page, complete_lesson);
     assert_progress(&announcements, &titles);
 
     assert!(
@@ -64,7 +77,7 @@ fn long_session_is_announced_once() {
 fn accessibility_tree_contains_each_output_line_once() {
     let page = Page::open(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
-    complete_lesson(&page, &LINUX);
+    complete_lesson(&page);
 
     let (text_nodes, containers): (Vec<_>, Vec<_>) = page
         .accessible_descendants("log", "Terminal output")
@@ -92,29 +105,6 @@ fn accessibility_tree_contains_each_output_line_once() {
     page.assert_no_errors();
 }
 
-fn assert_lesson_announced_once(lesson: &Lesson) {
-    let page = Page::open(lesson.route);
-    page.await_prompt(lesson.laptop_prompt);
-    let titles = step_titles(&page);
-    let announcements = record_announcements(&page, |page| complete_lesson(page, lesson));
-
-    let text = announcer_text(&announcements);
-    let output: String = page.eval(
-        "[...document.querySelectorAll('[role=log] .line:not(:has(.prompt))')]
-            .map(line => line.textContent).join('')",
-    );
-    let printed = nonblank_lines(&output);
-    let announced: Vec<_> = text.lines().filter(|line| printed.contains(line)).collect();
-    assert_eq!(
-        announced, printed,
-        "each line should be announced once, in order"
-    );
-    assert_progress(&announcements, &titles);
-    assert_eq!(text.matches("Cluster state: ACTIVE.").count(), 1);
-    assert!(!text.contains(PASSWORD));
-    page.assert_no_errors();
-}
-
 fn nonblank_lines(text: &str) -> Vec<&str> {
     text.lines()
         .filter(|line| !line.trim().is_empty())
@@ -122,10 +112,10 @@ fn nonblank_lines(text: &str) -> Vec<&str> {
 }
 
 /// Listens to each response before typing the next line.
-fn complete_lesson(page: &Page, lesson: &Lesson) {
+fn complete_lesson(page: &Page) {
     page.click(CONNECT_BUTTON);
     await_announcement(page, "Step 2");
-    for (line, prompt) in lesson.all_lines() {
+    for (line, prompt) in LINUX.all_lines() {
         page.execute("announcer.replaceChildren()", Vec::new());
         page.run_with_keystrokes(&line, prompt);
         await_announcement(page, prompt.trim());

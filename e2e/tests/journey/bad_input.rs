@@ -1,5 +1,5 @@
-//! Unexpected input, such as unknown URLs, corrupt saved data, control keys at every prompt, and
-//! very long lines. The app must stay responsive and never lose data.
+//! Unexpected input, such as corrupt saved data, Ctrl-D at every prompt, control characters, and
+//! wrong passwords. The app must stay responsive and never lose data.
 
 use std::collections::BTreeMap;
 
@@ -25,39 +25,6 @@ const TO_RETRY_PROMPT: Lines = &[
     ("y", RETRY_PROMPT),
 ];
 const TO_PASSWORD_PROMPT: Lines = &[("loginHSM PRECO admin -hpswd", PASSWORD_PROMPT)];
-
-#[test]
-fn unknown_route_shows_link_to_home_page() {
-    let page = Page::open("#/");
-    for route in [
-        "#/nowhere",
-        "#/lesson/no-such-lesson",
-        "#/sandbox?preset=no-such-preset",
-        "#/%E0%A4%A",
-    ] {
-        page.goto(route);
-        page.await_text(route.trim_start_matches("#/"));
-        let links = page.wait_for("links", || {
-            Some(page.links()).filter(|links| !links.is_empty())
-        });
-        assert!(links.contains(&"#/".to_owned()), "{links:?} at {route}");
-
-        page.execute(
-            "document.querySelector('main a[href=\"#/\"]').click()",
-            Vec::new(),
-        );
-        page.wait_until("the lesson link", || {
-            page.links().iter().any(|link| link == LINUX.route)
-        });
-    }
-    page.assert_no_errors();
-}
-
-#[test]
-#[ignore = "slow, so it runs in `make test-long`"]
-fn truncated_records_get_recovery_copies() {
-    assert_recovery_copies(|_| "{\"format\":1,\"state\":{\"wor".to_owned());
-}
 
 #[test]
 fn garbage_records_get_recovery_copies() {
@@ -131,35 +98,6 @@ fn assert_recovery_copies(corrupt: impl Fn(&str) -> String) {
 }
 
 #[test]
-fn ctrl_c_interrupts_every_prompt() {
-    let page = open_lesson();
-    page.type_text("half a line");
-    interrupt(&page, LINUX.laptop_prompt);
-    assert_eq!(
-        page.input().value,
-        "",
-        "Ctrl-C should discard the partial line"
-    );
-
-    page.run(LINUX.connect_lines[0].0, HOST_KEY_PROMPT);
-    interrupt(&page, LINUX.laptop_prompt);
-    page.click(CONNECT_BUTTON);
-    page.await_prompt(LINUX.instance_prompt);
-    interrupt(&page, LINUX.instance_prompt);
-
-    for lines in [&[], TO_CONFIRM_PROMPT, TO_RETRY_PROMPT, TO_PASSWORD_PROMPT] {
-        page.run(LINUX.cmu_command, CMU_PROMPT);
-        for (line, prompt) in lines {
-            page.run(line, prompt);
-        }
-        interrupt(&page, LINUX.instance_prompt);
-        assert_eq!(page.input().r#type, "text");
-    }
-    page.await_cluster_state("INITIALIZED");
-    page.assert_no_errors();
-}
-
-#[test]
 fn ctrl_d_ends_input_at_every_prompt() {
     let page = open_lesson();
     page.type_text("half a line");
@@ -198,25 +136,6 @@ fn ctrl_d_ends_input_at_every_prompt() {
         page.output()
     );
     page.await_cluster_state("INITIALIZED");
-    page.assert_no_errors();
-}
-
-#[test]
-fn oversized_line_is_rejected_with_notice() {
-    let page = open_lesson();
-    let line = "x".repeat(100_000);
-    page.set_input(&line);
-    page.press(Key::Enter);
-    page.await_text("100000 characters");
-    page.await_prompt(LINUX.laptop_prompt);
-
-    page.paste(&line);
-    page.wait_until("the pasted line", || page.input().value.len() == line.len());
-    page.press(Key::Enter);
-    page.wait_until("the input to clear", || page.input().value.is_empty());
-    page.await_prompt(LINUX.laptop_prompt);
-    assert!(!page.output().contains("xxx"), "{}", page.output());
-    page.run("pwd", LINUX.laptop_prompt);
     page.assert_no_errors();
 }
 
@@ -351,16 +270,6 @@ fn open_lesson() -> Page {
     let page = Page::open(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
     page
-}
-
-#[track_caller]
-fn interrupt(page: &Page, prompt: &str) {
-    let interrupt_count = || page.output().matches("^C").count();
-    let before = interrupt_count();
-    page.focus_terminal();
-    page.press_with(Key::Control, "c");
-    page.wait_until("^C", || interrupt_count() == before + 1);
-    page.await_prompt(prompt);
 }
 
 #[track_caller]

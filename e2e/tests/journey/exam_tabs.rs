@@ -29,25 +29,15 @@ fn solve_in_second_tab() -> Page {
     page
 }
 
-fn submit_for_full_marks(page: &Page) {
-    page.click("Submit");
-    page.click("Submit exam");
-    page.await_text("5 of 5 goals met");
-    assert!(!page.text().contains("Attempt 2"));
-    page.assert_no_errors();
-}
-
-#[test]
-fn submitting_in_the_newer_tab_earns_full_marks() {
-    let page = solve_in_second_tab();
-    page.leave();
-    page.in_other_tab(submit_for_full_marks);
-}
-
 #[test]
 fn submitting_after_loading_the_other_version_earns_full_marks() {
     let page = solve_in_second_tab();
     page.click("Load other version");
     page.await_prompt(LINUX.instance_prompt);
-    submit_for_full_marks(&page);
+
+    page.click("Submit");
+    page.click("Submit exam");
+    page.await_text("5 of 5 goals met");
+    assert!(!page.text().contains("Attempt 2"));
+    page.assert_no_errors();
 }

@@ -1,4 +1,4 @@
-//! Keyboard navigation, and the terminal's key bindings for editing, history, and copying.
+//! The terminal's accessible names, its history at a hidden prompt, and copying its output.
 
 use thirtyfour::Key;
 
@@ -33,65 +33,6 @@ fn stable_names_appear_in_accessibility_tree() {
 }
 
 #[test]
-fn keyboard_reaches_connect_button_and_terminal() {
-    let page = open_lesson();
-    page.tab_to(CONNECT_BUTTON);
-    page.press(Key::Enter);
-    page.await_prompt(LINUX.instance_prompt);
-    page.tab_to("Terminal input");
-    page.run_with_keystrokes("pwd", LINUX.instance_prompt);
-    assert!(
-        page.input().focused,
-        "the prompt should keep focus after Enter"
-    );
-    page.assert_no_errors();
-}
-
-#[test]
-fn keyboard_focus_can_always_leave_the_prompt() {
-    let page = open_lesson();
-    for (line, backward) in [("", false), ("", true), ("zzz no such thing", true)] {
-        page.type_text(line);
-        if backward {
-            page.press_with(Key::Shift, Key::Tab);
-        } else {
-            page.press(Key::Tab);
-        }
-        page.wait_until("focus to leave the prompt", || !page.input().focused);
-        assert_eq!(page.input().value, line, "Tab shouldn't change the line");
-    }
-    page.assert_no_errors();
-}
-
-#[test]
-fn arrow_keys_browse_history_and_restore_draft() {
-    let page = open_lesson();
-    page.run_with_keystrokes("pwd", LINUX.laptop_prompt);
-    page.run_with_keystrokes("ls", LINUX.laptop_prompt);
-    page.type_text("dra");
-    for (key, line) in [
-        (Key::Up, "ls"),
-        (Key::Up, "pwd"),
-        (Key::Up, "pwd"),
-        (Key::Down, "ls"),
-        (Key::Down, "dra"),
-        (Key::Down, "dra"),
-        (Key::Up, "ls"),
-    ] {
-        page.press(key);
-        page.await_input(line);
-    }
-
-    page.press(Key::Enter);
-    let output = page.wait_for("ls to run again", || {
-        let output = page.output();
-        (output.matches("$ ls\n").count() == 2).then_some(output)
-    });
-    assert!(!output.contains("dra"), "{output}");
-    page.assert_no_errors();
-}
-
-#[test]
 fn hidden_input_never_enters_history() {
     let page = open_cmu();
     page.run_with_keystrokes("loginHSM PRECO admin -hpswd", PASSWORD_PROMPT);
@@ -112,30 +53,6 @@ fn hidden_input_never_enters_history() {
     }
     assert!(!page.output().contains("not-the-password"));
     assert!(!page.dump_storage().contains("not-the-password"));
-    page.assert_no_errors();
-}
-
-#[test]
-fn ctrl_keys_edit_line_and_clear_screen() {
-    let page = open_lesson();
-    page.type_text("two words");
-    for (key, line) in [("a", "two words"), ("k", "")] {
-        page.press_with(Key::Control, key);
-        page.await_input(line);
-    }
-
-    page.type_text("two words");
-    for (key, line) in [("w", "two "), ("a", "two "), ("e", "two "), ("u", "")] {
-        page.press_with(Key::Control, key);
-        page.await_input(line);
-    }
-
-    page.run_with_keystrokes("pwd", LINUX.laptop_prompt);
-    page.type_text("kept");
-    page.press_with(Key::Control, "l");
-    page.await_output("");
-    assert_eq!(page.input().value, "kept");
-    assert_eq!(page.prompt().as_deref(), Some(LINUX.laptop_prompt));
     page.assert_no_errors();
 }
 

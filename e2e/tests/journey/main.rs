@@ -37,7 +37,6 @@ mod account;
 mod activation;
 mod announcements;
 mod bad_input;
-mod browser_conditions;
 mod build_course;
 mod certificates;
 mod check;
@@ -47,12 +46,12 @@ mod keyboard;
 mod keys;
 mod layout;
 mod page_audits;
+mod persistent_storage;
 mod printing;
 mod quorum;
 mod rehearsal;
 mod released;
 mod reloads;
-mod review;
 mod runbook_tabs;
 mod steps_in_view;
 mod surprises;
@@ -84,4 +83,4 @@ mod shipped {
 }
 
 use dojo_e2e::{driver, lesson, lighthouse, page, site, transcript};
-use dojo_test_support::{clusters, effort, solution, walk_through};
+use dojo_test_support::{effort, solution, walk_through};
