@@ -8,6 +8,8 @@ pub const CONFIRM_PROMPT: &str = "Do you want to continue(y/n)?";
 pub const RETRY_PROMPT: &str = "Retry/Ignore/Abort?(R/I/A):";
 /// CMU's prompt for a password that isn't echoed (`-hpswd`).
 pub const PASSWORD_PROMPT: &str = "Enter password: ";
+/// The prompt of `cloudhsm-cli interactive`.
+pub const CLI_PROMPT: &str = "aws-cloudhsm > ";
 /// The prompt that `ssh` shows the first time it connects to a host.
 pub const HOST_KEY_PROMPT: &str =
     "Are you sure you want to continue connecting (yes/no/[fingerprint])? ";

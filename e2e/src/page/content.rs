@@ -51,6 +51,12 @@ impl Page {
         self.wait_for("a list of steps", || self.eval("page.steps()"))
     }
 
+    /// Returns `true` if the lesson step with this ID is done.
+    #[track_caller]
+    pub fn is_step_done(&self, id: &str) -> bool {
+        self.steps().contains(&(id.to_owned(), "done".to_owned()))
+    }
+
     /// Waits until every lesson step is done, including the optional ones.
     #[track_caller]
     pub fn await_all_steps_done(&self) {
@@ -70,6 +76,17 @@ impl Page {
         self.wait_until(&format!("the cluster to be {state}"), || {
             let current: Option<String> = self.eval("page.clusterState()");
             current.as_deref() == Some(state)
+        });
+    }
+
+    /// Opens the cluster panel's Users tab and waits until it contains `text`, such as
+    /// `admin logged in`.
+    #[track_caller]
+    pub fn await_in_users_tab(&self, text: &str) {
+        self.click("Users");
+        self.wait_until(&format!("{text:?} in the Users tab"), || {
+            self.eval::<String>("document.getElementById('panel-users')?.textContent ?? ''")
+                .contains(text)
         });
     }
 

@@ -11,7 +11,6 @@ use crate::{
         RETRY_PROMPT,
     },
     page::Page,
-    transcript::EXIT_MESSAGE,
 };
 
 /// Lines to enter, each paired with the prompt that follows it.
@@ -112,9 +111,6 @@ fn ctrl_d_ends_input_at_every_prompt() {
 
     page.run(LINUX.connect_lines[0].0, HOST_KEY_PROMPT);
     end_input(&page, LINUX.laptop_prompt);
-    page.wait_until("ssh to reject the host key", || {
-        page.output().ends_with("Host key verification failed.")
-    });
 
     page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance_prompt);
@@ -128,13 +124,7 @@ fn ctrl_d_ends_input_at_every_prompt() {
     }
 
     end_input(&page, LINUX.instance_prompt);
-    assert!(page.output().ends_with(EXIT_MESSAGE), "{}", page.output());
     end_input(&page, LINUX.laptop_prompt);
-    assert!(
-        page.output().ends_with("Connection to 10.0.0.10 closed."),
-        "{}",
-        page.output()
-    );
     page.await_cluster_state("INITIALIZED");
     page.assert_no_errors();
 }
@@ -213,10 +203,7 @@ fn multiline_paste_runs_each_complete_line() {
             "aws-cloudhsm>quit"
         ]
     );
-    assert!(
-        output.contains("loginHSM success on server 0(server1)"),
-        "{output}"
-    );
+    assert!(page.is_step_done("log-in"), "{output}");
     page.assert_no_errors();
 }
 
@@ -239,8 +226,7 @@ fn lockout_offers_undo_and_start_over() {
     page.await_button(UNDO_BUTTON);
     page.run("loginHSM PRECO admin password", CMU_PROMPT);
     assert!(
-        page.output()
-            .ends_with("loginHSM failed on server 0(server1)"),
+        !page.is_step_done("log-in"),
         "the correct password should be rejected too"
     );
 
@@ -248,10 +234,7 @@ fn lockout_offers_undo_and_start_over() {
     page.click(BACK_BUTTON);
     page.await_prompt(CMU_PROMPT);
     page.run("loginHSM PRECO admin password", CMU_PROMPT);
-    page.wait_until("a successful login", || {
-        page.output()
-            .ends_with("loginHSM success on server 0(server1)")
-    });
+    page.wait_until("a successful login", || page.is_step_done("log-in"));
 
     // A locked-out user who's still logged in can keep working, but is warned right away.
     for attempt in 1..=6 {

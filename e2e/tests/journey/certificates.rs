@@ -12,6 +12,7 @@ const SERVER_PROMPT: &str = "server0>";
 /// A CMU command that saves the manufacturer's certificate. The command fails until the app has
 /// downloaded `assets.pem`, which contains that certificate.
 const GET_CERT: &str = "getCert manufacturer.crt 1";
+const GET_CERT_SUCCESS: &str = "getCert Success";
 
 /// Waits until the server has sent `assets.pem`, ignoring the first `skip_requests` requests.
 pub(crate) fn await_download(page: &Page, skip_requests: usize) {
@@ -33,7 +34,7 @@ pub(crate) fn enter_server_mode(page: &Page) {
 pub(crate) fn get_cert_with_retries(page: &Page) {
     page.wait_until("getCert to succeed", || {
         page.run(GET_CERT, SERVER_PROMPT);
-        page.output().contains("getCert Success")
+        page.output().contains(GET_CERT_SUCCESS)
     });
 }
 
@@ -56,7 +57,7 @@ fn missing_certificates_show_notice_and_are_fetched_again() {
     enter_server_mode(&page);
     page.run(GET_CERT, SERVER_PROMPT);
     page.await_text("HSM Dojo is still loading its certificates");
-    assert!(!page.output().contains("getCert Success"));
+    assert!(!page.output().contains(GET_CERT_SUCCESS));
 
     let earlier_requests = page.requests().len();
     page.site().clear_fault();

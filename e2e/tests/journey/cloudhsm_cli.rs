@@ -1,11 +1,10 @@
 //! Tests activating a cluster with CloudHSM CLI, with a page reload at every prompt.
 
 use crate::{
-    lesson::{LINUX, PASSWORD},
+    lesson::{CLI_PROMPT, LINUX, PASSWORD},
     page::Page,
 };
 
-const CLI_PROMPT: &str = "aws-cloudhsm > ";
 const PASSWORD_PROMPT: &str = "Enter password:";
 const CONFIRM_PROMPT: &str = "Confirm password:";
 
@@ -24,7 +23,6 @@ fn activate_with_cloudhsm_cli_on_linux() {
         (PASSWORD, CLI_PROMPT),
         ("login --username admin --role admin", PASSWORD_PROMPT),
         (PASSWORD, CLI_PROMPT),
-        ("quit", LINUX.instance_prompt),
     ] {
         page.run(line, prompt);
         reload_and_check(&page, prompt);
@@ -35,13 +33,10 @@ fn activate_with_cloudhsm_cli_on_linux() {
     }
     page.await_cluster_state("ACTIVE");
 
-    let output = page.output();
-    for expected in [
-        "\"data\": \"Cluster activation successful\"",
-        "\"username\": \"admin\",\n    \"role\": \"admin\"",
-    ] {
-        assert!(output.contains(expected), "{output}");
-    }
+    page.await_in_users_tab("admin logged in");
+
+    page.run("quit", LINUX.instance_prompt);
+    reload_and_check(&page, LINUX.instance_prompt);
 
     let while_open = page.dump_storage();
     page.leave();

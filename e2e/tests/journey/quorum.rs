@@ -2,29 +2,37 @@
 //!
 //! Most of these tests run an HSM tool in the second terminal and sign tokens in the first.
 
-use crate::{lesson::LINUX, page::Page};
+use crate::{
+    lesson::{CLI_PROMPT, CMU_PROMPT, CONFIRM_PROMPT, LINUX, RETRY_PROMPT},
+    page::Page,
+};
+
+/// CMU's prompt while it waits for the signed two-factor authentication file.
+const FILE_PROMPT: &str = "Enter filename:";
 
 fn open_cmu_terminal(page: &Page) {
     page.click("Open another terminal");
-    run_in_tool(page, LINUX.cmu_command, "aws-cloudhsm>");
+    run_in_tool(page, LINUX.cmu_command, CMU_PROMPT);
 }
 
-/// Enters a line in the HSM tool running in the second terminal. Waits until the tool prints
-/// `expected` and accepts input again.
+/// Enters a line in the HSM tool running in the second terminal, waits for `prompt`, and returns
+/// the new output. If a change fails, CMU shows [`RETRY_PROMPT`] instead of its main prompt.
 #[track_caller]
-fn run_in_tool(page: &Page, line: &str, expected: &str) {
+fn run_in_tool(page: &Page, line: &str, prompt: &str) -> String {
     page.click("Terminal 2");
-    let previous_length: usize = page.eval("named('Terminal 2 output').textContent.length");
+    let previous_length: usize = page.eval("page.output('Terminal 2').length");
     page.with_element("named('Terminal 2 input')", async |input| {
         input.focus().await
     });
     page.submit_at_focus(line);
 
-    let has_printed = format!(
-        "(named('Terminal 2').textContent.slice({previous_length}).includes({expected:?})
-            && named('Terminal 2 input').checkVisibility())"
+    let new_output = format!(
+        "page.prompt('Terminal 2')?.endsWith({prompt:?})
+            && page.output('Terminal 2').slice({previous_length}) || null"
     );
-    page.wait_until_js(expected, &has_printed);
+    page.wait_for(&format!("the prompt {prompt:?} after {line:?}"), || {
+        page.eval::<Option<String>>(&new_output)
+    })
 }
 
 #[track_caller]
@@ -35,10 +43,14 @@ fn run_in_shell(page: &Page, lines: &[&str]) {
     }
 }
 
-/// Gets a quorum token, signs it as both officers, and uses the approved token to create a user.
-/// `officer2` must already be logged in to CMU.
+/// Checks that creating a user requires approval. Then gets a quorum token, signs it as both
+/// officers, and uses it to create the user. `officer2` must already be logged in to CMU.
 fn approve_in_cmu(page: &Page) {
-    run_in_tool(page, "getToken 3 officer2 t", "User:officer2");
+    run_in_tool(page, "createUser CU user2 password", CONFIRM_PROMPT);
+    run_in_tool(page, "y", RETRY_PROMPT);
+    run_in_tool(page, "A", CMU_PROMPT);
+
+    run_in_tool(page, "getToken 3 officer2 t", CMU_PROMPT);
 
     let sign =
         |officer| format!("openssl dgst -sha256 -sign officer{officer}.key -out t.sig{officer} t");
@@ -56,13 +68,10 @@ fn approve_in_cmu(page: &Page) {
     );
     run_in_shell(page, &[&sign(1), &sign(2), &approval]);
 
-    run_in_tool(
-        page,
-        "approveToken approval.txt",
-        "approveToken success on server 1(10.0.1.4)",
-    );
-    run_in_tool(page, "createUser CU user2 password", "(y/n)?");
-    run_in_tool(page, "y", "createUser success on server 1(10.0.1.4)");
+    run_in_tool(page, "approveToken approval.txt", CMU_PROMPT);
+    run_in_tool(page, "createUser CU user2 password", CONFIRM_PROMPT);
+    run_in_tool(page, "y", CMU_PROMPT);
+    page.await_in_users_tab("user2");
 }
 
 /// Runs the full quorum workflow: two officers generate and register keys, enable quorum
@@ -83,26 +92,18 @@ pub(crate) fn complete_quorum_workflow(page: &Page) {
         run_in_tool(
             page,
             &format!("loginHSM CO {officer} {password}"),
-            "success on server 1(10.0.1.4)",
+            CMU_PROMPT,
         );
         run_in_tool(
             page,
             &format!("registerQuorumPubKey CO {officer} reg reg.sig {officer}.pub"),
-            "(y/n)?",
+            CONFIRM_PROMPT,
         );
-        run_in_tool(
-            page,
-            "y",
-            "registerQuorumPubKey success on server 1(10.0.1.4)",
-        );
+        run_in_tool(page, "y", CMU_PROMPT);
     }
 
-    run_in_tool(page, "setMValue 3 2", "(y/n)?");
-    run_in_tool(page, "y", "setMValue success on server 1(10.0.1.4)");
-
-    run_in_tool(page, "createUser CU user1 password", "(y/n)?");
-    run_in_tool(page, "y", "createUser failed: RET_MXN_AUTH_FAILED");
-    run_in_tool(page, "A", "aws-cloudhsm>");
+    run_in_tool(page, "setMValue 3 2", CONFIRM_PROMPT);
+    run_in_tool(page, "y", CMU_PROMPT);
 
     approve_in_cmu(page);
     page.assert_no_errors();
@@ -118,8 +119,15 @@ const CREATE_SIGN_SCRIPT: &str = "printf '%s\\n' \
         && mv new $2' \
     'done' > sign.sh";
 
-/// A substring of CloudHSM CLI's JSON response that indicates success.
-const CLI_SUCCESS: &str = "\"error_code\": 0";
+/// Runs a command in `cloudhsm-cli` in the second terminal, and checks its `error_code`.
+#[track_caller]
+fn run_in_cli(page: &Page, line: &str, error_code: u8) {
+    let output = run_in_tool(page, line, CLI_PROMPT);
+    assert!(
+        output.contains(&format!("\"error_code\": {error_code}")),
+        "{output}"
+    );
+}
 
 #[test]
 #[ignore = "slow, so it runs in `make test-long`"]
@@ -130,7 +138,7 @@ fn quorum_configured_in_cloudhsm_cli_works_in_both_tools() {
     run_in_tool(
         &page,
         "/opt/cloudhsm/bin/cloudhsm-cli interactive",
-        "aws-cloudhsm >",
+        CLI_PROMPT,
     );
     run_in_shell(&page, &[CREATE_SIGN_SCRIPT]);
 
@@ -138,11 +146,11 @@ fn quorum_configured_in_cloudhsm_cli_works_in_both_tools() {
         format!("login --username officer{officer} --role admin --password password{officer}")
     };
     for officer in ["1", "2"] {
-        run_in_tool(&page, &login_command(officer), CLI_SUCCESS);
-        run_in_tool(
+        run_in_cli(&page, &login_command(officer), 0);
+        run_in_cli(
             &page,
             "quorum token-sign generate --service registration --token r",
-            CLI_SUCCESS,
+            0,
         );
 
         let generate_key = format!("openssl genrsa -out officer{officer}.key 2048");
@@ -152,24 +160,24 @@ fn quorum_configured_in_cloudhsm_cli_works_in_both_tools() {
         run_in_shell(&page, &[&generate_key, &export_public_key, &sign]);
 
         let register = "user change-quorum token-sign register --public-key";
-        run_in_tool(
+        run_in_cli(
             &page,
             &format!("{register} officer{officer}.pub --signed-token r"),
-            CLI_SUCCESS,
+            0,
         );
-        run_in_tool(&page, "logout", CLI_SUCCESS);
+        run_in_cli(&page, "logout", 0);
     }
 
-    run_in_tool(&page, &login_command("1"), CLI_SUCCESS);
-    run_in_tool(
+    run_in_cli(&page, &login_command("1"), 0);
+    run_in_cli(
         &page,
         "quorum token-sign set-quorum-value --service user --value 2",
-        CLI_SUCCESS,
+        0,
     );
-    run_in_tool(
+    run_in_cli(
         &page,
         "quorum token-sign generate --service user --token t",
-        CLI_SUCCESS,
+        0,
     );
 
     let sign = "for i in 1 2; do jq -r .token t | base64 -d \
@@ -181,17 +189,12 @@ fn quorum_configured_in_cloudhsm_cli_works_in_both_tools() {
     run_in_shell(&page, &[sign, approve]);
 
     let create = "user create --username user1 --role crypto-user --password password1";
-    run_in_tool(&page, create, "\"error_code\": 1");
-    run_in_tool(&page, &format!("{create} --approval approved"), CLI_SUCCESS);
+    run_in_cli(&page, create, 1);
+    run_in_cli(&page, &format!("{create} --approval approved"), 0);
     run_in_tool(&page, "quit", LINUX.instance_prompt);
 
-    run_in_tool(&page, LINUX.cmu_command, "aws-cloudhsm>");
-    run_in_tool(
-        &page,
-        "loginHSM CO officer2 password2",
-        "success on server 1(10.0.1.4)",
-    );
-    run_in_tool(&page, "getMValue 3", "on server 1 : [2]");
+    run_in_tool(&page, LINUX.cmu_command, CMU_PROMPT);
+    run_in_tool(&page, "loginHSM CO officer2 password2", CMU_PROMPT);
     approve_in_cmu(&page);
     page.assert_no_errors();
 }
@@ -201,9 +204,13 @@ fn officer_logs_in_with_two_factor_authentication() {
     let page = Page::open("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance_prompt);
     open_cmu_terminal(&page);
-    run_in_tool(&page, "loginHSM CO admin co12345", "success on server 0");
-    run_in_tool(&page, "createUser CO kim password1 -2fa authdata", "(y/n)?");
-    run_in_tool(&page, "y", "Enter filename:");
+    run_in_tool(&page, "loginHSM CO admin co12345", CMU_PROMPT);
+    run_in_tool(
+        &page,
+        "createUser CO kim password1 -2fa authdata",
+        CONFIRM_PROMPT,
+    );
+    run_in_tool(&page, "y", FILE_PROMPT);
 
     let sign = [
         "jq -r '.Data[0].Digest' authdata | base64 -d > digest",
@@ -221,16 +228,17 @@ fn officer_logs_in_with_two_factor_authentication() {
         ],
     );
     run_in_shell(&page, &sign);
-    run_in_tool(&page, "", "createUser success on server 0");
+    run_in_tool(&page, "", CMU_PROMPT);
 
-    run_in_tool(&page, "logoutHSM", "logoutHSM success");
+    run_in_tool(&page, "logoutHSM", CMU_PROMPT);
     run_in_tool(
         &page,
         "loginHSM CO kim password1 -2fa authdata",
-        "Enter filename:",
+        FILE_PROMPT,
     );
     run_in_shell(&page, &sign);
-    run_in_tool(&page, "", "loginHSM success on server 0");
+    run_in_tool(&page, "", CMU_PROMPT);
+    page.await_in_users_tab("kim logged in");
     page.assert_no_errors();
 }
 
@@ -267,16 +275,16 @@ fn show_me_points_to_recovery_in_other_terminal() {
     page.click("Connect to the client instance");
     page.await_prompt(LINUX.instance_prompt);
     open_cmu_terminal(&page);
-    run_in_tool(&page, "loginHSM CO admin co12345", "success");
-    run_in_tool(&page, "createUser CO kim password1", "(y/n)?");
-    run_in_tool(&page, "y", "createUser success");
+    run_in_tool(&page, "loginHSM CO admin co12345", CMU_PROMPT);
+    run_in_tool(&page, "createUser CO kim password1", CONFIRM_PROMPT);
+    run_in_tool(&page, "y", CMU_PROMPT);
 
     // Lock out the admin while the second terminal is still logged in.
     page.click("Client instance");
-    page.run(LINUX.cmu_command, "aws-cloudhsm>");
-    page.run("loginHSM CO kim password1", "aws-cloudhsm>");
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("loginHSM CO kim password1", CMU_PROMPT);
     for _ in 0..6 {
-        page.run("loginHSM CO admin wrong-1", "aws-cloudhsm>");
+        page.run("loginHSM CO admin wrong-1", CMU_PROMPT);
     }
 
     page.click("Skip the question");

@@ -47,11 +47,9 @@ fn reload_resumes_at_retry_and_password_confirmation_prompts() {
     page.run("y", CMU_PROMPT);
     page.await_cluster_state("ACTIVE");
 
+    page.run("logoutHSM", CMU_PROMPT);
     page.run(&format!("loginHSM CO admin {PASSWORD}"), CMU_PROMPT);
-    page.wait_until("a successful login", || {
-        page.output()
-            .ends_with("loginHSM success on server 0(server1)")
-    });
+    page.await_in_users_tab("admin logged in");
     assert_no_stored_passwords(&page);
     page.assert_no_errors();
 }

@@ -10,7 +10,7 @@ use dojo_e2e::download;
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CLI_ROUTE, CMU_PROMPT, CONNECT_BUTTON, LINUX, WINDOWS},
+    lesson::{CLI_PROMPT, CLI_ROUTE, CMU_PROMPT, CONNECT_BUTTON, LINUX, WINDOWS},
     page::Page,
     site::{Fault, dist_dir},
 };
@@ -136,10 +136,7 @@ fn the_cloudhsm_cli_activation_needs_neither_setup_nor_rest_to_start_its_tool() 
     ] {
         page.run(line, LINUX.instance_prompt);
     }
-    page.run(
-        "/opt/cloudhsm/bin/cloudhsm-cli interactive",
-        "aws-cloudhsm > ",
-    );
+    page.run("/opt/cloudhsm/bin/cloudhsm-cli interactive", CLI_PROMPT);
 }
 
 #[test]
@@ -200,13 +197,12 @@ fn activation_works_without_rest_chunk() {
 
 #[test]
 fn cloudhsm_cli_starts_without_rest_chunk_and_is_restored_with_it() {
-    const PROMPT: &str = "aws-cloudhsm > ";
     let page = Page::start_nonblocking();
     page.site().set_fault(REST_CHUNK, Fault::Hangs);
     page.goto_nonblocking("#/sandbox");
     page.await_prompt(LINUX.instance_prompt);
-    page.run("/opt/cloudhsm/bin/cloudhsm-cli interactive", PROMPT);
-    page.run("user list", PROMPT);
+    page.run("/opt/cloudhsm/bin/cloudhsm-cli interactive", CLI_PROMPT);
+    page.run("user list", CLI_PROMPT);
     await_saved(&page, "unactivated-admin");
 
     // Reopen the lab without a reload, so that both versions of the program are registered.
@@ -214,7 +210,7 @@ fn cloudhsm_cli_starts_without_rest_chunk_and_is_restored_with_it() {
     page.execute("location.hash = '#/'", Vec::new());
     page.wait_until("the home page", || page.prompt().is_none());
     page.execute("location.hash = '#/sandbox'", Vec::new());
-    page.await_prompt(PROMPT);
+    page.await_prompt(CLI_PROMPT);
 }
 
 #[test]
