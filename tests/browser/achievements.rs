@@ -314,7 +314,7 @@ async fn damage_is_shown_everywhere_until_a_clean_attempt() {
     assert_eq!(page.text(".lesson-list .badge"), "Completed");
     assert_contains(
         &read_record(storage::PROGRESS_KEY).unwrap(),
-        r#""format":1"#,
+        r#""format":2"#,
     );
 }
 

@@ -100,7 +100,7 @@ async fn exported_lab_can_be_imported() {
     let output = page.output();
     let (name, file) = capture_download(&page, "Export this lab").await;
     assert_eq!(name, "hsm-dojo-activate-linux.json");
-    assert_contains(&file, "\"program\":\"hsm-dojo\",\"format\":4");
+    assert_contains(&file, "\"program\":\"hsm-dojo\",\"format\":6");
     assert!(!file.contains("admin password"), "{file}");
 
     page.click("Start over").await;
@@ -262,14 +262,14 @@ async fn invalid_file_is_rejected_without_changes() {
             "{\"program\":\"other\"}".to_owned(),
             "isn't an HSM Dojo file",
         ),
-        (edited("\"format\":1", "\"format\":2"), "only part of a lab"),
-        (edited("\"format\":1", "\"format\":8"), "a newer version"),
+        (edited("\"format\":6", "\"format\":2"), "only part of a lab"),
+        (edited("\"format\":6", "\"format\":8"), "a newer version"),
         (
             "{\"program\":\"hsm-dojo\",\"format\":2,\"records\":{}}".to_owned(),
             "a newer version",
         ),
         (
-            edited("\"format\":1", "\"format\":99999999999"),
+            edited("\"format\":6", "\"format\":99999999999"),
             "a newer version",
         ),
         (
@@ -282,7 +282,7 @@ async fn invalid_file_is_rejected_without_changes() {
         ),
         (edited("\"users\":[", "\"users\":[7,"), "corrupted"),
         (
-            edited("\"screens\":{\"format\":1", "\"screens\":{\"format\":9"),
+            edited("\"screens\":{\"format\":3", "\"screens\":{\"format\":9"),
             "a newer version",
         ),
         (

@@ -214,20 +214,14 @@ async fn changing_a_value_flags_the_checked_steps_that_used_it() {
         wait_for_render().await;
         assert!(page.find(".runbook-changed").is_none());
     }
-    assert!(
-        read_record(BUILD_KEY)
-            .unwrap()
-            .starts_with(r#"{"format":1,"#)
-    );
+    let record = read_record(BUILD_KEY).unwrap();
+    assert!(record.starts_with(r#"{"format":2,"#));
+    assert!(!record.contains(r#""replaced""#));
 
     let page = page.reload().await;
     set_field(&page, "[name=ACCOUNT_ID]", "444455556666");
     wait_for_render().await;
-    assert!(
-        read_record(BUILD_KEY)
-            .unwrap()
-            .starts_with(r#"{"format":2,"#)
-    );
+    assert_contains(&read_record(BUILD_KEY).unwrap(), r#""replaced""#);
     let page = page.reload().await;
     assert_contains(&page.text("main"), "need another look: 2.");
     let markdown = download(&page, "Download Markdown").await;

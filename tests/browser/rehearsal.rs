@@ -1,5 +1,6 @@
 //! Tests what the rehearsal page stores and asks for.
 
+use dojo_lab::save::WORLD_FORMAT;
 use hsm_dojo::web::{browser, storage};
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -113,11 +114,13 @@ async fn a_file_can_be_added_and_removed_unless_it_is_too_large() {
     page.click("Run step").await;
     wait_for_text(&page, "Private-1").await;
     let record = read_record(KEY).unwrap();
-    assert!(record.starts_with(r#"{"format":2,"#) && !record.contains("Private-1"));
+    assert!(record.starts_with(r#"{"format":3,"#));
+    assert!(record.contains(r#""unsaved""#));
+    assert!(!record.contains("Private-1"));
 
     page.click("Remove <b>.txt").await;
     assert_contains(&page.text(".rehearse-totals"), "1 to do");
-    assert!(read_record(KEY).unwrap().starts_with(r#"{"format":1,"#));
+    assert!(!read_record(KEY).unwrap().contains(r#""unsaved""#));
     page.close().await;
 }
 
@@ -141,5 +144,32 @@ async fn a_rehearsal_that_started_from_a_state_file_asks_for_it_again() {
     wait_for_text(&page, "Choose a starting point").await;
     wait_for_text(&page, "copy.json").await;
     assert_eq!(read_record(KEY).unwrap(), record);
+    page.close().await;
+}
+
+#[wasm_bindgen_test]
+async fn a_state_file_opens_unless_it_is_a_journal_or_newer() {
+    let sample = include_str!("../samples/saved.txt")
+        .lines()
+        .find_map(|line| line.strip_prefix("world "))
+        .unwrap();
+    let with_format =
+        |format: u32| sample.replacen(r#""format":1"#, &format!(r#""format":{format}"#), 1);
+    let record = include_str!("../samples/rehearsal-3.json");
+    let page = TestPage::with_record("#/rehearse", KEY, record).await;
+    wait_for_text(&page, "Choose a starting point").await;
+
+    let journal = include_str!("../samples/session_keys_5.txt");
+    for (name, text) in [("journal.json", journal), ("newer.json", &with_format(7))] {
+        choose_files(&page, &[(name, text)]);
+        wait_for_text(&page, &format!("Couldn't open {name}")).await;
+    }
+    for format in [1, WORLD_FORMAT] {
+        let name = format!("format-{format}.json");
+        choose_files(&page, &[(&name, &with_format(format))]);
+        wait_for_text(&page, &format!("start it over from {name}")).await;
+        page.click("Keep the earlier starting point").await;
+        wait_for_text(&page, "Open a state file").await;
+    }
     page.close().await;
 }

@@ -216,7 +216,7 @@ async fn unchunked_lab_opens_and_is_resaved_in_chunks() {
     let page = TestPage::open(SANDBOX).await;
     page.submit("listUsers").await;
     wait_until("the chunks to be saved", || read_record(UNDO).is_some()).await;
-    assert_contains(&read_record(LAB).unwrap(), "\"format\":2");
+    assert_contains(&read_record(LAB).unwrap(), "\"format\":7");
 
     let full_chunks = headless.lab.world().cluster.current().nodes()[0]
         .hsm()

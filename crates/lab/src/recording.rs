@@ -14,7 +14,7 @@ use dojo_base::{
     clock::LabTime,
     console::Effect,
     crypto::{Job, JobOutput},
-    passwords::{JoinedPasswords, has_stand_in},
+    passwords::JoinedPasswords,
     program::{FileFailure, Waiting},
     saved::{self, is_default},
 };
@@ -186,16 +186,6 @@ impl Attempt {
         self.inputs.starts_with(prefix)
             && counterpart.repeats >= last.repeats
             && with_same_repeats == **last
-    }
-
-    /// Returns `true` if a password was entered outside the HSM tools, or a job used a passphrase.
-    pub fn has_stand_ins(&self) -> bool {
-        self.inputs.iter().any(|entry| match &entry.input {
-            RecordedInput::Line(line) | RecordedInput::Hidden(line) | RecordedInput::Show(line) => {
-                has_stand_in(line)
-            }
-            _ => entry.job_output.is_some(),
-        })
     }
 
     /// Appends an entry, or records a [`RecordedInput::Gap`] if the recording is full.

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use dojo_base::saved;
-use dojo_lab::save::{LoadError, SavedLab};
+use dojo_lab::save::{LoadError, SavedLab, WORLD_FORMAT, is_world_document};
 use dojo_world::World;
 use serde::{Deserialize, Serialize};
 
@@ -12,11 +12,6 @@ use crate::{Origin, StateError, journal};
 const PROGRAM: &str = "hsm-dojo";
 /// The value of the `kind` field in a saved world. A saved lab doesn't have this field.
 const WORLD_KIND: &str = "world";
-/// The format version of a world that's saved as a single JSON document.
-const WORLD_FORMAT: u32 = 1;
-/// Like [`WORLD_FORMAT`], for a copy of a real cluster. An earlier release would review its stand-ins
-/// as if they were real. The versions in between are journals.
-const IMPORT_FORMAT: u32 = 6;
 
 /// The contents of a state file.
 #[derive(Debug)]
@@ -57,11 +52,7 @@ impl SharedWorld {
         saved::write(&SavedWorld {
             program: PROGRAM.to_owned(),
             kind: WORLD_KIND.to_owned(),
-            format: if world.import.is_some() {
-                IMPORT_FORMAT
-            } else {
-                WORLD_FORMAT
-            },
+            format: WORLD_FORMAT,
             origin: self.origin.clone(),
             installation: self.installation.clone(),
             world,
@@ -152,7 +143,7 @@ fn kind_of_tree(tree: &saved::Value) -> Result<Kind, StateError> {
     }
     match header.kind.as_deref() {
         None => Ok(Kind::Lab),
-        Some(WORLD_KIND) if header.format > WORLD_FORMAT && header.format != IMPORT_FORMAT => {
+        Some(WORLD_KIND) if !is_world_document(header.format.into()) => {
             Err(StateError::NewerFormat(header.format))
         }
         Some(WORLD_KIND) => Ok(Kind::World),

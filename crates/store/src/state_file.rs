@@ -49,7 +49,7 @@ use crate::{
     FileError, StateError,
     journal::{self, CorruptionFlag, Journal, Save, Scope},
     lock_file::{self, LockFile},
-    migrate::{format_2, format_3},
+    migrate::{FORMAT_4_HEADER, format_2, format_3},
     notice::print_notice,
     paths::{copy_ownership, directory_of},
     state::{Kind, SharedWorld, State, detect_kind, parse},
@@ -363,7 +363,7 @@ impl StateFile {
             return Err(self.error(StateError::TooLarge));
         }
         match str::from_utf8(&bytes) {
-            Ok(journal::HEADER | journal::AMENDED_HEADER) => {
+            Ok(journal::HEADER | FORMAT_4_HEADER) => {
                 return Ok(Some(Contents::Journal(file)));
             }
             Ok(format_3::HEADER) => return Ok(Some(Contents::Format3(file))),

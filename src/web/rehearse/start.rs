@@ -8,7 +8,7 @@ use dojo_base::{
     saved::{self, PROGRAM},
     text_file::decode_text,
 };
-use dojo_lab::save::{SAVE_FORMAT, SavedLab};
+use dojo_lab::save::{SavedLab, is_world_document};
 use dojo_world::World;
 use yew::{platform::spawn_local, prelude::*};
 
@@ -154,7 +154,7 @@ fn read_world(text: &str) -> Result<World, String> {
     if file["kind"] != "world" {
         let lab = SavedLab::read_tree(&file).map_err(|error| error.to_string())?;
         Ok(lab.world().clone())
-    } else if file["format"] == SAVE_FORMAT {
+    } else if file["format"].as_u64().is_some_and(is_world_document) {
         saved::from_value(&file["world"]).map_err(|error| format!("it's corrupted ({error})"))
     } else {
         Err(NOT_ONE_DOCUMENT.to_owned())

@@ -5,10 +5,10 @@
 //! from "Export everything") holds this browser's storage records exactly as they're stored.
 
 use dojo_base::saved::{self, PROGRAM};
-use dojo_lab::{Lab, save::SAVE_FORMAT};
+use dojo_lab::Lab;
 use serde::{Serialize, Serializer};
 
-use super::{BrowserStorage, attempts::attempts_in};
+use super::{BrowserStorage, attempts::attempts_in, format::FORMAT};
 
 /// The privacy warning to show wherever saved work can be exported.
 pub(crate) const EXPORT_WARNING: &str = "Anyone who has the exported file can read the files in your lab \
@@ -74,7 +74,7 @@ pub fn export_everything(overrides: Vec<(String, String)>) -> String {
 pub(crate) fn records_file(records: &[(String, String)]) -> String {
     saved::write(&RecordsFile {
         program: PROGRAM,
-        format: SAVE_FORMAT,
+        format: FORMAT,
         records,
     })
 }

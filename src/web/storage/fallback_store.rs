@@ -67,7 +67,7 @@ pub(super) fn parse<T: DeserializeOwned>(text: &str) -> Option<T> {
     parse_up_to(FORMAT, text)
 }
 
-/// Like [`parse`], for a record that has later formats.
+/// Like [`parse`], for a record that has its own format version.
 pub(super) fn parse_up_to<T: DeserializeOwned>(format: u32, text: &str) -> Option<T> {
     let tree = saved::parse(text).ok()?;
     check_format(&tree, format).ok()?;

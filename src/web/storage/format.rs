@@ -3,8 +3,8 @@
 
 use dojo_base::{saved, saved::Value};
 
-/// The format version for browser storage records. Terminal output, progress, a runbook, and a
-/// rehearsal also have later ones.
+/// The format version of a records file, and of each browser storage record that doesn't define its
+/// own.
 pub(crate) const FORMAT: u32 = 1;
 
 /// Checks a record's `format` field. Call this before reading any other field, because a newer

@@ -8,7 +8,7 @@ use dojo_classroom::{
     authoring::Handout, exchange_file::COURSE_RESULT_KIND, results::DatedAttempt,
 };
 use dojo_lab::save::{
-    LoadError, SAVE_FORMAT, SavedLab,
+    LoadError, SavedLab,
     chunks::{ChunkReader, ChunkWriter},
 };
 
@@ -20,7 +20,7 @@ use super::{
     dates::Dates,
     export::records_file,
     fallback_store,
-    format::check_format,
+    format::{FORMAT, check_format},
     is_stored,
     keys::{
         ATTEMPT_PREFIX, CHUNK_PREFIX, CUSTOM_LESSON_PREFIX, DATES_KEY, DRAFT_PREFIX, EXAM_PREFIX,
@@ -94,7 +94,7 @@ pub fn read_file(text: &str) -> Result<Contents, String> {
         return read_lab(&file);
     }
 
-    check_format(&file, SAVE_FORMAT)?;
+    check_format(&file, FORMAT)?;
     if records
         .as_object()
         .is_some_and(|records| records.len() > RECORDS_MAX)

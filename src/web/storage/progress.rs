@@ -17,13 +17,12 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     BrowserStorage, StorageError, fallback_store,
-    format::{FORMAT, check_format, corrupted_message},
+    format::{check_format, corrupted_message},
     keys::PROGRESS_KEY,
     recovery::set_aside_unreadable,
 };
 
-/// The format of a record in which a lesson has damage, which earlier releases would drop.
-const DAMAGE_FORMAT: u32 = 2;
+const FORMAT: u32 = 2;
 
 /// The learner's progress in every lesson and drill, keyed by ID.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -306,9 +305,8 @@ pub(super) fn add_progress(
 }
 
 fn serialize(book: SavedProgress) -> String {
-    let has_damage = book.lessons.values().any(|record| record.has_damage);
     saved::write(&SavedProgress {
-        format: if has_damage { DAMAGE_FORMAT } else { FORMAT },
+        format: FORMAT,
         ..book
     })
 }
@@ -329,6 +327,6 @@ fn write_progress(
 /// Parses a progress record. On failure, returns an error message for the learner.
 pub(crate) fn parse_progress(text: &str) -> Result<SavedProgress, String> {
     let tree = saved::parse(text).map_err(corrupted_message)?;
-    check_format(&tree, DAMAGE_FORMAT)?;
+    check_format(&tree, FORMAT)?;
     saved::from_value(&tree).map_err(corrupted_message)
 }

@@ -8,15 +8,10 @@ use dojo_world::Preset;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store, format::FORMAT,
-    keys::REHEARSAL_KEY,
+    BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store, keys::REHEARSAL_KEY,
 };
 
-/// The format of a record that has [`Plan::unsaved`], which earlier releases would drop.
-const UNSAVED_FORMAT: u32 = 2;
-
-/// The format of a record that has [`RehearsalRecord::state`], which earlier releases would drop.
-const STATE_FORMAT: u32 = 3;
+const FORMAT: u32 = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RehearsalRecord {
@@ -47,18 +42,11 @@ impl RehearsalRecord {
     }
 
     fn parse(text: &str) -> Option<Self> {
-        fallback_store::parse_up_to(STATE_FORMAT, text)
+        fallback_store::parse_up_to(FORMAT, text)
     }
 
     fn to_text(&self) -> String {
-        let format = if self.state.is_some() {
-            STATE_FORMAT
-        } else if self.plan.unsaved.is_empty() {
-            FORMAT
-        } else {
-            UNSAVED_FORMAT
-        };
-        fallback_store::serialize_as(format, self)
+        fallback_store::serialize_as(FORMAT, self)
     }
 
     /// Unlike [`Self::read`], this doesn't need the code that parses a plan.

@@ -6,12 +6,11 @@ use dojo_runbook::{ReplacedValues, RunbookStep, Values};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store, format::FORMAT,
+    BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store,
     keys::RUNBOOK_PREFIX, tab_store,
 };
 
-/// The format of a record that has [`RunbookRecord::replaced`], which earlier releases would drop.
-const REPLACED_FORMAT: u32 = 2;
+const FORMAT: u32 = 2;
 
 /// A reader's place in one runbook.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,16 +54,11 @@ impl RunbookRecord {
     }
 
     fn parse(text: &str) -> Option<Self> {
-        fallback_store::parse_up_to(REPLACED_FORMAT, text)
+        fallback_store::parse_up_to(FORMAT, text)
     }
 
     fn to_text(&self) -> String {
-        let format = if self.replaced.is_empty() {
-            FORMAT
-        } else {
-            REPLACED_FORMAT
-        };
-        fallback_store::serialize_as(format, self)
+        fallback_store::serialize_as(FORMAT, self)
     }
 
     pub(crate) fn save_for_tab(&self, id: &str) {

@@ -16,16 +16,12 @@ use serde::{Deserialize, Serialize};
 use super::{
     BrowserStorage, StorageError,
     chunks::ChunkStore,
-    format::{FORMAT, check_format, corrupted_message},
+    format::{check_format, corrupted_message},
     keys::screens_key,
 };
 use crate::web::{addresses::LabAddress, state::ScreenHistory};
 
-/// The format version for terminal output that's split across several records (pieces).
-const PIECES_FORMAT: u32 = FORMAT + 1;
-
-/// The format version for a record that has cleared output, which earlier releases would drop.
-const CLEARED_FORMAT: u32 = PIECES_FORMAT + 1;
+const FORMAT: u32 = 3;
 
 const COMMANDS_PER_PIECE: u64 = 16;
 
@@ -54,19 +50,12 @@ impl SavedScreens {
         pieces: BTreeMap<TerminalId, Vec<ChunkKey>>,
         history: ScreenHistory,
     ) -> Self {
-        let format = if !history.cleared.is_empty() {
-            CLEARED_FORMAT
-        } else if !pieces.is_empty() {
-            PIECES_FORMAT
-        } else {
-            FORMAT
-        };
         let first = screens
             .iter()
             .position(|(id, _)| *id == FIRST_TERMINAL)
             .map(|index| screens.remove(index).1);
         Self {
-            format,
+            format: FORMAT,
             screen: first.unwrap_or_default(),
             other_screens: screens,
             pieces,
@@ -186,7 +175,7 @@ pub(crate) fn screens_from_tree(
     tree: &Value,
     read_piece: impl Fn(&ChunkKey) -> Option<String>,
 ) -> Result<(Vec<(TerminalId, Screen)>, ScreenHistory), String> {
-    check_format(tree, CLEARED_FORMAT)?;
+    check_format(tree, FORMAT)?;
     let record: SavedScreens = saved::from_value(tree).map_err(corrupted_message)?;
     let mut screens = record.other_screens;
     screens.insert(0, (FIRST_TERMINAL, record.screen));

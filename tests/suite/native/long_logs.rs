@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use dojo_lab::save::SAVE_FORMAT;
+use dojo_lab::save::WORLD_FORMAT;
 
 use super::helpers::{assert_status, parse_json_lines, run_dojo};
 use crate::support::{
@@ -13,7 +13,7 @@ use crate::support::{
 const FORMAT_2: &str = include_str!("../../samples/long_log.txt");
 /// A state file saved as a format 3 journal. Unlike format 2, it stores users in separate chunks.
 const FORMAT_3: &str = include_str!("../../samples/long_log_3.txt");
-const JOURNAL_HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
+const JOURNAL_HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":5}\n";
 const CONNECTED: &str = "E2E enabled on server 0(10.0.2.9)";
 
 /// Returns the sequence numbers in the audit log of the world's only HSM.
@@ -185,7 +185,7 @@ fn single_document_with_a_long_log_becomes_a_journal_when_saved() {
     let native = world_after_logins(0);
     let text = fs::read_to_string(native.path("world")).unwrap();
     let mut tree: serde_json::Value = serde_json::from_str(&text).unwrap();
-    assert_eq!(tree["format"], SAVE_FORMAT);
+    assert_eq!(tree["format"], WORLD_FORMAT);
 
     let log = tree["world"]["cluster"]["nodes"][0]["device"]["log"]
         .as_array_mut()

@@ -241,7 +241,7 @@ fn invalid_result_file_is_rejected_with_a_reason() {
             "is a task, not a result",
         ),
         (
-            text.replace("\"format\": 1", "\"format\": 3"),
+            text.replace("\"format\": 2", "\"format\": 3"),
             "newer version",
         ),
         (

@@ -8,7 +8,7 @@ use dojo_cluster::hsm::CHUNK_EVENTS;
 use dojo_lab::{
     Input, Lab,
     save::{
-        ChunkedSave, LoadError, SAVE_FORMAT, SavedLab,
+        ChunkedSave, LoadError, SavedLab,
         chunks::{ChunkKey, ChunkReader, ChunkWriter},
         is_chunked, referenced_chunks,
     },
@@ -312,7 +312,7 @@ fn missing_or_damaged_chunk_is_an_error() {
 
     let foreign = head.replace("hsm-dojo", "other");
     assert!(matches!(store.read(&foreign), Err(LoadError::NotALab)));
-    let newer = head.replacen("\"format\":2", "\"format\":8", 1);
+    let newer = head.replacen("\"format\":7", "\"format\":8", 1);
     assert!(matches!(store.read(&newer), Err(LoadError::NewerFormat(8))));
 }
 
@@ -323,9 +323,7 @@ fn reports_a_head_loaded_without_its_chunks() {
     let (head, _) = store.save(&lab);
     let (undo, _) = store.save_undo(&lab);
 
-    // Releases without chunk support read only format 1, so they reject this save as too new.
-    assert!(head.contains("\"format\":2"));
-    assert_eq!(SAVE_FORMAT, 1);
+    assert!(head.contains("\"format\":7"));
     assert_eq!(SavedLab::read(&head).unwrap_err(), LoadError::MissingChunks);
     assert_eq!(lab.load_undo_history(&undo), Err(LoadError::MissingChunks));
     assert!(

@@ -383,13 +383,9 @@ fn password_typed_as_a_command_is_not_saved() {
 }
 
 #[test]
-fn result_needs_a_newer_release_only_if_it_has_stand_ins() {
-    let format =
-        |learner: &Learner| saved::parse(&learner.result("Ann").write()).unwrap()["format"].clone();
+fn hidden_prompt_outside_the_tools_is_recorded_as_hidden() {
     let mut learner = connected(LINUX);
-    assert_eq!(format(&learner), 1);
     printed(&mut learner, &["su", "Own-Passw0rd"]);
-    assert_eq!(format(&learner), 2);
     let inputs = &learner.lab.attempts().last().unwrap().inputs;
     assert!(
         inputs

@@ -10,6 +10,7 @@ use dojo_base::{
     program::{FileRequest, InputKind, Waiting},
     saved,
 };
+use dojo_cluster::inferred::{self, fill};
 use dojo_lab::{FIRST_TERMINAL, Input, Lab, Start, TerminalId};
 use dojo_machine::Flavour;
 use dojo_view::{Screen, Settings};
@@ -21,6 +22,8 @@ use crate::support::{
 };
 
 /// How to resume each sample lab, as `(sample name, lines to enter, expected screen text)`.
+///
+/// In the expected output, `{NAME}` stands for that message in [`inferred`].
 const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "log-archive",
@@ -162,7 +165,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         "alone-encrypting-second",
         &["listUsers"],
         "E2E enabled on server 2(10.0.1.12)\nEnabling E2E failed\naws-cloudhsm>listUsers\n\
-         listUsers failed: E2E is not enabled on server 0(10.0.2.9)\n",
+         listUsers failed: {NOT_ENCRYPTED}\n",
     ),
     (
         "alone-enable-e2e-second-after-a-failure",
@@ -197,7 +200,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
             "quit",
             "sudo cp customerCA.crt /opt/cloudhsm/etc/",
         ],
-        "loginHSM failed: E2E is not enabled on server 0(10.0.2.9)\naws-cloudhsm>quit\n",
+        "loginHSM failed: {NOT_ENCRYPTED}\naws-cloudhsm>quit\n",
     ),
     (
         "ready-old-cluster",
@@ -224,7 +227,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "hidden-create-second",
         &["alice12"],
-        "Re-enter password: \nPasswords do not match\naws-cloudhsm>",
+        "{REENTER_PASSWORD}\n{HPSWD_MISMATCH}\naws-cloudhsm>",
     ),
     (
         "hidden-change-first",
@@ -335,9 +338,9 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "faults-slow-unreachable-drops",
         &["listUsers"],
-        "listUsers failed: connection to the server is lost\n\
+        "listUsers failed: {CONNECTION_LOST}\n\
          listUsers failed on server 1(10.0.3.11)\n\
-         listUsers failed: connection to the server is lost\n\
+         listUsers failed: {CONNECTION_LOST}\n\
          listUsers failed on server 2(10.0.1.12)\n",
     ),
     (
@@ -350,13 +353,13 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     (
         "fault-logged-in-elsewhere-and-removed",
         &["listUsers"],
-        "listUsers failed: connection to the server is lost\n\
+        "listUsers failed: {CONNECTION_LOST}\n\
          listUsers failed on server 2(10.0.1.12)\n",
     ),
     (
         "fault-added-after-removal",
         &["listUsers"],
-        "listUsers failed: connection to the server is lost\n\
+        "listUsers failed: {CONNECTION_LOST}\n\
          listUsers failed on server 2(10.0.1.12)\n",
     ),
     (
@@ -518,12 +521,11 @@ fn leaf_values(tree: &Value) -> Vec<String> {
 fn assert_nothing_lost(old: &str, new: &str) {
     let tree = |text: &str| serde_json::from_str::<Value>(text).unwrap();
     let mut old = tree(old);
+    if old["start"].is_object() {
+        let is_chunked = [2, 3, 5, 7].map(Value::from).contains(&old["format"]);
+        old["format"] = json!(if is_chunked { 7 } else { 6 });
+    }
     if old["start"]["lesson"].is_string() {
-        old["format"] = json!(if [3, 5].map(Value::from).contains(&old["format"]) {
-            5
-        } else {
-            4
-        });
         clear_indexed_matches(&mut old);
     }
     assert_eq!(find_lost_value(&old, &tree(new), ""), None);
@@ -633,8 +635,10 @@ fn saved_labs_can_be_resumed() {
             terminal.play(&[line]);
             serve_file_requests(&mut terminal);
         }
+        let first_server = [("i", "0"), ("name", "10.0.2.9")];
+        let expected = fill(&fill(expected, inferred::ALL), &first_server);
         assert!(
-            terminal.screen.contains(expected),
+            terminal.screen.contains(&expected),
             "{name}: {}",
             terminal.screen
         );

@@ -9,8 +9,9 @@
 //!
 //! A reader supports every format version up to its own and rejects newer ones, so saved work opens
 //! in every later release. **Increase a record's version if an older release would misread the new
-//! form, or would drop a new field the next time it saves.** If a record can be saved
-//! either as a single document or in chunks, use a single document whenever possible.
+//! form, or would drop a new field the next time it saves.** Always write the newest version, even
+//! if a record doesn't use the new field. If a record can be saved either as a single document or
+//! in chunks, use a single document whenever possible.
 //!
 //! `docs/saving.md` lists the current versions.
 //!

@@ -21,10 +21,7 @@ pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+", env!("HSM_DOJO
 pub const NAME_MAX: usize = 100;
 
 const KIND: &str = "result";
-const FORMAT: u32 = 1;
-
-/// The format of a result that [has stand-ins](Attempt::has_stand_ins), which 0.1.2 can't replay.
-const STAND_INS_FORMAT: u32 = 2;
+const FORMAT: u32 = 2;
 
 /// An attempt as stored by a front end, which adds real-world timestamps and the build version.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -164,11 +161,7 @@ impl ResultFile {
         Self {
             program: PROGRAM.to_owned(),
             kind: KIND.to_owned(),
-            format: if all.iter().any(|attempt| attempt.has_stand_ins()) {
-                STAND_INS_FORMAT
-            } else {
-                FORMAT
-            },
+            format: FORMAT,
             version: VERSION.to_owned(),
             name: escape_control(&clean_name(name))
                 .chars()
@@ -226,7 +219,7 @@ impl ResultFile {
     /// Returns a message for the user if `text` isn't a result that this version can parse. A
     /// checksum mismatch isn't an error, and is reported in [`ParsedResult::first_edit`] instead.
     pub fn read(text: &str) -> Result<ParsedResult, String> {
-        let tree = exchange_file::parse_json(text, KIND, STAND_INS_FORMAT)?;
+        let tree = exchange_file::parse_json(text, KIND, FORMAT)?;
         let first_edit = checksum::first_change(&tree);
         let mut result: Self =
             saved::from_value(&tree).map_err(|error| match tree["version"].as_str() {

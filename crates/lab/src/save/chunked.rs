@@ -21,10 +21,7 @@ use super::chunks::{AccountChunks, ChunkKey, ChunkReader, ChunkSource, ChunkWrit
 use crate::{
     CustomLesson, Lab, Start,
     course::Tally,
-    save::{
-        BACKUPS_FORMAT, CHUNKED_FORMAT, CHUNKED_IMPORT_FORMAT, CHUNKED_LESSON_FORMAT, LoadError,
-        SavedHeader, SavedLab,
-    },
+    save::{CHUNKED_FORMAT, LoadError, SavedHeader, SavedLab, is_chunked_format},
     state::State,
     undo::UndoHistory,
 };
@@ -94,7 +91,6 @@ impl<S, T> Head<S, T> {
             sealed: std::mem::take(&mut self.sealed),
             keys: std::mem::take(&mut self.keys),
             accounts: std::mem::take(&mut self.accounts),
-            is_import: false,
         }
     }
 }
@@ -106,8 +102,6 @@ struct Detached {
     sealed: Vec<Vec<Option<ChunkKey>>>,
     keys: Vec<Vec<Vec<ChunkKey>>>,
     accounts: Vec<Option<AccountChunks>>,
-    /// Whether a state that was added is a copy of a real cluster.
-    is_import: bool,
 }
 
 impl Detached {
@@ -126,7 +120,6 @@ impl Detached {
                     .collect(),
             );
         }
-        self.is_import |= state.world.import.is_some();
         self.sealed.push(sealed);
         self.keys.push(keys);
 
@@ -142,7 +135,7 @@ impl Detached {
     }
 
     /// Builds a save's main document (its head) from these chunk references. `state` must already
-    /// have its chunked data detached. Uses the oldest format version that can hold the result.
+    /// have its chunked data detached.
     fn into_head<'a, T>(
         self,
         start: &'a Start,
@@ -154,7 +147,6 @@ impl Detached {
             sealed,
             mut keys,
             mut accounts,
-            is_import,
         } = self;
         if keys.iter().flatten().all(Vec::is_empty) {
             keys.clear();
@@ -165,15 +157,7 @@ impl Detached {
 
         Head {
             program: PROGRAM.to_owned(),
-            format: if is_import {
-                CHUNKED_IMPORT_FORMAT
-            } else if start.lesson.is_some() {
-                CHUNKED_LESSON_FORMAT
-            } else if accounts.is_empty() {
-                CHUNKED_FORMAT
-            } else {
-                BACKUPS_FORMAT
-            },
+            format: CHUNKED_FORMAT,
             start,
             state,
             tally: tally.clone(),
@@ -270,7 +254,6 @@ pub(crate) fn write_bundle(
     let mut writer = ChunkWriter::default();
     let mut head = lab_head(start, state, tally, custom_lesson, &mut writer);
     let keys = writer.reachable(head.roots());
-    head.format = head.format.max(BACKUPS_FORMAT);
     head.chunks = Some(
         keys.into_iter()
             .filter_map(|key| writer.text(&key).map(|text| (key, text)))
@@ -387,16 +370,8 @@ pub fn is_chunked(head: &str) -> bool {
 }
 
 fn is_head(tree: &Value) -> bool {
-    saved::from_value::<SavedHeader>(tree).is_ok_and(|header| {
-        header.program == PROGRAM
-            && [
-                CHUNKED_FORMAT,
-                BACKUPS_FORMAT,
-                CHUNKED_LESSON_FORMAT,
-                CHUNKED_IMPORT_FORMAT,
-            ]
-            .contains(&header.format)
-    })
+    saved::from_value::<SavedHeader>(tree)
+        .is_ok_and(|header| header.program == PROGRAM && is_chunked_format(header.format))
 }
 
 pub(crate) fn is_bundle(tree: &Value) -> bool {

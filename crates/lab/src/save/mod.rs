@@ -22,29 +22,26 @@ use crate::{
     migrate,
 };
 
-/// The format version of a sandbox that's saved as a single JSON document without chunks.
-pub const SAVE_FORMAT: u32 = 1;
+/// The format version of a lab that's saved as a single JSON document without chunks.
+const DOCUMENT_FORMAT: u32 = 6;
 
-/// The format version of a lab whose audit logs and keys are saved as separate chunks. The main
+/// The format version of a lab whose audit logs, keys, and backups are saved as chunks. The main
 /// document, called the head, refers to each chunk by its `ChunkKey`.
-pub(crate) const CHUNKED_FORMAT: u32 = 2;
+const CHUNKED_FORMAT: u32 = 7;
 
-/// Like [`CHUNKED_FORMAT`], but it also saves backups as chunks and allows
-/// bundles, which embed all of a lab's chunks in its main document.
-pub(crate) const BACKUPS_FORMAT: u32 = 3;
+/// The format version of a state file that has a world instead of a lab, as a single JSON document.
+pub const WORLD_FORMAT: u32 = 6;
 
-/// Like [`SAVE_FORMAT`], for a lab with a lesson, whose matched events are saved by content.
-const LESSON_FORMAT: u32 = 4;
+/// Returns `true` if a world in version `format` is a single document that this release can read.
+/// Versions 2 to 5 are journals.
+pub fn is_world_document(format: u64) -> bool {
+    matches!(u32::try_from(format), Ok(0 | 1 | WORLD_FORMAT))
+}
 
-/// Like [`BACKUPS_FORMAT`], for a lab with a lesson.
-const CHUNKED_LESSON_FORMAT: u32 = 5;
-
-/// Like [`SAVE_FORMAT`], for a copy of a real cluster. An earlier release would review its stand-ins
-/// as if they were real.
-const IMPORT_FORMAT: u32 = 6;
-
-/// Like [`BACKUPS_FORMAT`], for a copy of a real cluster. This is the latest version.
-const CHUNKED_IMPORT_FORMAT: u32 = 7;
+/// Returns `true` if a lab in version `format` is a head, which refers to chunks.
+fn is_chunked_format(format: u32) -> bool {
+    matches!(format, 2 | 3 | 5 | CHUNKED_FORMAT)
+}
 
 /// A lab saved as a single document, with no separate chunks. `T` is either one state or an undo
 /// history.
@@ -96,10 +93,8 @@ impl LoadError {
     /// Returns `None` if that version doesn't use chunks.
     pub fn for_format(format: u64) -> Option<Self> {
         match u32::try_from(format).unwrap_or(u32::MAX) {
-            0..=SAVE_FORMAT | LESSON_FORMAT | IMPORT_FORMAT => None,
-            CHUNKED_FORMAT | BACKUPS_FORMAT | CHUNKED_LESSON_FORMAT | CHUNKED_IMPORT_FORMAT => {
-                Some(Self::MissingChunks)
-            }
+            format if is_chunked_format(format) => Some(Self::MissingChunks),
+            ..=DOCUMENT_FORMAT => None,
             newer => Some(Self::NewerFormat(newer)),
         }
     }
@@ -121,7 +116,7 @@ impl fmt::Display for LoadError {
                 write!(
                     f,
                     "this lab was saved by a newer version of HSM Dojo (it uses format {format}, \
-                     and this version reads up to format {CHUNKED_IMPORT_FORMAT})"
+                     and this version reads up to format {CHUNKED_FORMAT})"
                 )
             }
             Self::Corrupted(problem) => write!(f, "this lab is corrupted ({problem})"),
@@ -283,7 +278,6 @@ impl Lab {
     pub fn save_undo_history(&self, steps_max: usize) -> String {
         write(
             &self.start,
-            self.world().import.is_some(),
             &self.history.truncated(steps_max),
             &self.tally,
             None,
@@ -343,32 +337,19 @@ fn write_lab(
     if chunked::needs_bundle(&state.world) {
         chunked::write_bundle(start, state, tally, custom_lesson)
     } else {
-        write(
-            start,
-            state.world.import.is_some(),
-            state,
-            tally,
-            custom_lesson,
-        )
+        write(start, state, tally, custom_lesson)
     }
 }
 
 fn write(
     start: &Start,
-    is_import: bool,
     state: &impl Serialize,
     tally: &Tally,
     custom_lesson: Option<Rc<CustomLesson>>,
 ) -> String {
     let saved = Saved {
         program: PROGRAM.to_owned(),
-        format: if is_import {
-            IMPORT_FORMAT
-        } else if start.lesson.is_some() {
-            LESSON_FORMAT
-        } else {
-            SAVE_FORMAT
-        },
+        format: DOCUMENT_FORMAT,
         start,
         state,
         tally: tally.clone(),

@@ -148,7 +148,7 @@ fn load_distinguishes_foreign_newer_and_damaged_files() {
         );
     }
 
-    let newer = saved.replacen("\"format\":4", "\"format\":99", 1);
+    let newer = saved.replacen("\"format\":6", "\"format\":99", 1);
     assert_eq!(load_lab(&newer).unwrap_err(), LoadError::NewerFormat(99));
 
     for (from, to) in [

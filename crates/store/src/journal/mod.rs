@@ -7,9 +7,9 @@
 //! a journal, and it keeps all of its audit records.)
 //!
 //! ```text
-//! {"program":"hsm-dojo","kind":"world","format":4}     the header
+//! {"program":"hsm-dojo","kind":"world","format":5}     the header
 //! {"key":"...","chunk":{...}}                          any number of chunks, as in the web app
-//! {"program":"hsm-dojo","kind":"world","format":1,...} the world line: everything not in a chunk
+//! {"program":"hsm-dojo","kind":"world","format":6,...} the world line: everything not in a chunk
 //! {"devices":[...],"account":{...},"spans":[...],...}  the footer: which chunks belong where
 //! {"amends":"cluster-...",...}                         any number of changes to session keys
 //! ```
@@ -53,7 +53,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     fs::{File, Metadata},
     io::{self, ErrorKind},
-    os::unix::fs::{FileExt, MetadataExt},
+    os::unix::fs::MetadataExt,
     path::Path,
 };
 
@@ -75,10 +75,7 @@ use serde::{Deserialize, Serialize};
 use crate::SharedWorld;
 
 /// The first line of a new or newly compacted journal.
-pub(super) const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
-/// Overwrites [`HEADER`] before a file gets an amendment, which older releases would discard.
-pub(super) const AMENDED_HEADER: &str =
-    "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":5}\n";
+pub(super) const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":5}\n";
 /// The newest journal format version.
 pub(super) const FORMAT: u32 = 5;
 /// How many of each audit log's newest chunks are kept during compaction (32,768 records).
@@ -150,6 +147,8 @@ struct LastSave {
     /// The index in `lines` of the first byte after the footer.
     amendments_start: usize,
     footer: Footer,
+    /// Whether the file has an earlier format's header, so that the next save has to rewrite it.
+    is_outdated: bool,
 }
 
 impl LastSave {
@@ -258,6 +257,7 @@ impl Journal {
             amendments_start,
             lines,
             footer,
+            is_outdated: read_span(file, (0, HEADER.len() as u64))? != HEADER.as_bytes(),
         });
         Ok(world_line)
     }
@@ -317,14 +317,14 @@ impl Journal {
         };
         let amended = (last.lines.len() - last.amendments_start) as u64;
         let length = line.len() as u64;
-        if amended + length > amendment::BYTES_MAX || last.end + length > bytes_max {
+        if last.is_outdated
+            || amended + length > amendment::BYTES_MAX
+            || last.end + length > bytes_max
+        {
             return Ok(false);
         }
 
         let mut file = File::options().write(true).open(path)?;
-        if amended == 0 {
-            file.write_all_at(AMENDED_HEADER.as_bytes(), 0)?;
-        }
         append(&mut file, last.end, line.as_bytes())?;
         last.end += length;
         last.lines.extend(line.as_bytes());
@@ -361,7 +361,7 @@ impl Journal {
             let compacted = last.footer.compacted_bytes;
             let allowed_growth = compacted.max(GROWTH_BYTES_MIN);
             let size_limit = compacted.saturating_add(allowed_growth).min(bytes_max);
-            if next.end <= size_limit {
+            if next.end <= size_limit && !last.is_outdated {
                 self.last = Some(next);
                 return Ok(Some(Save::Append {
                     offset: last.end,
@@ -545,6 +545,7 @@ impl Journal {
             lines: bytes[start..].to_vec(),
             amendments_start: bytes.len() - start,
             footer,
+            is_outdated: false,
         })
     }
 }

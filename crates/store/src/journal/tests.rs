@@ -476,7 +476,7 @@ fn rejects_corrupted_journal() {
     assert_corrupted(&directory, &[HEADER.to_owned()]);
     assert_corrupted(&directory, &with_missing_lines(&text));
 
-    let newer = text.replacen("\"format\":4", "\"format\":7", 1);
+    let newer = text.replacen("\"format\":5", "\"format\":7", 1);
     fs::write(&directory.path, newer).unwrap();
     let result = StateFile::open(&directory.path);
     assert!(

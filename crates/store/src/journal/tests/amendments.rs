@@ -3,6 +3,7 @@
 use dojo_cluster::hsm::{Key, KeyOperation, Lifetime, Operation, SessionHandle, Source};
 
 use super::*;
+use crate::migrate::FORMAT_4_HEADER;
 
 const IP: &str = "10.0.1.10";
 
@@ -62,11 +63,31 @@ fn processes_see_each_others_session_keys_and_audit_records() {
     }
     let bytes_per_save = (directory.size() - size) / 150;
     assert!(bytes_per_save < 2_000, "{bytes_per_save}");
-    assert!(
-        fs::read(&directory.path)
-            .unwrap()
-            .starts_with(AMENDED_HEADER.as_bytes())
-    );
+}
+
+#[test]
+fn a_format_4_file_is_converted_by_its_next_save() {
+    let changes: [fn(&mut World); 2] = [
+        |world| _ = create_session_key(world),
+        |world| add_records(world, IP, 1),
+    ];
+    for change in changes {
+        let (directory, _, mut expected) = logged_in();
+        let text = fs::read_to_string(&directory.path).unwrap();
+        fs::write(&directory.path, text.replacen(HEADER, FORMAT_4_HEADER, 1)).unwrap();
+
+        let file = directory.file().recent_records_only();
+        let mut world = read(&file);
+        change(&mut world);
+        change(&mut expected);
+        save(&file, &world);
+        assert!(
+            fs::read_to_string(&directory.path)
+                .unwrap()
+                .starts_with(HEADER)
+        );
+        assert!(directory.read() == expected);
+    }
 }
 
 #[test]
