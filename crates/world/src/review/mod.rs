@@ -17,8 +17,7 @@
 //!    update the totals in `tests/suite/native/review.rs` and
 //!    `tests/suite/lessons/production_course.rs`. If a well-built cluster doesn't pass the check,
 //!    update `crates/runbook/tests/suite/runbooks/mod.rs` and the text of the `review-cluster`
-//!    lesson. A new must-fix finding also affects `e2e/tests/journey/review.rs`, and counts as
-//!    damage in every built-in exercise.
+//!    lesson. A new must-fix finding also counts as damage in every built-in exercise.
 //! 5. Describe the problem in `docs/production.md`. Then run `cargo test -- review runbooks`.
 
 mod backups;
