@@ -236,7 +236,11 @@ fn files_with_comments() -> Vec<(PathBuf, String)> {
         let text = read(&path);
         files.push((path, text));
     }
-    for directory in ["tests/transcripts", "scripts"] {
+    for directory in [
+        "tests/transcripts/published",
+        "tests/transcripts/recorded",
+        "scripts",
+    ] {
         for entry in fs::read_dir(root().join(directory)).unwrap() {
             let path = entry.unwrap().path();
             if path.is_file() {

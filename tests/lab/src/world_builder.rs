@@ -158,3 +158,15 @@ impl WorldBuilder {
         hsm
     }
 }
+
+/// The user's home directory on a Linux client instance.
+pub const HOME: &str = "/home/ec2-user";
+
+/// Writes a file on the client instance as `ec2-user`.
+pub fn write_file(world: &mut World, path: &str, bytes: &[u8]) {
+    let files = &mut world.instance.files;
+    let path = files.style().path(path);
+    files
+        .write(&path, bytes.to_vec(), "ec2-user", world.clock)
+        .unwrap();
+}

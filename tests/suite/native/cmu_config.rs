@@ -3,6 +3,8 @@
 
 use std::{fs, process::Command};
 
+use dojo_cluster::inferred::{CONFIG_UNREADABLE, START_USAGE, fill};
+
 use super::helpers::{
     assert_status, cmu_config_json, command_without_env, run_dojo, three_hsm_installation,
 };
@@ -10,6 +12,10 @@ use crate::support::{
     assert_contains, assert_not_contains,
     native::{CMU_CONFIG_PATH, NativeEnv, run},
 };
+
+fn unreadable(path: &str) -> String {
+    fill(CONFIG_UNREADABLE, &[("path", path)]) + "\n"
+}
 
 #[test]
 fn reads_config_from_a_fifo_or_stdin() {
@@ -135,13 +141,13 @@ fn reports_missing_or_malformed_config() {
         ("folder", "Can't read folder"),
     ] {
         let result = run(native.cmu(path), "listUsers\n");
-        assert_eq!(result.stdout, format!("Failed to parse {path}\n"));
+        assert_eq!(result.stdout, unreadable(path));
         assert_status(&result, 1);
         assert!(result.stderr.contains(reason), "{path}: {}", result.stderr);
     }
 
     let usage = run(native.command(native.path("cloudhsm_mgmt_util"), &[]), "");
-    assert_eq!(usage.stdout, "Usage: cloudhsm_mgmt_util <config file>\n");
+    assert_eq!(usage.stdout, format!("{START_USAGE}\n"));
     assert_status(&usage, 1);
 }
 
@@ -154,7 +160,7 @@ fn invalid_hostname_is_a_parse_error() {
             native.dojo(&["cmu", "--state", "world", "bad.cfg"]),
             "listUsers\n",
         );
-        assert_eq!(result.stdout, "Failed to parse bad.cfg\n", "{host:?}");
+        assert_eq!(result.stdout, unreadable("bad.cfg"), "{host:?}");
         assert_eq!(result.status, Some(1), "{host:?}");
         assert_eq!(
             native.world().cluster.current().nodes().len(),
@@ -211,6 +217,6 @@ fn distinguishes_missing_config_from_other_errors() {
         r#"{"servers": [{"name": "a", "hostname": "10.0.2.9", "port": "2225"}]}"#,
     );
     let port = run(native.cmu("port.cfg"), "");
-    assert_eq!(port.stdout, "Failed to parse port.cfg\n");
+    assert_eq!(port.stdout, unreadable("port.cfg"));
     assert_contains(&port.stderr, "servers.0.port");
 }

@@ -4,6 +4,8 @@ use std::{fs, os::unix::fs::symlink, rc::Rc};
 
 use serde_json::Value;
 
+use dojo_cluster::inferred::{CONFIG_UNREADABLE, fill};
+
 use super::helpers::{
     EXIT_NOT_SIMULATED, UNSIMULATED_COMMAND, UNSIMULATED_NOTICE, assert_status,
     command_without_env, run_dojo, three_hsm_installation,
@@ -272,7 +274,10 @@ fn installed_tools_print_output_and_prefixed_notices_on_a_terminal() {
     native.write_file("bom.cfg", "\u{feff}{}");
     let mut with_bom =
         PtyTerminal::in_directory(Rc::clone(&native), "bin/cloudhsm_mgmt_util", &["bom.cfg"]);
-    with_bom.expect("Failed to parse bom.cfg\r\nhsm-dojo: bom.cfg begins with a byte-order mark.");
+    let error = fill(CONFIG_UNREADABLE, &[("path", "bom.cfg")]);
+    with_bom.expect(&format!(
+        "{error}\r\nhsm-dojo: bom.cfg begins with a byte-order mark."
+    ));
     with_bom.expect(" Save it as UTF-8 without a byte-order mark.\r\n");
     with_bom.expect_exit(1);
 

@@ -2,6 +2,8 @@
 
 use rustix::process::{Pid, Signal, kill_process};
 
+use dojo_cluster::inferred::{UNKNOWN_COMMAND, fill};
+
 use super::helpers::assert_status;
 use crate::support::{
     assert_contains,
@@ -57,6 +59,10 @@ Number of users found:2
 aws-cloudhsm>
 disconnecting from servers, please wait...
 ";
+
+fn unknown_command(word: &str) -> String {
+    fill(UNKNOWN_COMMAND, &[("word", word)])
+}
 
 #[test]
 fn activation_prints_the_exact_transcript() {
@@ -156,8 +162,8 @@ fn handles_control_characters_and_long_lines() {
         "{:?}",
         result.stdout
     );
-    assert_contains(&result.stdout, "Invalid command: ^[[2Jfoo\n");
-    assert_contains(&result.stdout, &format!("Invalid command: {long_line}\n"));
+    assert_contains(&result.stdout, &unknown_command("^[[2Jfoo"));
+    assert_contains(&result.stdout, &unknown_command(&long_line));
     assert_contains(&result.stdout, "Number of users found:2");
     assert_status(&result, 0);
 }
@@ -169,8 +175,8 @@ fn tab_does_not_separate_arguments() {
                  changePswd PRECO admin NewPassword1\ny\t\ny\nquit\n";
     let output = run(native.cmu(CMU_CONFIG_PATH), lines).stdout;
     for response in [
-        "Invalid command: loginHSM\tPRECO\n",
-        "Invalid command: listUsers\t\n",
+        &unknown_command("loginHSM\tPRECO"),
+        &unknown_command("listUsers\t"),
         "(y/n)?Invalid option, please",
     ] {
         assert_eq!(output.matches(response).count(), 1, "{response}: {output}");

@@ -1,5 +1,7 @@
 //! Tests the exact output of `cmd.exe` on the Windows instance (`docs/reference/host.md` §14).
 
+use dojo_cluster::inferred::START_USAGE;
+
 use super::helpers::{cmd, windows_terminal};
 
 #[test]
@@ -26,10 +28,7 @@ fn output_matches_real_cmd() {
             "cd nope",
             "The system cannot find the path specified.\n".to_owned(),
         ),
-        (
-            "cloudhsm_mgmt_util",
-            "Usage: cloudhsm_mgmt_util <config file>\n".to_owned(),
-        ),
+        ("cloudhsm_mgmt_util", format!("{START_USAGE}\n")),
     ] {
         assert_eq!(cmd(line), expected, "{line}");
     }

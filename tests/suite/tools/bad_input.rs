@@ -14,6 +14,7 @@ use dojo_cluster::{
     cloud::{Cluster, Fault},
     cmu::{COMMANDS, CmuCommand, ParamKind},
     hsm::{Client, HsmError, User},
+    inferred::TOO_MANY_USERS,
 };
 use dojo_machine::Flavour;
 use dojo_world::{Preset, World};
@@ -21,10 +22,10 @@ use dojo_world::{Preset, World};
 use crate::{
     support::{
         StandaloneTool, effort,
-        world_builder::{TestUser, WorldBuilder},
+        world_builder::{TestUser, WorldBuilder, write_file},
     },
     tools::{
-        helpers::{enter_lines, rejection_reasons, write_file},
+        helpers::{enter_lines, rejection_reasons},
         signing::{public_key, signature},
     },
 };
@@ -645,7 +646,7 @@ fn create_user_and_sync_user_enforce_the_user_limit() {
     }
     assert!(
         cmu.printed
-            .contains("syncUser failed: HSM Error: Maximum number of users reached\n"),
+            .contains(&format!("syncUser failed: {TOO_MANY_USERS}\n")),
         "{:?}",
         rejection_reasons(&cmu)
     );

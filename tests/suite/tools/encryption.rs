@@ -1,7 +1,10 @@
 //! Tests CMU's end-to-end encryption and its handling of lost connections (`docs/reference/cmu.md`
 //! §3.4 and 9.6, `docs/reference/errors.md` §4 and 6).
 
-use dojo_cluster::cloud::Fault;
+use dojo_cluster::{
+    cloud::Fault,
+    inferred::{CONNECTION_LOST, NOT_CONNECTED, NOT_ENCRYPTED, SERVER_MODE_PLAIN, fill},
+};
 use dojo_lab::Input;
 use dojo_machine::MachineId;
 use dojo_world::Preset;
@@ -52,7 +55,7 @@ fn enable_e2e_in_server_mode_affects_only_that_server() {
     let mut terminal = cmu_in_limited_mode();
     assert_eq!(
         output_of(&mut terminal, "server 1"),
-        "\nServer is in 'Unencrypted' mode...\n\n"
+        format!("\n{SERVER_MODE_PLAIN}\n\n")
     );
     assert_eq!(
         output_of(&mut terminal, "enable_e2e"),
@@ -66,7 +69,10 @@ fn enable_e2e_in_server_mode_affects_only_that_server() {
     terminal.play(&["exit"]);
     assert_eq!(
         output_of(&mut terminal, "loginHSM CO admin co12345"),
-        "loginHSM failed: E2E is not enabled on server 0(10.0.2.9)\n"
+        format!(
+            "loginHSM failed: {}\n",
+            fill(NOT_ENCRYPTED, &[("i", "0"), ("name", "10.0.2.9")])
+        )
     );
     assert_eq!(
         output_of(&mut terminal, "enable_e2e")
@@ -91,8 +97,8 @@ fn session_stays_encrypted_after_the_trust_anchor_is_removed() {
 fn enable_e2e_reports_and_disconnects_an_unreachable_server() {
     let mut terminal = cmu_in_limited_mode();
     set_fault(&mut terminal, "10.0.3.11", Fault::Unreachable);
-    let lost = "enable_e2e failed: connection to the server is lost\n\
-                enable_e2e failed on server 1(10.0.3.11)\n";
+    let lost =
+        format!("enable_e2e failed: {CONNECTION_LOST}\nenable_e2e failed on server 1(10.0.3.11)\n");
     let expected = format!(
         "E2E enabled on server 0(10.0.2.9)\n\
          {lost}E2E enabled on server 2(10.0.1.12)\nEnabling E2E failed\n"
@@ -100,14 +106,14 @@ fn enable_e2e_reports_and_disconnects_an_unreachable_server() {
     assert_eq!(output_of(&mut terminal, "enable_e2e"), expected);
 
     set_fault(&mut terminal, "10.0.3.11", Fault::Healthy);
-    assert!(output_of(&mut terminal, "info server 1").contains("Not connected"));
+    assert!(output_of(&mut terminal, "info server 1").contains(NOT_CONNECTED));
     assert_eq!(
         output_of(&mut terminal, "server 1"),
         "\nServer is in 'E2' mode...\n\n"
     );
     assert_eq!(
         output_of(&mut terminal, "listUsers"),
-        "listUsers failed: connection to the server is lost\n"
+        format!("listUsers failed: {CONNECTION_LOST}\n")
     );
 }
 
@@ -119,7 +125,7 @@ fn invalid_user_type_does_not_mask_a_lost_connection() {
     terminal.play(&["createUser XX bob password1", "y"]);
     assert_contains(
         &terminal.screen,
-        "createUser failed: connection to the server is lost",
+        &format!("createUser failed: {CONNECTION_LOST}"),
     );
 }
 

@@ -8,6 +8,7 @@ use dojo_cluster::{
     cloud::Fault,
     hsm::{AuditEvent, Client, HsmError},
     hsm_text::RawRecord,
+    inferred::{self, fill},
 };
 use dojo_machine::Flavour;
 use dojo_world::{Preset, World};
@@ -78,8 +79,11 @@ struct Row {
     setup: &'static [&'static str],
     /// The rejected command, followed by the answers to its prompts.
     input: &'static [&'static str],
-    /// A line that must appear in the output.
+    /// Whole lines that must appear in the output. Here and in `records`, `{NAME}` stands for that
+    /// message in [`inferred`].
     message: &'static str,
+    /// The values of that message's placeholders.
+    values: &'static [(&'static str, &'static str)],
     /// The records added to the first HSM's audit log, in the form that [`audit_fields`] returns.
     records: &'static [[&'static str; 4]],
 }
@@ -91,6 +95,7 @@ impl Row {
         setup: &[],
         input: &[],
         message: "",
+        values: &[],
         records: &[],
     };
 }
@@ -104,11 +109,11 @@ const NOT_PERMITTED: &str =
 const BUSY: &str = "210:HSM Error: Deletion or Changing password of a logged in User is denied";
 const INVALID: &str = "211:HSM Error: Invalid input data/params";
 const EXISTS: &str = "212:HSM Error: This user is already created";
-const MAX_USERS: &str = "213:HSM Error: Maximum number of users reached";
+const MAX_USERS: &str = "213:{TOO_MANY_USERS}";
 const NO_SUCH_USER: &str = "206:HSM Error: This user doesn't exist";
 const LOGIN_FAILURE: &str = "163:HSM Error: RET_USER_LOGIN_FAILURE";
-const QUORUM_DISABLED: &str = "227:HSM Error: Quorum is not enabled for this service";
-const NO_TOKEN: &str = "229:HSM Error: Token does not exist";
+const QUORUM_DISABLED: &str = "227:{QUORUM_NOT_ENABLED}";
+const NO_TOKEN: &str = "229:{NO_SUCH_TOKEN}";
 const QUORUM_FAILED: &str = "214:RET_MXN_AUTH_FAILED";
 const SUCCESS: &str = "0:HSM Return: SUCCESS";
 
@@ -119,65 +124,75 @@ const ROWS: &[Row] = &[
     Row {
         id: "unknown-command",
         input: &["frobnicate now"],
-        message: "Invalid command: frobnicate",
+        message: "{UNKNOWN_COMMAND}",
+        values: &[("word", "frobnicate")],
         ..Row::DEFAULT
     },
     Row {
         id: "ambiguous-command",
         input: &["list"],
-        message: "Ambiguous command: list",
+        message: "{AMBIGUOUS_COMMAND}",
+        values: &[("word", "list")],
         ..Row::DEFAULT
     },
     Row {
         id: "usage",
         input: &["deleteUser CU"],
-        message: "Usage: deleteUser <user-type> <user-name>",
+        message: "{USAGE}",
+        values: &[("syntax", "deleteUser <user-type> <user-name>")],
         ..Row::DEFAULT
     },
     Row {
         id: "bad-server-number",
         input: &["server 2"],
-        message: "Invalid server id: 2",
+        message: "{BAD_SERVER_NUMBER}",
+        values: &[("value", "2")],
         ..Row::DEFAULT
     },
     Row {
         id: "bad-server-number",
         input: &["info server 02x"],
-        message: "Invalid server id: 02x",
+        message: "{BAD_SERVER_NUMBER}",
+        values: &[("value", "02x")],
         ..Row::DEFAULT
     },
     Row {
         id: "bad-server-number",
         setup: &["server 0", LOGIN],
         input: &["syncUser 3 0"],
-        message: "Invalid server id: 0",
+        message: "{BAD_SERVER_NUMBER}",
+        values: &[("value", "0")],
         ..Row::DEFAULT
     },
     Row {
         id: "server-mode-only",
         setup: &[LOGIN],
         input: &["syncUser 3 1"],
-        message: "syncUser is available in server mode only",
+        message: "{SERVER_MODE_ONLY}",
+        values: &[("cmd", "syncUser")],
         ..Row::DEFAULT
     },
     Row {
         id: "server-mode-only",
         input: &["getCert PO.crt 4"],
-        message: "getCert is available in server mode only",
+        message: "{SERVER_MODE_ONLY}",
+        values: &[("cmd", "getCert")],
         ..Row::DEFAULT
     },
     Row {
         id: "limited-mode",
         world: without_certificate,
         input: &[LOGIN],
-        message: "loginHSM failed: E2E is not enabled on server 0(10.0.2.9)",
+        message: "loginHSM failed: {NOT_ENCRYPTED}",
+        values: &[("i", "0"), ("name", "10.0.2.9")],
         ..Row::DEFAULT
     },
     Row {
         id: "limited-mode",
         world: without_certificate,
         input: &["createUser CU dave password1"],
-        message: "createUser failed: E2E is not enabled on server 0(10.0.2.9)",
+        message: "createUser failed: {NOT_ENCRYPTED}",
+        values: &[("i", "0"), ("name", "10.0.2.9")],
         ..Row::DEFAULT
     },
     Row {
@@ -410,8 +425,9 @@ const ROWS: &[Row] = &[
         world: full_hsm,
         setup: &[LOGIN],
         input: &["createUser CU dave password1", "y", "A"],
-        message: "createUser failed: HSM Error: Maximum number of users reached",
+        message: "createUser failed: {TOO_MANY_USERS}",
         records: &[["CN_CREATE_USER (0x3)", MAX_USERS, "dave", CU]],
+        ..Row::DEFAULT
     },
     Row {
         id: "user-busy",
@@ -426,14 +442,14 @@ const ROWS: &[Row] = &[
         id: "hpswd-mismatch",
         setup: &[LOGIN],
         input: &["createUser CU dave -hpswd", "password1", "password2"],
-        message: "Passwords do not match",
+        message: "{HPSWD_MISMATCH}",
         ..Row::DEFAULT
     },
     Row {
         id: "hpswd-mismatch",
         setup: &[LOGIN],
         input: &["changePswd CU bob -hpswd", "password1", "password2"],
-        message: "Passwords do not match",
+        message: "{HPSWD_MISMATCH}",
         ..Row::DEFAULT
     },
     Row {
@@ -448,7 +464,7 @@ const ROWS: &[Row] = &[
         id: "user-exists-on-destination",
         setup: &[LOGIN, "server 0"],
         input: &["syncUser 3 1"],
-        message: "syncUser failed",
+        message: "{NOT_SYNCED}",
         records: &[["CN_EXTRACT_MASKED_OBJECT_USER (0xf0)", SUCCESS, "bob", CU]],
         ..Row::DEFAULT
     },
@@ -456,14 +472,16 @@ const ROWS: &[Row] = &[
         id: "file-read",
         setup: &[LOGIN],
         input: &["registerQuorumPubKey CO admin /no /no /no"],
-        message: "Failed to open /no",
+        message: "{FILE_NOT_OPENED}",
+        values: &[("path", "/no")],
         ..Row::DEFAULT
     },
     Row {
         id: "file-read",
         setup: &[LOGIN],
         input: &["approveToken /no"],
-        message: "Failed to open /no",
+        message: "{FILE_NOT_OPENED}",
+        values: &[("path", "/no")],
         ..Row::DEFAULT
     },
     Row {
@@ -484,7 +502,7 @@ const ROWS: &[Row] = &[
              /etc/security/limits.d/cloudhsm.conf /opt/cloudhsm/etc/customerCA.crt",
             "y",
         ],
-        message: "registerQuorumPubKey failed: HSM Error: Invalid public key",
+        message: "registerQuorumPubKey failed: {BAD_PUBLIC_KEY}",
         ..Row::DEFAULT
     },
     Row {
@@ -510,14 +528,14 @@ const ROWS: &[Row] = &[
         id: "bad-service",
         setup: &[LOGIN],
         input: &["getMValue 5"],
-        message: "getMValue failed: HSM Error: Invalid service",
+        message: "getMValue failed: {BAD_SERVICE}",
         ..Row::DEFAULT
     },
     Row {
         id: "bad-service",
         setup: &[LOGIN],
         input: &["setMValue 2 2", "y"],
-        message: "setMValue failed: HSM Error: Invalid service",
+        message: "setMValue failed: {BAD_SERVICE}",
         ..Row::DEFAULT
     },
     Row {
@@ -562,7 +580,7 @@ const ROWS: &[Row] = &[
         id: "token-not-needed",
         setup: &[LOGIN],
         input: &["getToken 3 admin token"],
-        message: "getToken failed: HSM Error: Quorum is not enabled for this service",
+        message: "getToken failed: {QUORUM_NOT_ENABLED}",
         records: &[["CN_GET_TOKEN", QUORUM_DISABLED, "", ""]],
         ..Row::DEFAULT
     },
@@ -578,7 +596,7 @@ const ROWS: &[Row] = &[
         id: "token-missing",
         setup: &[LOGIN],
         input: &["delToken 7"],
-        message: "delToken failed: HSM Error: Token does not exist",
+        message: "delToken failed: {NO_SUCH_TOKEN}",
         records: &[["CN_DELETE_TOKEN", NO_TOKEN, "", ""]],
         ..Row::DEFAULT
     },
@@ -589,6 +607,7 @@ const ROWS: &[Row] = &[
         input: &["createUser CU dave password1", "y", "A"],
         message: "createUser failed: RET_MXN_AUTH_FAILED",
         records: &[["CN_CREATE_USER (0x3)", QUORUM_FAILED, "dave", CU]],
+        ..Row::DEFAULT
     },
     Row {
         id: "quorum-missing",
@@ -597,6 +616,7 @@ const ROWS: &[Row] = &[
         input: &["deleteUser CU bob", "B"],
         message: "deleteUser failed: RET_MXN_AUTH_FAILED",
         records: &[["CN_DELETE_USER (0xa1)", QUORUM_FAILED, "bob", CU]],
+        ..Row::DEFAULT
     },
     Row {
         id: "quorum-missing",
@@ -605,6 +625,7 @@ const ROWS: &[Row] = &[
         input: &["changePswd CU bob password2", "y", "A"],
         message: "changePswd failed: RET_MXN_AUTH_FAILED",
         records: &[["CN_CHANGE_PSWD (0x9)", QUORUM_FAILED, "bob", CU]],
+        ..Row::DEFAULT
     },
     Row {
         id: "quorum-missing",
@@ -613,6 +634,7 @@ const ROWS: &[Row] = &[
         input: &["setMValue 3 2", "y"],
         message: "setMValue failed: RET_MXN_AUTH_FAILED",
         records: &[["CN_SET_M_VALUE", QUORUM_FAILED, "", ""]],
+        ..Row::DEFAULT
     },
     Row {
         id: "2fa-not-co",
@@ -632,7 +654,8 @@ const ROWS: &[Row] = &[
         id: "file-write",
         setup: &["server 0"],
         input: &["getCert /no/PO.crt 4"],
-        message: "Failed to open /no/PO.crt",
+        message: "{FILE_NOT_OPENED}",
+        values: &[("path", "/no/PO.crt")],
         ..Row::DEFAULT
     },
 ];
@@ -663,8 +686,9 @@ fn every_rejection_is_printed_reported_and_audited() {
 
         enter_lines(&mut cmu, &mut world, input);
         let printed = cmu.take_printed();
+        let expand = |text| fill(&fill(text, inferred::ALL), row.values);
         assert!(
-            printed.lines().any(|line| line == row.message),
+            format!("\n{printed}\n").contains(&format!("\n{}\n", expand(row.message))),
             "{id} {input:?}: {printed}"
         );
 
@@ -682,7 +706,12 @@ fn every_rejection_is_printed_reported_and_audited() {
             .since(recorded)
             .map(audit_fields)
             .collect();
-        assert_eq!(log, row.records, "{id} {input:?}");
+        let records: Vec<_> = row
+            .records
+            .iter()
+            .map(|record| record.map(expand))
+            .collect();
+        assert_eq!(log, records, "{id} {input:?}");
     }
 }
 
@@ -707,25 +736,17 @@ const FAULT_ERRORS: &[(&str, &str, u16)] = &[
     ("key-access-denied", "HSM Error: Key Access is denied", 198),
     ("user-type-denied", "HSM Error: Invalid User Type.", 219),
     ("bad-user-type", "invalid user type", 211),
-    ("user-owns-keys", "HSM Error: User owns keys", 215),
-    ("bad-attribute", "HSM Error: Invalid attribute", 217),
-    (
-        "attribute-read-only",
-        "HSM Error: Attribute is read only",
-        218,
-    ),
-    ("object-exists", "HSM Error: Object already exists", 220),
+    ("user-owns-keys", inferred::USER_OWNS_KEYS, 215),
+    ("bad-attribute", inferred::BAD_ATTRIBUTE, 217),
+    ("attribute-read-only", inferred::ATTRIBUTE_READ_ONLY, 218),
+    ("object-exists", inferred::OBJECT_EXISTS, 220),
     (
         "masked-object-foreign",
-        "HSM Error: Masked object is not valid on this HSM",
+        inferred::FOREIGN_MASKED_OBJECT,
         221,
     ),
-    (
-        "no-certificate",
-        "HSM Error: Certificate does not exist",
-        222,
-    ),
-    ("bad-service", "HSM Error: Invalid service", 226),
+    ("no-certificate", inferred::NO_CERTIFICATE, 222),
+    ("bad-service", inferred::BAD_SERVICE, 226),
 ];
 
 #[test]

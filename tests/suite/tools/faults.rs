@@ -7,6 +7,7 @@ mod membership;
 use dojo_cluster::{
     cloud::{Fault, Faults},
     hsm::{Client, Hsm, HsmError, Opcode, User, UserType},
+    inferred::{CONNECTION_LOST, NOT_CONNECTED},
 };
 use dojo_lab::{Driver, FIRST_TERMINAL, Input, Lab, TerminalId};
 use dojo_world::{NodeChange, Preset};
@@ -151,11 +152,8 @@ fn connection_lost_during_sync_user_or_get_cert_stays_closed() {
         terminal.play(&[line]);
         set_second_hsm_fault(&mut terminal, Fault::Healthy);
         terminal.play(&["info server 1"]);
-        assert_contains(
-            &terminal.screen,
-            "failed: connection to the server is lost\n",
-        );
-        assert_contains(&terminal.screen, "Not connected");
+        assert_contains(&terminal.screen, &format!("failed: {CONNECTION_LOST}\n"));
+        assert_contains(&terminal.screen, NOT_CONNECTED);
     }
 }
 

@@ -8,6 +8,7 @@ use dojo_cluster::{
     assets::Certificates,
     cloud::Fault,
     hsm::{CertificateKind, Hsm},
+    inferred::{FILE_NOT_OPENED, fill},
 };
 use dojo_lab::{FIRST_TERMINAL, Input, Lab, Start, save::SavedLab};
 use dojo_machine::Flavour;
@@ -167,8 +168,10 @@ fn native_cmu_saves_certificates_to_real_files() {
         "{}",
         outcome.stdout
     );
-    assert!(outcome.stdout.contains("Failed to open no/folder.crt\n"));
-    assert!(outcome.stdout.contains("Failed to open .\n"));
+    for path in ["no/folder.crt", "."] {
+        let error = fill(FILE_NOT_OPENED, &[("path", path)]) + "\n";
+        assert!(outcome.stdout.contains(&error), "{path}");
+    }
     assert!(
         outcome
             .stderr

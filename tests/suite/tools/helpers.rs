@@ -6,9 +6,6 @@ use dojo_world::{NodeChange, World};
 
 use crate::support::{StandaloneTool, Terminal};
 
-/// The user's home directory on a Linux client instance.
-pub(crate) const HOME: &str = "/home/ec2-user";
-
 /// Types `line` and returns its output, without the echo or the next prompt.
 pub(crate) fn output_of(terminal: &mut Terminal, line: &str) -> String {
     terminal.screen.clear();
@@ -23,15 +20,6 @@ pub(crate) fn set_fault(terminal: &mut Terminal, address: &str, fault: Fault) {
         address: address.to_owned(),
         change: NodeChange::Faults(vec![fault]),
     });
-}
-
-/// Writes a file on the client instance as `ec2-user`.
-pub(crate) fn write_file(world: &mut World, path: &str, bytes: &[u8]) {
-    let files = &mut world.instance.files;
-    let path = files.style().path(path);
-    files
-        .write(&path, bytes.to_vec(), "ec2-user", world.clock)
-        .unwrap();
 }
 
 pub(crate) fn enter_lines(tool: &mut StandaloneTool, world: &mut World, lines: &[&str]) {

@@ -1,12 +1,11 @@
 //! Tests for CloudHSM Management Utility (CMU), CloudHSM CLI, and their configuration tools.
 //!
-//! Ordinary sessions are checked against expected output in [`transcripts`] and
-//! [`transcript_files`]. The other modules each cover one feature or one kind of failure. Key
-//! management has its own tests in [`crate::keys`].
+//! Ordinary sessions are checked against expected output in `tests/transcripts`. These modules
+//! each cover one feature or one kind of failure. Key management has its own tests in [`crate::keys`].
 
-mod activation_page;
 mod bad_input;
 mod cloudhsm_cli;
+mod cmu_session;
 mod configure;
 mod current_client;
 mod encryption;
@@ -18,9 +17,6 @@ mod multiple_clusters;
 pub(crate) mod mutual_tls;
 mod not_simulated;
 mod pkcs11_tool;
-mod published_sessions;
 pub(crate) mod quorum;
 mod signing;
-mod transcript_files;
-mod transcripts;
 mod upgrades;

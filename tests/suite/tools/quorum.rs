@@ -7,15 +7,21 @@ mod cli;
 mod two_factor;
 
 use base64::{Engine, prelude::BASE64_STANDARD};
-use dojo_cluster::hsm::{Client, Token};
+use dojo_cluster::{
+    hsm::{Client, Token},
+    inferred::{BAD_APPROVAL_FILE, BAD_SIGNATURE, FILE_NOT_OPENED, NO_SUCH_TOKEN, fill},
+};
 use dojo_lesson::{Fact, Goal};
 use dojo_world::Preset;
 use serde_json::Value;
 
 use crate::{
-    support::{StandaloneTool, Terminal, load_lab, read_instance_file},
+    support::{
+        StandaloneTool, Terminal, load_lab, read_instance_file,
+        world_builder::{HOME, write_file},
+    },
     tools::{
-        helpers::{HOME, rejection_reasons, write_file},
+        helpers::rejection_reasons,
         signing::{public_key, sign_digest, signature},
     },
 };
@@ -162,6 +168,10 @@ fn admin_response(name: &str) -> String {
     template.replace("NAME", name)
 }
 
+fn not_opened(path: &str) -> String {
+    fill(FILE_NOT_OPENED, &[("path", path)])
+}
+
 #[test]
 fn two_approvals_authorize_create_user() {
     let mut terminal = Terminal::cmu(Preset::Quorum);
@@ -247,7 +257,7 @@ fn approve_token_names_each_missing_file() {
         let screen = screen_after(&mut terminal, &["approveToken a"]);
         assert_eq!(
             screen,
-            format!("approveToken a\nFailed to open {missing}\naws-cloudhsm>")
+            format!("approveToken a\n{}\naws-cloudhsm>", not_opened(missing))
         );
     }
 }
@@ -327,7 +337,7 @@ fn has_token_fact_checks_service_and_approvals() {
 fn del_token_deletes_by_id() {
     let mut terminal = with_token();
     terminal.play(&["getToken 3 officer1 officer1.token"]);
-    let error = "delToken failed: HSM Error: Token does not exist";
+    let error = &format!("delToken failed: {NO_SUCH_TOKEN}");
     assert!(screen_after(&mut terminal, &["delToken 3"]).contains(error));
     assert!(
         screen_after(&mut terminal, &["delToken 1"])
@@ -397,10 +407,11 @@ fn invalid_approvals_are_rejected_and_change_nothing() {
         ("approveToken success on server 0(10.0.2.14)".to_owned(), 4)
     );
 
-    let bad_signature = "approveToken failed: HSM Error: Signature verification failed";
-    let no_token = "approveToken failed: HSM Error: Token does not exist";
+    let bad_signature = &format!("approveToken failed: {BAD_SIGNATURE}");
+    let no_token = &format!("approveToken failed: {NO_SUCH_TOKEN}");
     let no_user = "approveToken failed: HSM Error: This user doesn't exist";
-    let malformed = "approveToken failed: invalid approval file";
+    let malformed = BAD_APPROVAL_FILE;
+    let no_file = &not_opened("none");
     let cases: Vec<(Tamper, &str)> = vec![
         (
             overwrite("sig2", signature(2, b"another file")),
@@ -434,7 +445,7 @@ fn invalid_approvals_are_rejected_and_change_nothing() {
             malformed,
         ),
         (edit_approval_file("Token File Path = ;\n", ""), malformed),
-        (edit_approval_file("sig2;", "none;"), "Failed to open none"),
+        (edit_approval_file("sig2;", "none;"), no_file),
         (
             edit_approval_file("Name = officer2", "Name = nobody"),
             no_user,
@@ -465,7 +476,7 @@ fn invalid_approvals_are_rejected_and_change_nothing() {
 
 #[test]
 fn used_or_stale_token_cannot_be_approved() {
-    let no_token = "approveToken failed: HSM Error: Token does not exist";
+    let no_token = &format!("approveToken failed: {NO_SUCH_TOKEN}");
     let mut terminal = with_token();
     assert!(approve(&mut terminal, &[1, 2]).contains("approveToken success"));
     terminal.play(&["createUser CU user1 password", "y"]);

@@ -17,10 +17,9 @@
 //!    `saved_form.rs`, and map it to an `InputKind` in `mod.rs`.
 //! 5. If a public source confirms a message's wording, put the message in `wording.rs`. Otherwise,
 //!    put it in the crate's `inferred.rs`, with a doc comment whose last line cites the reference.
-//! 6. Add a transcript to `tests/transcripts/`, and update any matching `Ambiguous command` list
-//!    there. In `tests/suite/tools/`, add a row to `errors.rs` for each error, and update the
-//!    `help` listing in `transcripts.rs`. If the command changes users, update
-//!    `tests/suite/models/users/`.
+//! 6. Add a transcript to `tests/transcripts/recorded/`, and run
+//!    `RENEW=1 cargo test -p dojo-transcripts`. Add a row to `tests/suite/tools/errors.rs` for each
+//!    error. If the command changes users, update `tests/suite/models/users/`.
 //! 7. Add the command's name to `fuzz/lines.dict`. To let faults target it, add it to `COMMANDS` in
 //!    the crate's `cloud/fault.rs`.
 //! 8. In `static/commands/cmu.toml`, give it an entry with `replaced_by`, or with a `note` that

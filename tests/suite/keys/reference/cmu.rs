@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use regex_lite::{Captures, Regex};
 
+use dojo_cluster::inferred::{OBJECT_EXISTS, SERVER_MODE_ONLY, fill};
+
 use crate::{
     keys::reference::published_output,
     support::{aws_shell::Shell, key_tools::HSM_ADDRESSES},
@@ -115,7 +117,7 @@ fn sync_key_copies_a_key_to_the_hsm_that_lacks_it() {
 
     assert_eq!(
         shell.run("syncKey 16 1"),
-        "syncKey is available in server mode only\n"
+        fill(SERVER_MODE_ONLY, &[("cmd", "syncKey")]) + "\n"
     );
     shell.run("server 0");
     assert_eq!(
@@ -124,7 +126,7 @@ fn sync_key_copies_a_key_to_the_hsm_that_lacks_it() {
     );
     assert_eq!(
         shell.run("syncKey 16 1"),
-        "syncKey failed: HSM Error: Object already exists\n"
+        format!("syncKey failed: {OBJECT_EXISTS}\n")
     );
     shell.run("exit");
     assert_eq!(hashes(&mut shell).len(), 1);

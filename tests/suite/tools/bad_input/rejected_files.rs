@@ -10,9 +10,9 @@ use crate::{
         aws_shell::Shell,
         key_tools::{CLI, KMU},
         read_instance_file,
+        world_builder::{HOME, write_file},
     },
     tools::{
-        helpers::{HOME, write_file},
         quorum::with_token,
         signing::{public_key, signature},
     },

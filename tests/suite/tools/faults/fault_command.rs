@@ -3,6 +3,8 @@
 
 use std::{fs, os::unix::fs::PermissionsExt};
 
+use dojo_cluster::inferred::CONNECTION_LOST;
+
 use super::SECOND;
 use crate::support::native::{
     CMU_CONFIG_PATH, CMU_PROMPT, NativeEnv, PipedProcess, RunOutput, run,
@@ -144,7 +146,7 @@ fn faults_can_target_specific_commands_and_users() {
     assert!(run.stdout.contains(error), "{}", run.stdout);
     assert!(
         run.stdout
-            .contains("changePswd failed: connection to the server is lost\n"),
+            .contains(&format!("changePswd failed: {CONNECTION_LOST}\n")),
         "{}",
         run.stdout
     );

@@ -6,15 +6,12 @@ use dojo_world::{Preset, World};
 use serde_json::{Value, json};
 
 use super::{
-    admin_response, cli_response, read_home_file, screen_after, sign_base64, sign_tokens,
-    with_token, write_home_file,
+    admin_response, cli_response, not_opened, read_home_file, screen_after, sign_base64,
+    sign_tokens, with_token, write_home_file,
 };
 use crate::{
-    support::{StandaloneTool, Terminal, read_instance_file},
-    tools::{
-        helpers::{cli_error, write_file},
-        signing::public_key,
-    },
+    support::{StandaloneTool, Terminal, read_instance_file, world_builder::write_file},
+    tools::{helpers::cli_error, signing::public_key},
 };
 
 /// Starts CloudHSM CLI as `officer1`. User management needs two approvals, and quorum changes need
@@ -380,7 +377,7 @@ fn quorum_commands_report_events_to_lessons() {
 fn both_tools_name_an_unwritable_token_file() {
     let screen = screen_after(&mut with_token(), &["getToken 3 officer1 /none/t"]);
     assert!(
-        screen.ends_with("Failed to open /none/t\naws-cloudhsm>"),
+        screen.ends_with(&format!("{}\naws-cloudhsm>", not_opened("/none/t"))),
         "{screen}"
     );
 

@@ -1,6 +1,10 @@
 //! Tests two-factor authentication, which CMU calls 2FA and CloudHSM CLI calls MFA.
 
-use dojo_cluster::{cloud::Fault, hsm::Client};
+use dojo_cluster::{
+    cloud::Fault,
+    hsm::Client,
+    inferred::{BAD_AUTHENTICATION_DATA, TWO_FACTOR_ENABLED},
+};
 use dojo_lab::Input;
 use dojo_world::{NodeChange, Preset, World};
 
@@ -106,7 +110,7 @@ fn cmu_login_requires_a_signature_from_the_registered_key() {
     sign_authdata(&mut terminal, 2);
     let screen = screen_after(&mut terminal, &[""]);
     assert!(
-        screen.contains("loginHSM failed: HSM Error: Authentication data is not valid"),
+        screen.contains(&format!("loginHSM failed: {BAD_AUTHENTICATION_DATA}")),
         "{screen}"
     );
 
@@ -138,7 +142,9 @@ fn quorum_registration_cannot_replace_a_2fa_key() {
     let mut terminal = with_keys_on_one_hsm(true);
     let screen = register_key(&mut terminal, 1);
     assert!(
-        screen.contains("registerQuorumPubKey failed: HSM Error: 2FA is enabled for this user"),
+        screen.contains(&format!(
+            "registerQuorumPubKey failed: {TWO_FACTOR_ENABLED}"
+        )),
         "{screen}"
     );
 }

@@ -1,4 +1,4 @@
-//! Replays each transcript in `tests/transcripts` and checks that the tool's output matches.
+//! Replays a transcript's input, and writes a new transcript with the tool's actual output.
 //!
 //! A transcript is a copy of the screen, and whatever follows a prompt is typed as input. The first
 //! line cites the reference. Other lines that start with `#` are directives:
@@ -7,12 +7,9 @@
 //! - `hidden` supplies the input for a password prompt, and `press` presses a key such as `^D`.
 //! - `fault`, `file`, `text`, and `elsewhere` change the world mid-session (see [`Player`]).
 //! - `compare: page` allows the output to have extra result lines that the AWS documentation omits
-//!   (`docs/reference/cmu.md` §1.2). Without it, the output must match exactly.
+//!   (`docs/reference/cmu.md` §1.2). It's only for published transcripts.
 
-use std::{
-    fs,
-    path::{Path, PathBuf},
-};
+use std::collections::VecDeque;
 
 use dojo_base::console::PromptKind;
 use dojo_cluster::{
@@ -33,74 +30,71 @@ use crate::support::{
 /// The client ID used for logins made by the `elsewhere` directive.
 const ELSEWHERE: Client = Client(77);
 
-struct Transcript {
-    name: String,
-    /// The transcript's first line, which cites its source in the reference docs.
-    title: String,
-    lines: Vec<String>,
-}
-
 /// Types a transcript's input and carries out its directives.
 struct Player {
     terminal: Terminal,
+    /// The new transcript, up to the text that's still on `terminal`'s screen.
+    transcript: String,
     /// Input for upcoming password prompts, in order.
-    hidden: Vec<String>,
+    hidden: VecDeque<String>,
     /// A key to press at the next prompt instead of typing a line.
     key: Option<String>,
     /// The sessions that another client ([`ELSEWHERE`]) has open, as `(HSM IP address, handle)`.
     other_sessions: Vec<(String, SessionHandle)>,
 }
 
-impl Transcript {
-    fn all() -> Vec<Self> {
-        let directory = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/transcripts");
-        let mut files: Vec<_> = fs::read_dir(directory)
-            .unwrap()
-            .map(|entry| entry.unwrap().path())
-            .collect();
-        files.sort();
-        files.iter().map(|path| Self::read(path)).collect()
-    }
-
-    fn read(path: &Path) -> Self {
-        let text = fs::read_to_string(path).unwrap();
-        let (title, transcript) = text.split_once('\n').unwrap();
-        Self {
-            name: path.file_stem().unwrap().to_string_lossy().into_owned(),
-            title: title.to_owned(),
-            lines: transcript.lines().map(str::to_owned).collect(),
+/// Returns `transcript` with the tool's actual output in place of the expected output.
+pub(crate) fn replay(transcript: &str) -> String {
+    let mut player = Player::new(transcript);
+    let mut lines = transcript.lines().peekable();
+    player.copy_line(
+        lines
+            .next()
+            .expect("the first line should cite the reference"),
+    );
+    while let Some(line) = lines.next() {
+        if let Some(directive) = line.strip_prefix('#') {
+            player.copy_line(line);
+            player.apply_directive(directive);
+        } else if is_shell_command(line) {
+            player.copy_line(line);
+            player.start_tool(line);
+        } else {
+            player.type_if_prompted(line, lines.peek().is_none());
         }
     }
+    player.finish()
+}
 
-    fn directives(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.lines
-            .iter()
-            .filter_map(|line| line.strip_prefix("# ")?.split_once(": "))
-    }
+/// Returns the values of every `key` directive in `transcript`.
+pub(crate) fn directives<'a>(transcript: &'a str, key: &str) -> impl Iterator<Item = &'a str> {
+    let prefix = format!("# {key}: ");
+    transcript
+        .lines()
+        .filter_map(move |line| line.strip_prefix(&prefix))
+}
 
-    fn directive(&self, key: &str) -> Option<&str> {
-        self.directives()
-            .find(|(name, _)| *name == key)
-            .map(|(_, value)| value)
-    }
+/// Returns the lines that the tool displays, without the directives and shell commands.
+pub(crate) fn tool_lines(transcript: &str) -> impl Iterator<Item = &str> {
+    transcript
+        .lines()
+        .filter(|line| !line.starts_with('#') && !is_shell_command(line))
+}
 
-    /// Sets up the lab and, unless the transcript begins with a shell command, starts CMU.
-    fn set_up(&self) -> Player {
-        let flavour = if self.directive("host") == Some("windows") {
+impl Player {
+    /// Sets up the lab and, unless `transcript` begins with a shell command, starts CMU.
+    fn new(transcript: &str) -> Self {
+        let flavour = if directives(transcript, "host").next() == Some("windows") {
             Flavour::Windows
         } else {
             Flavour::Linux
         };
-        let preset = self
-            .directive("world")
+        let preset = directives(transcript, "world")
+            .next()
             .map_or(Preset::Single, |id| Preset::find(id).expect(id));
         let mut terminal = Terminal::new(Start::sandbox(preset, flavour, 1));
 
-        let hsms: Vec<_> = self
-            .directives()
-            .filter(|(key, _)| *key == "hsm")
-            .map(|(_, value)| parse_hsm(value))
-            .collect();
+        let hsms: Vec<_> = directives(transcript, "hsm").map(parse_hsm).collect();
         if !hsms.is_empty() {
             terminal
                 .lab
@@ -108,52 +102,34 @@ impl Transcript {
         }
 
         terminal.screen.clear();
-        let first = self
-            .lines
-            .iter()
-            .find(|line| !line.starts_with('#'))
-            .unwrap();
-        if !is_shell_command(first) {
+        let first = transcript.lines().find(|line| !line.starts_with('#'));
+        if !first.is_some_and(is_shell_command) {
             terminal.start_cmu(flavour);
         }
 
-        Player {
+        Self {
             terminal,
-            hidden: Vec::new(),
+            transcript: String::new(),
+            hidden: VecDeque::new(),
             key: None,
             other_sessions: Vec::new(),
         }
     }
 
-    /// Replays the transcript and returns the expected and actual screens, both without shell
-    /// commands.
-    fn play(&self) -> (String, String) {
-        let mut player = self.set_up();
-        let mut expected = String::new();
-        let last = self.lines.len() - 1;
-        for (index, line) in self.lines.iter().enumerate() {
-            if let Some(directive) = line.strip_prefix('#') {
-                player.apply_directive(directive);
-            } else if is_shell_command(line) {
-                player.start_tool(line);
-            } else {
-                expected += line;
-                expected += "\n";
-                player.type_if_prompted(line, index == last);
-            }
-        }
-        expected.pop();
-        (expected, player.into_screen())
+    /// Adds `line` to the new transcript, between the output so far and the current prompt.
+    fn copy_line(&mut self, line: &str) {
+        let screen = &mut self.terminal.screen;
+        let prompt_start = screen.rfind('\n').map_or(0, |index| index + 1);
+        self.transcript.extend(screen.drain(..prompt_start));
+        self.transcript.extend([line, "\n"]);
     }
-}
 
-impl Player {
     fn apply_directive(&mut self, directive: &str) {
         let Some((key, value)) = directive.trim_start().split_once(": ") else {
             return;
         };
         match key {
-            "hidden" => self.hidden.push(value.to_owned()),
+            "hidden" => self.hidden.push_back(value.to_owned()),
             "press" => self.key = Some(value.to_owned()),
             "fault" => self.set_fault(value),
             "file" => self.put_certificate(value),
@@ -196,13 +172,16 @@ impl Player {
             return;
         };
 
-        let typed = match (self.key.take(), self.terminal.prompt_kind()) {
-            (Some(key), _) => key,
-            (None, Some(PromptKind::Hidden)) => self.hidden.remove(0),
-            (None, _) if last && typed.is_empty() => return,
-            (None, _) => typed.to_owned(),
-        };
-        self.terminal.play(&[&typed]);
+        match self.key.take() {
+            Some(key) => self.terminal.play(&[key]),
+            None if last && typed.is_empty() => {}
+            None => self.terminal.play(&[typed]),
+        }
+        while self.terminal.prompt_kind() == Some(PromptKind::Hidden)
+            && let Some(password) = self.hidden.pop_front()
+        {
+            self.terminal.play(&[password]);
+        }
     }
 
     /// Handles the `fault: <IP address> <fault>` directive, which injects a fault into an HSM.
@@ -296,14 +275,16 @@ impl Player {
         outcome
     }
 
-    /// Returns the screen, minus the trailing shell prompt if the tool has exited.
-    fn into_screen(self) -> String {
-        if self.terminal.lab.session(1).unwrap().program() != "shell" {
-            return self.terminal.screen;
+    /// Returns the new transcript, without the shell's prompt if the tool has exited.
+    fn finish(self) -> String {
+        let mut screen = self.terminal.screen.as_str();
+        if self.terminal.lab.session(1).unwrap().program() == "shell" {
+            screen = screen
+                .strip_suffix(&self.terminal.prompt())
+                .unwrap()
+                .trim_end();
         }
-        let prompt = self.terminal.prompt();
-        let screen = self.terminal.screen.strip_suffix(&prompt).unwrap();
-        screen.trim_end().to_owned()
+        format!("{}{screen}\n", self.transcript)
     }
 }
 
@@ -327,125 +308,4 @@ fn parse_hsm(text: &str) -> (&str, Vec<TestUser<'_>>) {
 
 fn is_shell_command(line: &str) -> bool {
     line.starts_with("$ ") || line.starts_with(r"C:\Program Files")
-}
-
-/// Returns `true` for a result line that the real CMU prints but the AWS documentation omits
-/// (`docs/reference/cmu.md` §1.2).
-fn is_undocumented_result(line: &str) -> bool {
-    let commands = ["createUser", "changePswd", "setMValue"];
-    line.starts_with("E2E enabled on server ")
-        || commands
-            .iter()
-            .any(|command| line.starts_with(&format!("{command} success on server ")))
-}
-
-/// Returns `true` if `line` is part of CMU's connection banner, which the AWS documentation omits.
-fn is_startup_line(line: &str) -> bool {
-    let prefixes = [
-        "Connecting to ",
-        "depending on the server(s) load",
-        "Connected to server ",
-    ];
-    line.is_empty() || prefixes.iter().any(|prefix| line.starts_with(prefix))
-}
-
-/// Compares `actual` output with `page`, a session copied from the AWS documentation.
-///
-/// Every line of the page must appear in order, with nothing in between except lines that the
-/// documentation is known to omit. Output after the page's last line is ignored. The error
-/// describes the first mismatch.
-pub(super) fn compare_with_page(page: &str, actual: &str) -> Result<(), String> {
-    let mut actual = actual.lines();
-    let mut seen_prompt = false;
-    for line in page.lines() {
-        // The page doesn't show the space at the end of a prompt.
-        let is_match = |next: &str| {
-            next == line || (line.ends_with(':') && next.strip_suffix(' ') == Some(line))
-        };
-        let can_skip =
-            |next: &str| is_undocumented_result(next) || (!seen_prompt && is_startup_line(next));
-        match actual.find(|next| is_match(next) || !can_skip(next)) {
-            Some(next) if is_match(next) => seen_prompt |= line.contains('>'),
-            next => return Err(format!("expected {line:?}, found {next:?}")),
-        }
-    }
-    Ok(())
-}
-
-#[test]
-fn every_transcript_matches_the_actual_output() {
-    let mut failures = Vec::new();
-    for transcript in Transcript::all() {
-        let (expected, actual) = transcript.play();
-        let outcome = if transcript.directive("compare") == Some("page") {
-            compare_with_page(&expected, &actual)
-        } else if expected == actual {
-            Ok(())
-        } else {
-            Err(first_difference(&expected, &actual))
-        };
-        if let Err(mismatch) = outcome {
-            failures.push(format!(
-                "{}: {mismatch}\nactual output:\n{actual}\n",
-                transcript.name
-            ));
-        }
-    }
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
-}
-
-fn first_difference(expected: &str, actual: &str) -> String {
-    let mut expected = expected.split('\n');
-    let mut actual = actual.split('\n');
-    for number in 1.. {
-        let left = expected.next();
-        let right = actual.next();
-        if left != right {
-            return format!("line {number}: expected {left:?}, found {right:?}");
-        }
-    }
-    String::new()
-}
-
-#[test]
-fn every_transcript_cites_the_reference() {
-    let references = [
-        "cloudhsm-cli",
-        "cmu",
-        "errors",
-        "host",
-        "lifecycle",
-        "README",
-    ];
-    for Transcript { name, title, .. } in Transcript::all() {
-        let source = title
-            .strip_prefix("# docs/reference/")
-            .and_then(|title| title.split_once(".md"));
-        assert!(
-            source.is_some_and(|(file, _)| references.contains(&file)),
-            "{name}"
-        );
-    }
-}
-
-#[test]
-fn page_comparison_skips_only_undocumented_result_lines() {
-    let page = "aws-cloudhsm>x\na\n\nb";
-    let result_line = "createUser success on server 0(a)";
-    for actual in [
-        page,
-        &page.replace("a\n\n", &format!("a\n{result_line}\n\n")),
-        "E2E enabled on server 0(a)\naws-cloudhsm>x\na\n\nb\nmore",
-    ] {
-        assert_eq!(compare_with_page(page, actual), Ok(()), "{actual}");
-    }
-
-    for actual in [
-        &page.replace("a\n", "a\nx\n"),
-        &page.replace("\n\n", "\n"),
-        &page.replace('b', " b"),
-        "aws-cloudhsm>x\na",
-    ] {
-        assert!(compare_with_page(page, actual).is_err(), "{actual}");
-    }
 }

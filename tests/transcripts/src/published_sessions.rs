@@ -16,13 +16,10 @@ use dojo_machine::Flavour;
 use dojo_world::{Preset, World};
 
 use crate::{
+    page::compare_with_page,
     support::{
-        Terminal, read_instance_file,
-        world_builder::{TestUser, WorldBuilder},
-    },
-    tools::{
-        helpers::{HOME, write_file},
-        transcript_files::compare_with_page,
+        Terminal, read_instance_file, root,
+        world_builder::{HOME, TestUser, WorldBuilder, write_file},
     },
 };
 
@@ -86,7 +83,7 @@ impl Session {
 
 /// Reads a published session, dropping comments and joining lines that end with a backslash.
 fn session_lines(name: &str) -> Vec<String> {
-    let text = fs::read_to_string(format!("docs/reference/transcripts/{name}"))
+    let text = fs::read_to_string(root().join("docs/reference/transcripts").join(name))
         .unwrap()
         .replace("\\\n", "");
     text.lines()
@@ -131,7 +128,7 @@ fn register_other_officers(session: &mut Session) {
 
 /// Returns the text of the published approval file (`docs/reference/hsm-model.md` §7.5).
 fn approval_file() -> String {
-    let reference = fs::read_to_string("docs/reference/hsm-model.md").unwrap();
+    let reference = fs::read_to_string(root().join("docs/reference/hsm-model.md")).unwrap();
     let start = reference.find("Multi Token File Path = ").unwrap();
     reference[start..].split("```").next().unwrap().to_owned()
 }
