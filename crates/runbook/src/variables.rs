@@ -130,6 +130,9 @@ impl Variable {
         if self.is_exported && command.contains("aws ") && !command.contains("--region") {
             return true;
         }
+        if !command.contains(&self.name) {
+            return false;
+        }
         command.split(['$', '%']).skip(1).any(|rest| {
             let rest = rest.trim_start_matches('{');
             let mut words = rest.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');

@@ -243,11 +243,9 @@ fn decode_base64<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Vec<u8>> {
         &alphabet::STANDARD,
         NO_PAD.with_decode_allow_trailing_bits(true),
     );
-    let digits = lines
-        .flat_map(str::bytes)
-        .filter(|byte| *byte != b' ')
-        .take_while(|byte| *byte != b'=');
-    LENIENT.decode(digits.collect::<Vec<_>>()).ok()
+    let text: String = lines.collect();
+    let digits = text.split('=').next()?.replace(' ', "");
+    LENIENT.decode(digits).ok()
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use dojo_lab::{
     },
 };
 use dojo_runbook::{
-    RunbookStep,
+    Runbook, RunbookStep,
     practice::{self, Action, Outcome, Problem, Response, Surprise},
 };
 
@@ -29,12 +29,10 @@ const UNCHECKED: &str = "You stopped without checking";
 /// The number of a surprise's first step after connecting, and its problem's ID.
 type Draw = (usize, Option<&'static str>);
 
-fn draw(runbook: &str, number: u64) -> Draw {
-    let exercise = Exercise::find_practice(&surprise_id(runbook, number)).unwrap();
+fn draw(runbook: &Runbook, number: u64) -> Draw {
+    let exercise = Exercise::find_practice(&surprise_id(&runbook.id, number)).unwrap();
     let surprise = Surprise::find(exercise.kind).unwrap();
-    let done = surprise
-        .steps_done(&practice::runbook(exercise).unwrap())
-        .len();
+    let done = surprise.steps_done(runbook).len();
     (done + 2, surprise.problem().map(|it| it.id.as_str()))
 }
 
@@ -45,12 +43,14 @@ fn runbooks() -> Vec<String> {
 
 /// Returns the lowest number for each different surprise.
 fn distinct(runbook: &str) -> BTreeMap<Draw, u64> {
+    let runbook = Runbook::find(runbook).unwrap();
     let numbers = (0..NUMBERS).rev();
-    numbers.map(|it| (draw(runbook, it), it)).collect()
+    numbers.map(|it| (draw(&runbook, it), it)).collect()
 }
 
 fn hiding(runbook: &str, problem: Option<&str>) -> Learner {
-    let number = (0..NUMBERS).find(|it| draw(runbook, *it).1 == problem);
+    let whole = Runbook::find(runbook).unwrap();
+    let number = (0..NUMBERS).find(|it| draw(&whole, *it).1 == problem);
     Learner::in_lab(&surprise_id(runbook, number.unwrap()))
 }
 
@@ -262,8 +262,9 @@ fn every_listed_problem_can_be_drawn_and_is_staged_unseen() {
 #[test]
 fn the_first_step_does_not_say_whether_there_is_a_problem() {
     let mut counts: BTreeMap<usize, (u32, u32)> = BTreeMap::new();
+    let runbook = Runbook::find(BUILD).unwrap();
     for number in 0..900 {
-        let (first, problem) = draw(BUILD, number);
+        let (first, problem) = draw(&runbook, number);
         let (clean, all) = counts.entry(first).or_default();
         *clean += u32::from(problem.is_none());
         *all += 1;
