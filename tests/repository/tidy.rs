@@ -1,6 +1,6 @@
 //! Project-specific lint rules that the compiler and Clippy can't check.
 
-use std::fs;
+use std::{fs, path::PathBuf};
 
 use super::helpers::{assert_no_problems, files_under, has_extension, read, root, rust_files};
 
@@ -46,6 +46,11 @@ fn every_test_file_is_declared_as_a_module() {
 
 #[test]
 fn no_test_is_in_a_library_that_cargo_test_skips() {
+    let crates = fs::read_dir(root().join("crates")).unwrap();
+    let untested = crates
+        .map(|entry| entry.unwrap().path())
+        .filter(|path| read(path.join("Cargo.toml")).contains("\ntest = false"))
+        .map(|path| path.join("src"));
     let problems: Vec<_> = [
         "src",
         "tests/effort",
@@ -54,6 +59,8 @@ fn no_test_is_in_a_library_that_cargo_test_skips() {
         "tests/support",
     ]
     .into_iter()
+    .map(PathBuf::from)
+    .chain(untested)
     .flat_map(|directory| files_under(&root().join(directory)))
     .filter(|path| has_extension(path, "rs") && read(path).contains("test]\n"))
     .map(|path| format!("the tests in {} would never run", path.display()))

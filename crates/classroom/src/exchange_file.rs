@@ -63,13 +63,3 @@ pub fn file_stem(text: &str) -> String {
         .collect();
     words.join("-").chars().take(FILE_STEM_MAX).collect()
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn file_stem_strips_path_separators_and_punctuation() {
-        assert_eq!(file_stem("../Zoë  O'Neil\n<b>"), "Zoë-O-Neil-b");
-    }
-}

@@ -8,6 +8,7 @@
     reason = "tests may use files, clocks, and environment variables, unlike the simulator"
 )]
 
+mod file_names;
 mod lesson_identity;
 mod many_errors;
 mod platform;
