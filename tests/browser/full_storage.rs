@@ -146,7 +146,7 @@ fn fill_storage() {
 }
 
 #[wasm_bindgen_test]
-async fn every_lesson_fits_along_with_a_draft_and_an_exam() {
+async fn heavy_every_lesson_fits_along_with_a_draft_and_an_exam() {
     TestPage::fresh("#/").await.close().await;
     for entry in course::catalog() {
         complete(entry.id);

@@ -3,7 +3,8 @@
 //! - `usual`, or unset: a normal run, as in CI. The slowest tests try a fixed sample of their cases.
 //! - `full`: every case runs, and property tests use a different random seed each time.
 //! - `quick`: only a small sample runs. `make test` uses this outside CI, and so does
-//!   `make mutants`, which runs the suite once per mutant.
+//!   `make mutants`, which runs the suite once per mutant. `make test` then also leaves out each test
+//!   whose name starts with `heavy_`.
 
 #![allow(
     clippy::disallowed_methods,

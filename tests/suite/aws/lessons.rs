@@ -3,7 +3,7 @@
 use crate::support::{self, Terminal, aws_shell::Shell, lessons};
 
 #[test]
-fn reloading_after_each_line_does_not_affect_cluster_setup() {
+fn heavy_reloading_after_each_line_does_not_affect_cluster_setup() {
     for id in [
         "the-whole-road",
         "verify-identity",

@@ -82,7 +82,7 @@ fn out_of_order_calls_are_rejected_and_change_nothing() {
 }
 
 #[test]
-fn every_operation_handles_missing_and_malformed_values() {
+fn heavy_every_operation_handles_missing_and_malformed_values() {
     let mut shell = Shell::active();
     let cloudhsm_operations = OPERATIONS
         .iter()

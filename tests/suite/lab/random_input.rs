@@ -124,7 +124,7 @@ fn fuzz_seeds_load_and_run() {
 }
 
 #[test]
-fn ctrl_c_stops_endless_commands() {
+fn heavy_ctrl_c_stops_endless_commands() {
     const START_IN_SHELL: u8 = 8;
     for line in [
         "yes",

@@ -352,7 +352,7 @@ fn errors_and_failed_tests_name_the_line_and_field() {
 }
 
 #[test]
-fn malformed_lessons_do_not_cause_a_panic_or_hang() {
+fn heavy_malformed_lessons_do_not_cause_a_panic_or_hang() {
     let deeply_nested = format!(
         "{}{{ fact = \"healthy\" }}{}",
         "{ all = [".repeat(5_000),

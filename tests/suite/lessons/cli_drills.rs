@@ -6,7 +6,7 @@ use dojo_lesson::plain_sentence;
 use crate::support::{Terminal, assert_contains};
 
 #[test]
-fn each_problem_has_to_be_fixed() {
+fn heavy_each_problem_has_to_be_fixed() {
     for (level, counts) in [("easy", 1..=1), ("medium", 2..=2), ("hard", 3..=4)] {
         for number in 0..10 {
             let id = format!("drill-cli-{level}-{number}");

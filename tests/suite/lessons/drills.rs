@@ -586,7 +586,7 @@ fn coverage_drills_include_every_kind_of_problem() {
 }
 
 #[test]
-fn quorum_drill_requires_its_whole_solution() {
+fn heavy_quorum_drill_requires_its_whole_solution() {
     for number in 0..50 {
         let mut inspected = start_quorum_drill(number);
         inspected.play(&["^look"]);

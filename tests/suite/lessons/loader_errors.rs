@@ -33,7 +33,7 @@ fn error_for_an_unknown_prompt_lists_the_valid_ones() {
 
 #[test]
 #[expect(clippy::too_many_lines, reason = "one flat table of cases")]
-fn errors_name_the_file_line_and_field() {
+fn heavy_errors_name_the_file_line_and_field() {
     let source = course_file("activate-linux").unwrap();
     let line_of = |prefix: &str| {
         source

@@ -97,7 +97,7 @@ const VIOLATIONS: [&[(&str, &str, &str)]; 8] = [
 ];
 
 #[test]
-fn final_lesson_enforces_each_requirement() {
+fn heavy_final_lesson_enforces_each_requirement() {
     let start = Terminal::before(FINAL, "road");
     let step = start.lab.current_step().unwrap();
     assert!(
@@ -134,7 +134,7 @@ fn final_lesson_enforces_each_requirement() {
 }
 
 #[test]
-fn final_result_has_the_review_from_the_moment_of_completion() {
+fn heavy_final_result_has_the_review_from_the_moment_of_completion() {
     let mut learner = Learner::start(FINAL, 1, None);
     learner.play(&[
         "^before road",
@@ -156,7 +156,7 @@ fn final_result_has_the_review_from_the_moment_of_completion() {
 }
 
 #[test]
-fn only_a_result_from_another_build_can_differ_in_its_review_or_lack_a_note() {
+fn heavy_only_a_result_from_another_build_can_differ_in_its_review_or_lack_a_note() {
     let mut learner = Learner::start(FINAL, 1, None);
     learner.play(&[
         "^before road",

@@ -91,7 +91,7 @@ fn only_a_partial_match_is_labeled_as_similar() {
 }
 
 #[test]
-fn answers_guides_and_recaps_are_printed_in_full() {
+fn heavy_answers_guides_and_recaps_are_printed_in_full() {
     let native = NativeEnv::new();
     for (query, expected) in [
         ("lost CA key", "Caution: Don't delete a working cluster"),

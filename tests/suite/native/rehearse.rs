@@ -145,7 +145,7 @@ fn statement(
 }
 
 #[test]
-fn the_verdict_on_a_script_agrees_with_real_bash() {
+fn heavy_the_verdict_on_a_script_agrees_with_real_bash() {
     let mut verdicts = BTreeSet::new();
     for seed in effort::quick_sample((0..40).collect::<Vec<u64>>(), 8) {
         let mut draws = 0;

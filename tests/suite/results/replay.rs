@@ -133,7 +133,7 @@ fn lesson_solutions_are_verified() {
 }
 
 #[test]
-fn passwords_in_any_syntax_are_replayed_without_being_stored() {
+fn heavy_passwords_in_any_syntax_are_replayed_without_being_stored() {
     let lines = include_str!("../saving/secrets.txt")
         .lines()
         .filter(|line| line.contains('«'));

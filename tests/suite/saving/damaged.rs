@@ -173,7 +173,7 @@ fn modified_lab_with_a_running_eval_is_rejected_or_usable() {
 }
 
 #[test]
-fn modified_lab_with_suspended_error_handling_is_rejected_or_usable() {
+fn heavy_modified_lab_with_suspended_error_handling_is_rejected_or_usable() {
     let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
     terminal.play(&[
         "ask() { trap 'read n; echo $n' EXIT; : ${u?}; }",
@@ -261,7 +261,7 @@ fn modified_world_is_rejected_or_usable() {
 }
 
 #[test]
-fn modified_account_is_rejected_or_usable() {
+fn heavy_modified_account_is_rejected_or_usable() {
     let mut shell = Shell::active();
     shell.ok(&format!(
         "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}"

@@ -209,7 +209,7 @@ fn quorum_in_use_outlives_its_processes() {
 }
 
 #[test]
-fn quorum_cloudhsm_cli_outlives_its_processes() {
+fn heavy_quorum_cloudhsm_cli_outlives_its_processes() {
     play_restarting_after_each_line("quorum-cloudhsm-cli");
 }
 

@@ -490,7 +490,7 @@ fn bash_survives_deep_nesting_and_huge_expansions() {
 }
 
 #[test]
-fn bash_survives_runaway_commands() {
+fn heavy_bash_survives_runaway_commands() {
     for line in [
         "yes | head -3".to_owned(),
         "yes".to_owned(),

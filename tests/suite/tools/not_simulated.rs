@@ -35,7 +35,7 @@ fn documented_commands() -> Vec<(String, String)> {
 }
 
 #[test]
-fn documented_commands_work_or_report_not_simulated() {
+fn heavy_documented_commands_work_or_report_not_simulated() {
     let native = NativeEnv::installed("--preset single --cluster-id cluster-1234abcdefg");
     assert!(documented_commands().len() > 30);
     for (line, outcome) in documented_commands() {
@@ -212,7 +212,7 @@ fn replicate_copies_a_user_to_the_hsms_that_lack_it() {
 }
 
 #[test]
-fn every_kind_of_unsupported_call_is_recorded() {
+fn heavy_every_kind_of_unsupported_call_is_recorded() {
     for (call, summary) in [
         ("hsm-dojo aws s3 ls", "aws s3"),
         (

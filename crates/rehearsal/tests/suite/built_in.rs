@@ -77,7 +77,7 @@ fn every_downloaded_runbook_succeeds() {
 }
 
 #[test]
-fn no_downloaded_runbook_is_blamed_without_any_choices() {
+fn heavy_no_downloaded_runbook_is_blamed_without_any_choices() {
     let mut problems = Vec::new();
     for runbook in effort::quick_sample(all_runbooks(), 2) {
         let mut rehearsal = infer(&unmarked_markdown(&runbook, &Values::new()));
@@ -113,7 +113,7 @@ fn no_downloaded_runbook_is_blamed_without_any_choices() {
 }
 
 #[test]
-fn a_check_that_prints_the_wrong_result_fails() {
+fn heavy_a_check_that_prints_the_wrong_result_fails() {
     let (terminal, _) = starting_point("tear-down");
     let markdown = unmarked_markdown(&Runbook::find("tear-down").unwrap(), &Values::new());
     let mut rehearsal = open(

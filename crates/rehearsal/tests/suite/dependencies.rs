@@ -130,7 +130,7 @@ proptest! {
     })]
 
     #[test]
-    fn unrelated_steps_never_change_a_cloudhsm_verdict(
+    fn heavy_unrelated_steps_never_change_a_cloudhsm_verdict(
         insertions in vec((0..PLANTED.len(), select(&UNRELATED[..])), 0..8),
     ) {
         let mut steps: Vec<_> = PLANTED.iter().map(|(code, _)| block(code)).collect();

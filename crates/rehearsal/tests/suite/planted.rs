@@ -93,7 +93,7 @@ fn with_typo(lines: &str, word: &str, seed: u64) -> String {
 }
 
 #[test]
-fn assumptions_hide_no_planted_mistake() {
+fn heavy_assumptions_hide_no_planted_mistake() {
     for case in CASES {
         assert!(passes(&infer(&runbook(case.lines))), "{}", case.lines);
         let typos = case

@@ -193,7 +193,7 @@ fn a_password_that_only_running_reveals_stays_out_after_starting_over() {
 }
 
 #[test]
-fn placeholders_for_passwords_do_not_count_toward_the_limits() {
+fn heavy_placeholders_for_passwords_do_not_count_toward_the_limits() {
     let lines = (0..501).map(|it| format!("PASSWORD=Made-up-{it}\n"));
     let source = format!("#!/bin/bash\n{}", lines.collect::<String>());
     let saved = start(&source, "").to_save();

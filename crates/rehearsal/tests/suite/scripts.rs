@@ -225,7 +225,7 @@ fn other_languages_are_refused_but_prose_that_resembles_them_is_not() {
 }
 
 #[test]
-fn too_many_placeholders_are_refused() {
+fn heavy_too_many_placeholders_are_refused() {
     let open = |count| {
         let lines: Vec<_> = (0..count).map(|n| format!("echo $INPUT_{n}")).collect();
         Rehearsal::infer(plan(&lines.join("\n")), Choices::default(), 1).map(drop)

@@ -271,7 +271,7 @@ fn the_other_assumptions_apply_to_a_chosen_preset() {
 }
 
 #[test]
-fn the_built_in_setup_runbooks_need_no_preset() {
+fn heavy_the_built_in_setup_runbooks_need_no_preset() {
     for runbook in all_runbooks() {
         if runbook.id.starts_with("activate") || runbook.id == "build-a-cluster" {
             let mut rehearsal = infer(&unmarked_markdown(&runbook, &Values::new()));

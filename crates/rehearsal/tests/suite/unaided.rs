@@ -17,7 +17,7 @@ const CREATE_HSM: &str =
 const POLL: &str = "until [ \"$(ask State)\" = UNINITIALIZED ]; do sleep 1; done";
 
 #[test]
-fn a_script_has_to_wait_for_aws_itself() {
+fn heavy_a_script_has_to_wait_for_aws_itself() {
     let after = |wait: &str| format!("{CREATE_CLUSTER}\n{wait}\n{CREATE_HSM}");
     let bounded = |tries| {
         after(&format!(
@@ -117,7 +117,7 @@ fn a_script_has_to_wait_until_aws_knows_of_an_activation() {
 }
 
 #[test]
-fn an_error_that_a_script_misses_fails_it_with_or_without_errexit() {
+fn heavy_an_error_that_a_script_misses_fails_it_with_or_without_errexit() {
     for options in [":", "set -e"] {
         for (code, expected) in [
             ("CREATE app && echo made", Failed),

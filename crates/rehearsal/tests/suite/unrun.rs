@@ -94,7 +94,7 @@ const COMMANDS: [(&str, &str, &str); 14] = [
 ];
 
 #[test]
-fn a_typo_fails_wherever_it_is_and_a_correct_command_is_listed() {
+fn heavy_a_typo_fails_wherever_it_is_and_a_correct_command_is_listed() {
     let start = format!("TOOL={CLI}\nhsm() {{ $TOOL \"$@\"; }}\nhsm user list");
     let mut problems = Vec::new();
     for (place, (command, word, typo)) in PLACES

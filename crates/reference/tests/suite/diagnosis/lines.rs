@@ -35,7 +35,7 @@ fn error_lines() -> BTreeMap<String, BTreeSet<&'static str>> {
 }
 
 #[test]
-fn every_error_line_finds_its_entry() {
+fn heavy_every_error_line_finds_its_entry() {
     let lines = error_lines();
     assert!(lines.contains_key("Failed to create client ssl ctx"));
     let mut missed = Vec::new();

@@ -15,7 +15,7 @@ fn find(name: &str) -> (Runbook, &'static Variable) {
 }
 
 #[test]
-fn valid_values_are_accepted() {
+fn heavy_valid_values_are_accepted() {
     let checksum = "aB".repeat(32);
     let cases: &[(&str, &[&str])] = &[
         (
@@ -74,7 +74,7 @@ fn valid_values_are_accepted() {
 }
 
 #[test]
-fn a_malformed_value_gets_a_message_and_stays_out_of_the_commands() {
+fn heavy_a_malformed_value_gets_a_message_and_stays_out_of_the_commands() {
     let checksum_line = "ab".repeat(32) + "  new.rpm";
     for (name, value, advice) in [
         ("AWS_REGION", "eu-central-1a", "its Region, eu-central-1."),

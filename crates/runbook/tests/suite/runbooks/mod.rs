@@ -220,7 +220,7 @@ fn build_runbook_ends_with_a_cluster_that_survives_a_failure() {
 }
 
 #[test]
-fn mutual_tls_runbook_ends_with_enforcement_on() {
+fn heavy_mutual_tls_runbook_ends_with_enforcement_on() {
     let lab = follow(&Runbook::find("mutual-tls").unwrap());
     let finding = review_check(ReviewCheck::MutualTls, lab.world());
     assert_eq!(finding.status, ReviewStatus::Passed);
@@ -234,14 +234,14 @@ fn upgrade_runbook_leaves_a_working_client() {
 }
 
 #[test]
-fn pause_runbook_brings_the_cluster_back() {
+fn heavy_pause_runbook_brings_the_cluster_back() {
     let lab = follow(&Runbook::find("pause-cluster").unwrap());
     let finding = review_check(ReviewCheck::SurvivesFailure, lab.world());
     assert_eq!(finding.status, ReviewStatus::Passed);
 }
 
 #[test]
-fn recovery_runbook_replicates_the_newer_keys() {
+fn heavy_recovery_runbook_replicates_the_newer_keys() {
     let lab = follow(&Runbook::find("recover-in-another-region").unwrap());
     let standby = &lab.world().account().unwrap().clusters[1].cluster;
     assert!(
@@ -254,7 +254,7 @@ fn recovery_runbook_replicates_the_newer_keys() {
 }
 
 #[test]
-fn other_runbooks_do_their_jobs() {
+fn heavy_other_runbooks_do_their_jobs() {
     let tested_above = [
         BUILD,
         "mutual-tls",

@@ -121,7 +121,7 @@ fn checking_off_every_step_does_not_do_the_job() {
 }
 
 #[test]
-fn each_result_is_missing_until_its_step() {
+fn heavy_each_result_is_missing_until_its_step() {
     let table = include_str!("../../../../../static/runbooks/results.toml");
     let mut unused = table.parse::<toml::Table>().unwrap()["results"].clone();
     let unused = unused.as_table_mut().unwrap();

@@ -110,17 +110,17 @@ fn check_all(id: &str) {
 }
 
 #[test]
-fn the_build_runbook_handles_its_problems() {
+fn heavy_the_build_runbook_handles_its_problems() {
     check_all(BUILD);
 }
 
 #[test]
-fn the_standby_runbook_handles_its_problems() {
+fn heavy_the_standby_runbook_handles_its_problems() {
     check_all(STANDBY);
 }
 
 #[test]
-fn the_other_runbooks_handle_their_problems() {
+fn heavy_the_other_runbooks_handle_their_problems() {
     for runbook in all_runbooks() {
         if ![BUILD, STANDBY].contains(&&*runbook.id) {
             check_all(&runbook.id);

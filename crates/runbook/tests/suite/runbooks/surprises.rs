@@ -229,12 +229,12 @@ fn play_all(runbook: &str) {
 }
 
 #[test]
-fn each_way_of_playing_a_build_surprise_gets_its_debrief() {
+fn heavy_each_way_of_playing_a_build_surprise_gets_its_debrief() {
     play_all(BUILD);
 }
 
 #[test]
-fn each_way_of_playing_another_surprise_gets_its_debrief() {
+fn heavy_each_way_of_playing_another_surprise_gets_its_debrief() {
     for runbook in runbooks().iter().filter(|id| *id != BUILD) {
         play_all(runbook);
     }

@@ -378,7 +378,7 @@ proptest! {
     /// never saves `expected`, because its lazily parsed values would then be compared by digest
     /// instead of by content.
     #[test]
-    fn every_step_reopens_from_state_file_browser_chunks_and_lab_file(
+    fn heavy_every_step_reopens_from_state_file_browser_chunks_and_lab_file(
         steps in prop::collection::vec((step(), 0..3_usize, prop::bool::weighted(0.2)), 15..25),
     ) {
         let directory = Directory::new();

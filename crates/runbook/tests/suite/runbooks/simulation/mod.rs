@@ -129,7 +129,7 @@ fn assert_safe(cases: impl Iterator<Item = (Option<u64>, Case)>) {
 }
 
 #[test]
-fn every_runbook_for_an_active_cluster_has_the_preflight_and_finishes_on_a_healthy_one() {
+fn heavy_every_runbook_for_an_active_cluster_has_the_preflight_and_finishes_on_a_healthy_one() {
     for runbook in all_runbooks() {
         if runbook.id != BUILD && !runbook.id.starts_with("activate") {
             // The round trip follows the read-only runbook, which mustn't stop at any drift.
@@ -143,7 +143,7 @@ fn every_runbook_for_an_active_cluster_has_the_preflight_and_finishes_on_a_healt
 }
 
 #[test]
-fn each_kind_of_drift_alone() {
+fn heavy_each_kind_of_drift_alone() {
     let kinds = Drift::HEALTHY.into_iter().chain(Drift::HAZARDS);
     let cases = kinds.flat_map(|drift| RUNBOOKS.map(|id| (None, Case::new(id, [drift]))));
     assert_safe(cases.step_by(effort::stride(23, 5)));
@@ -157,7 +157,7 @@ fn seeds() -> Vec<u64> {
 }
 
 #[test]
-fn seeded_combinations() {
+fn heavy_seeded_combinations() {
     assert_safe(
         seeds()
             .into_iter()
@@ -166,7 +166,7 @@ fn seeded_combinations() {
 }
 
 #[test]
-fn removing_a_safeguard_is_noticed() {
+fn heavy_removing_a_safeguard_is_noticed() {
     const CHECKS: &[&str] = &[
         "preflight",
         "list-own-keys",
@@ -246,7 +246,7 @@ fn removing_a_safeguard_is_noticed() {
 }
 
 #[test]
-fn finishes_with_one_hsm_other_client_settings_or_mfa() {
+fn heavy_finishes_with_one_hsm_other_client_settings_or_mfa() {
     let cases = [
         Case::new("back-up-and-restore", [Drift::OneHsm, Drift::AdminMfa]),
         Case::new("back-up-and-restore", [Drift::ClientSettings]),
@@ -260,7 +260,7 @@ fn finishes_with_one_hsm_other_client_settings_or_mfa() {
 }
 
 #[test]
-fn skipping_a_user_who_can_use_a_key_stops_the_runbook() {
+fn heavy_skipping_a_user_who_can_use_a_key_stops_the_runbook() {
     let start = production();
     for (user, problem) in [
         ("orders", Some(r#"{"missing":"orders"}"#)),

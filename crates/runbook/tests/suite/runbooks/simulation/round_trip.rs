@@ -203,7 +203,7 @@ fn assert_round_trips(cases: impl IntoIterator<Item = (String, Operator)>, strid
 }
 
 #[test]
-fn each_kind_of_drift_survives_an_import() {
+fn heavy_each_kind_of_drift_survives_an_import() {
     let start = production();
     let kinds = Drift::HEALTHY.into_iter().chain(Drift::HAZARDS);
     let cases = kinds.map(|drift| {
@@ -240,7 +240,7 @@ fn the_runbook_saves_every_file_for_a_healthy_cluster() {
 }
 
 #[test]
-fn each_finding_survives_an_import() {
+fn heavy_each_finding_survives_an_import() {
     let start = production();
     let mut unseen: BTreeSet<_> = review(start.world()).into_keys().collect();
     let flaws = Flaw::MISTAKES.into_iter().chain(Flaw::REPLACEMENTS);
@@ -257,7 +257,7 @@ fn each_finding_survives_an_import() {
 }
 
 #[test]
-fn no_missing_or_truncated_file_hides_a_problem() {
+fn heavy_no_missing_or_truncated_file_hides_a_problem() {
     let mut operator = production();
     for flaw in Flaw::MISTAKES {
         flaw.apply(&mut operator);
@@ -266,7 +266,7 @@ fn no_missing_or_truncated_file_hides_a_problem() {
 }
 
 #[test]
-fn seeded_combinations_survive_an_import() {
+fn heavy_seeded_combinations_survive_an_import() {
     let start = production();
     let cases = super::seeds().into_iter().map(|seed| {
         let mut operator = start.clone();
