@@ -35,6 +35,8 @@ BROWSERS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 E2E = cargo test --locked --package dojo-e2e
 JOURNEY = $(E2E) --test journey -- --test-threads $(BROWSERS)
 SHIPPED = HSM_DOJO_DIST="$(CURDIR)/dist" $(JOURNEY)
+# A quick run leaves out the tests whose names start with `heavy_`.
+SKIP_HEAVY = $(if $(filter quick,$(HSM_DOJO_TEST_EFFORT)),-- --skip ::heavy_)
 # SLOW=1 or ONLY=NAME includes the journeys that are too slow for CI.
 SELECTED = $(if $(SLOW)$(ONLY),--include-ignored --skip readme_demo:: --skip screenshots::overwrite) $(ONLY)
 
@@ -47,12 +49,11 @@ REMAP_PATHS := $(shell printf '%s\037%s' \
 	'--remap-path-prefix=$(or $(CARGO_HOME),$(HOME)/.cargo)/registry/src=' '--remap-path-prefix=$(CURDIR)=')
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all setup serve test lint test-e2e build single scorm pkcs11 dist quick check check-docs test-native test-web \
-	test-programs test-plain test-journey test-release test-shipped audit test-firefox test-webkit test-long test-opentofu \
-	test-java test-valgrind oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools \
-	check-compatibility check-repository raise-version save-release serve-tools compile-app compile-release compile-xtask test-runner \
-	test-development test-fast-signing lesson-list lesson-reference test-lesson ci-tools background-lint check-release \
-	test-browser-runner
+.PHONY: help help-all setup serve serve-tools compile-app test test-runner lint test-e2e build compile-release compile-xtask \
+	single scorm pkcs11 dist check-code check-repository lesson-list lesson-reference test-lesson test-native test-web \
+	test-programs test-journey test-plain compile-journeys test-release test-shipped audit test-firefox test-webkit test-long \
+	check-docs check-release test-fast-signing test-browser-runner test-opentofu test-java test-valgrind oracle bench fuzz \
+	mutants advisories reproducible picture raise-version save-release renew clean clean-tools
 
 LIST_TARGETS = awk -F ':.*\#\# ' '/^\#\#\# / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
 	/^[a-z0-9-]+:.*\#\# / { printf "  make %-19s %s\n", $$1, $$2 }'
@@ -64,8 +65,10 @@ help:
 help-all:
 	@$(LIST_TARGETS) Makefile
 
+# `make setup GOALS='A B'` installs the tools for targets A and B without running them.
+GOALS = $(MAKECMDGOALS)
 setup:
-	@scripts/setup rust $(foreach goal,$(MAKECMDGOALS),$(needs.$(goal)))
+	@scripts/setup rust $(foreach goal,$(GOALS),$(needs.$(goal)))
 
 ### Everyday commands
 
@@ -84,39 +87,17 @@ compile-app:
 needs.test = browser
 test: export HSM_DOJO_TEST_EFFORT ?= $(if $(CI),usual,quick)
 test: setup ## Run `cargo test`, then the web app's tests in headless Chromium
-	@$(MAKE) $(TOGETHER) test-runner test-native $(DURING_NATIVE_TESTS)
-	@$(MAKE) $(TOGETHER) test-web $(DURING_WEB_TESTS)
+	@$(MAKE) $(TOGETHER) test-runner test-native
+	@$(MAKE) test-web
 
 test-runner:
 	@scripts/setup wasm-bindgen-test-runner
 
-# .ci/run adds these two to `make test`. The first leaves wasm-bindgen to test-runner, which is compiling it.
-ci-tools:
-	@scripts/setup $(filter-out wasm-bindgen%,$(needs.lint) $(needs.test-e2e))
+needs.lint = $(needs.check-code)
+lint: check-code check-repository ## Check formatting, Clippy's lints, scripts, dependency licenses, and docs
 
-background-lint:
-	@nice -n 19 $(MAKE) IN_PARALLEL= lint
-
-needs.lint = cargo-deny shellcheck python-linters javascript-linters
-lint: setup ## Check formatting, Clippy's lints, scripts, docs, dependency licenses, and compatibility
-	cargo fmt --all --check
-	scripts/lint-scripts
-	cargo deny --locked --workspace check bans licenses sources
-	cargo clippy --locked --workspace --features dojo-e2e/bench --all-targets -- -D warnings
-	@# --all-targets omits the tests that have `test = false`.
-	cargo clippy --locked --workspace --features dojo-e2e/bench --test '*' -- -D warnings
-	cargo clippy --locked --target $(WASM) --package hsm-dojo --package dojo-worker --bins --test browser -- -D warnings
-	@$(MAKE) check-repository check-compatibility
-
-needs.test-e2e = $(needs.test-programs) $(needs.test-release)
-test-e2e: setup ## Run the tests that need outside programs, the release build, or other browsers
-	@$(MAKE) $(TOGETHER) build test-development
-	@$(MAKE) --assume-old=build test-release
-
-# At low priority, these tests finish compiling about when the release build reaches its single-threaded link.
-test-development:
-	nice -n 19 $(E2E) --no-run --lib --test programs --test journey
-	@$(MAKE) IN_PARALLEL= test-programs test-fast-signing test-plain
+needs.test-e2e = $(needs.test-programs) $(needs.test-plain) $(needs.test-release)
+test-e2e: test-programs test-plain test-release ## Run the tests that need outside programs, the release build, or other browsers
 
 needs.build = wasm-bindgen trunk wasm-split wasm-opt esbuild brotli
 build: setup ## Build the web app for release in dist/
@@ -160,18 +141,15 @@ dist: scorm $(if $(LINUX),pkcs11) ## Build the release archives in packages/, an
 
 ### Partial test runs
 
-quick: setup ## Check formatting, then run Clippy and `cargo test` with fewer cases
+needs.check-code = cargo-deny shellcheck python-linters javascript-linters
+check-code: setup ## Check formatting, Clippy's lints, scripts, and dependency licenses
 	cargo fmt --all --check
-	cargo clippy --locked --all-targets -- -D warnings
-	HSM_DOJO_TEST_EFFORT=quick cargo test --locked
-
-needs.check = $(needs.lint)
-check: lint ## Same as `make lint`
-
-# Selecting packages would change their features, and Cargo would compile them again.
-RELEASED_NAMES = cargo test --quiet --locked --tests -- released_command_line released::output_fields released::routes
-check-compatibility: setup ## Check the options, output fields, and URLs against the latest release
-	$(RELEASED_NAMES)
+	scripts/lint-scripts
+	cargo deny --locked --workspace check bans licenses sources
+	cargo clippy --locked --workspace --features dojo-e2e/bench --all-targets -- -D warnings
+	@# --all-targets omits the tests that have `test = false`.
+	cargo clippy --locked --workspace --features dojo-e2e/bench --test '*' -- -D warnings
+	cargo clippy --locked --target $(WASM) --package hsm-dojo --package dojo-worker --bins --test browser -- -D warnings
 
 # Without --package, this reuses what `cargo test` compiled.
 check-repository: setup ## Check the docs' links and tables, citations, and the project's own lint rules
@@ -187,29 +165,27 @@ test-lesson: lesson-list ## Run the lesson tests, with the slowest limited to on
 	$(if $(ONLY),HSM_DOJO_LESSON=$(ONLY)) cargo test --locked --test suite lessons::
 
 test-native: setup ## Run `cargo test`
-	cargo test --locked
+	cargo test --locked $(SKIP_HEAVY)
 
-# The browser can't read the effort, so a quick run skips the test that completes every lesson.
-SKIPPED_WEB_TESTS = $(if $(filter quick,$(HSM_DOJO_TEST_EFFORT)),-- --skip full_storage::every_lesson_fits)
 needs.test-web = browser wasm-bindgen-test-runner
 test-web: setup ## Test the web app's components in headless Chromium (filter with ONLY=NAME)
-	cargo test --locked --package hsm-dojo --target $(WASM) --test browser $(ONLY) $(SKIPPED_WEB_TESTS)
+	cargo test --locked --package hsm-dojo --target $(WASM) --test browser $(ONLY) $(SKIP_HEAVY)
 
 needs.test-programs = curl openssl expect pexpect jq aws-clients $(if $(LINUX),opensc libp11 python-pkcs11 pytest)
 test-programs: setup ## Test against real OpenSSL, jq, expect, boto3, and PKCS #11 clients (ONLY=NAME)
 	$(E2E) $(ONLY)
-
-test-fast-signing: setup ## Lint and test the signing code that only `make pkcs11` includes
-	cargo clippy --locked --package dojo-jobs --features fast-signing --all-targets -- -D warnings
-	cargo test --locked --package dojo-jobs --features fast-signing --lib
 
 needs.test-journey = wasm-bindgen trunk browser
 test-journey: setup ## Run the browser journeys on a development build (ONLY=NAME)
 	trunk build --dist target/plain
 	HSM_DOJO_DIST="$(CURDIR)/target/plain" $(JOURNEY) --skip shipped:: --skip page_audits:: $(SELECTED)
 
-test-plain: ## Run only the activation and signing journeys on a development build
-	@$(MAKE) test-journey ONLY='reference_walkthroughs_match_browser_output activate_with_cloudhsm_cli_on_linux officer_logs_in_with_two_factor_authentication'
+needs.test-plain = $(needs.test-journey)
+test-plain: ## Run only the CMU activation and a signing journey on a development build
+	@$(MAKE) test-journey ONLY='reference_walkthroughs_match_browser_output officer_logs_in_with_two_factor_authentication'
+
+compile-journeys: setup
+	$(E2E) --no-run --test journey
 
 # Debian's headless shell starts faster than the full browser, which the other targets use.
 needs.test-release = $(needs.test-shipped) $(needs.audit) $(needs.test-firefox) $(needs.test-webkit) headless-shell
@@ -240,12 +216,12 @@ endif
 
 ### Occasional checks
 
-LONG_TESTS = check-docs check-release test-native test-programs test-browser-runner test-opentofu \
+LONG_TESTS = check-docs check-release test-native test-programs test-fast-signing test-browser-runner test-opentofu \
 	$(if $(LINUX),test-java test-valgrind) test-shipped audit test-firefox test-webkit
 needs.test-long = $(foreach target,$(LONG_TESTS),$(needs.$(target)))
 test-long: export HSM_DOJO_TEST_EFFORT := full
 test-long: SLOW = 1
-test-long: $(LONG_TESTS) ## Run every random case, journey, and theme audit, and the next six targets
+test-long: $(LONG_TESTS) ## Run every random case, journey, and theme audit, and the next seven targets
 	cargo test --locked --test suite -- --ignored serve::protocol::
 
 check-docs: setup ## Build the API docs, and fail on any warning
@@ -254,6 +230,10 @@ check-docs: setup ## Build the API docs, and fail on any warning
 
 check-release: setup ## Check that the whole workspace compiles with the release profile
 	cargo check --locked --release --workspace
+
+test-fast-signing: setup ## Lint and test the signing code that only `make pkcs11` includes
+	cargo clippy --locked --package dojo-jobs --features fast-signing --all-targets -- -D warnings
+	cargo test --locked --package dojo-jobs --features fast-signing --lib
 
 needs.test-browser-runner = $(needs.test-web)
 test-browser-runner: setup ## Check that a failed browser test doesn't affect the others
@@ -284,9 +264,8 @@ oracle: setup ## Compare recorded Bash, jq, and OpenSSL output with this machine
 	$(E2E) --test oracle $(if $(RENEW),-- --renew)
 
 needs.bench = $(needs.audit) $(needs.pkcs11) aws-clients $(if $(LINUX),opensc softhsm)
-bench: build $(if $(LINUX),pkcs11) ## Benchmark the simulator, the hsm-dojo command, the PKCS #11 library, and the web app
+bench: build $(if $(LINUX),pkcs11) ## Benchmark the hsm-dojo command, the PKCS #11 library, and the web app
 	HSM_DOJO_DIST="$(CURDIR)/dist" cargo bench --locked --package dojo-e2e --features bench
-	cargo bench --locked --package dojo-lab --bench lesson
 
 # Findings go in fuzz/artifacts/. The stable toolchain has no sanitizers, and these targets don't reach any unsafe code.
 FUZZ_SECONDS ?= 60
@@ -325,7 +304,8 @@ save-release: setup ## Record the last commit's names, and its sample results an
 	@git diff --quiet HEAD || { echo 'Commit your changes first. The samples are named after the commit.' >&2; exit 1; }
 	@# This fails if the changelog has changes that don't have a version yet.
 	$(XTASK) notes >/dev/null
-	HSM_DOJO_SAVE_RELEASE=1 $(RELEASED_NAMES)
+	@# Selecting packages would change their features, and Cargo would compile them again.
+	HSM_DOJO_SAVE_RELEASE=1 cargo test --quiet --locked --tests -- released_command_line released::output_fields released::routes
 	cargo test --locked --test suite -- --ignored released::
 	for kind in results course-results partway-labs practice-labs; do \
 		gzip --no-name --best <target/tmp/$$kind.jsonl >tests/samples/$$kind/$$(git rev-parse --short=8 HEAD).jsonl.gz || exit 1; \

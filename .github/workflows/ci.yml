@@ -1,7 +1,7 @@
-# Runs `.ci/run` for each push and pull request. The slow checks, and those that can fail without a new commit, run weekly.
-# A tag such as v0.1.2 publishes the web app and attaches the archives to a release, if the release was recorded and the
-# usual, long, and archive tests pass. For that to work, allow `v*` tags to deploy to the repository's github-pages
-# environment, which initially allows only the main branch.
+# Runs each part of `.ci/run` as its own job for each push and pull request. The slow checks, and those that can fail
+# without a new commit, run weekly. A tag such as v0.1.2 publishes the web app and attaches the archives to a release, if
+# the release was recorded and every job passes. For that to work, allow `v*` tags to deploy to the repository's
+# github-pages environment, which initially allows only the main branch.
 name: CI
 
 on:
@@ -27,7 +27,7 @@ jobs:
     timeout-minutes: 45
     steps:
       - name: Check out the commit
-        uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
 
@@ -43,7 +43,7 @@ jobs:
           scripts/download-tool wasm-bindgen-cli "$(pinned wasm-bindgen-cli)" wasm-bindgen wasm-bindgen-test-runner
 
       - name: Cache the compiled dependencies
-        uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2.9.2
+        uses: Swatinem/rust-cache@d1527c8f67ef9af357290475d4af4b0fab8f12e0 # v2.9.3
         with:
           save-if: ${{ github.ref == 'refs/heads/main' }}
 
@@ -52,23 +52,24 @@ jobs:
 
   check:
     strategy:
+      fail-fast: false
       matrix:
-        tests: >-
-          ${{ fromJSON(github.ref_type == 'tag' && '["usual", "long"]'
-          || (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '["long"]'
-          || '["usual"]') }}
+        part: >-
+          ${{ fromJSON(github.ref_type == 'tag' && '["native", "web", "release", "long", "dist"]'
+          || (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '["long", "dist"]'
+          || '["native", "web", "release"]') }}
     runs-on: ubuntu-latest
     env:
       # Firefox refuses a home folder that belongs to another user, as the default one does in a container.
       HOME: /root
       HSM_DOJO_NO_GITHUB_DOWNLOADS: "1"
-      RELEASE: ${{ github.ref_type == 'tag' && matrix.tests == 'usual' }}
+      RELEASE: ${{ github.ref_type == 'tag' && matrix.part == 'dist' }}
       WEEKLY: ${{ github.ref_type != 'tag' && (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') }}
     container:
       image: debian:trixie
       # Chromium needs more shared memory than a container has by default.
       options: --shm-size=2g --init
-    timeout-minutes: 150
+    timeout-minutes: ${{ matrix.part == 'long' && 150 || matrix.part == 'dist' && 120 || 45 }}
     defaults:
       run:
         shell: bash
@@ -80,7 +81,7 @@ jobs:
           git config --global --add safe.directory "$PWD"
 
       - name: Check out the commit
-        uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
 
@@ -90,8 +91,8 @@ jobs:
           node-version: 26
 
       - name: Install micromamba, which downloads OpenTofu
-        if: matrix.tests == 'long'
-        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        if: matrix.part == 'long'
+        uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
         with:
           init-shell: none
           generate-run-shell: false
@@ -102,9 +103,9 @@ jobs:
       # A release must not depend on a cache, and the weekly run checks that setup works from scratch.
       - name: Cache the tools and the compiled dependencies
         if: github.ref_type != 'tag' && env.WEEKLY == 'false'
-        uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2.9.2
+        uses: Swatinem/rust-cache@d1527c8f67ef9af357290475d4af4b0fab8f12e0 # v2.9.3
         with:
-          key: ${{ hashFiles('scripts/setup', 'scripts/tools/*') }}
+          key: ${{ matrix.part }}-${{ hashFiles('scripts/setup', 'scripts/tools/*') }}
           cache-directories: .tools
           save-if: ${{ github.ref == 'refs/heads/main' }}
 
@@ -118,44 +119,44 @@ jobs:
 
       - name: Keep the release notes
         if: env.RELEASE == 'true'
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: notes
           path: target/release-notes.md
           if-no-files-found: error
 
       - name: Test
-        if: matrix.tests == 'usual'
-        run: .ci/run
+        if: matrix.part != 'long' && matrix.part != 'dist'
+        run: .ci/run ${{ matrix.part }}
 
       - name: Look for known flaws in the dependencies
-        if: env.WEEKLY == 'true'
+        if: env.WEEKLY == 'true' && matrix.part == 'long'
         run: |
           make advisories | tee "$RUNNER_TEMP/advisories"
           # Here the database can be fetched, so a skipped check is an error.
           if grep --quiet SKIPPED "$RUNNER_TEMP/advisories"; then exit 1; fi
 
       - name: Run all cases of the long tests
-        if: matrix.tests == 'long' && !cancelled()
+        if: matrix.part == 'long' && !cancelled()
         run: make test-long
 
       - name: Build twice and compare
-        if: env.WEEKLY == 'true' && !cancelled()
+        if: env.WEEKLY == 'true' && matrix.part == 'dist'
         run: make reproducible
 
       - name: Build the release, and test its archives
-        if: env.RELEASE == 'true' || env.WEEKLY == 'true'
+        if: matrix.part == 'dist'
         run: make dist
 
       - name: Keep the page
         if: env.RELEASE == 'true'
-        uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
+        uses: actions/upload-pages-artifact@184611a949513b20f61dfa428290541c8711cfdf # v5.0.1
         with:
           path: dist
 
       - name: Keep the archives
         if: env.RELEASE == 'true'
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: packages
           path: packages
@@ -165,6 +166,7 @@ jobs:
     needs: [cargo-test, check]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-latest
+    timeout-minutes: 15
     permissions:
       pages: write
       id-token: write
@@ -174,23 +176,24 @@ jobs:
     steps:
       - name: Publish the page
         id: published
-        uses: actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0
+        uses: actions/deploy-pages@368f82528645a54fb793d4d04e342629a3f51346 # v5.0.1
 
   release:
     needs: [cargo-test, check]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-latest
+    timeout-minutes: 15
     permissions:
       contents: write
     steps:
       - name: Fetch the archives
-        uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           name: packages
           path: packages
 
       - name: Fetch the release notes
-        uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           name: notes
 
