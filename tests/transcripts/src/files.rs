@@ -48,23 +48,35 @@ fn compare_exactly(expected: &str, actual: &str) -> Result<(), String> {
     }
 }
 
-/// Returns what's typed at the tools' main prompts.
-fn commands(transcript: &str) -> Vec<&str> {
+/// Returns what's typed at the tools' main prompts, and the answers to their questions.
+fn input(transcript: &str) -> Vec<&str> {
+    let typed = |line| {
+        let is_main = ["aws-cloudhsm", "server"]
+            .iter()
+            .any(|it| str::starts_with(line, it));
+        let prompt_ends: &[&str] = if is_main {
+            &[">"]
+        } else {
+            &["(y/n)?", "(R/I/A):", "(R/B/I):"]
+        };
+        prompt_ends
+            .iter()
+            .find_map(|end| Some(str::split_once(line, end)?.1.trim()))
+    };
     tool_lines(transcript)
-        .filter(|line| line.starts_with("aws-cloudhsm") || line.starts_with("server"))
-        .filter_map(|line| Some(line.split_once('>')?.1.trim()))
-        .filter(|command| !command.is_empty())
+        .filter_map(typed)
+        .filter(|text| !text.is_empty())
         .collect()
 }
 
-/// Returns `transcript` with the current output, unless that would drop one of its commands.
+/// Returns `transcript` with the current output, unless that would drop some of its input.
 fn renew(transcript: &str) -> Result<String, String> {
     let renewed = replay(transcript);
-    if commands(&renewed) == commands(transcript) {
+    if input(&renewed) == input(transcript) {
         Ok(renewed)
     } else {
         Err(format!(
-            "some commands didn't run, so update the prompts and answers by hand:\n{renewed}"
+            "some input wasn't typed, so update the prompts and answers by hand:\n{renewed}"
         ))
     }
 }
@@ -105,10 +117,14 @@ fn renewing_restores_the_output_and_keeps_the_directives_in_place() {
 }
 
 #[test]
-fn renewing_fails_instead_of_dropping_commands() {
-    let unanswered =
-        "# Title\naws-cloudhsm>changePswd CO admin password1\naws-cloudhsm>listUsers\n";
-    assert_contains(&renew(unanswered).unwrap_err(), "some commands didn't run");
+fn renewing_fails_instead_of_dropping_input() {
+    for session in [
+        "aws-cloudhsm>changePswd CO admin password1\naws-cloudhsm>listUsers",
+        "aws-cloudhsm>listUsers\nDo you want to continue(y/n)?y",
+    ] {
+        let error = renew(&format!("# Title\n{session}\n")).unwrap_err();
+        assert_contains(&error, "some input wasn't typed");
+    }
 }
 
 #[test]
