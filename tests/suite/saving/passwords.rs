@@ -173,7 +173,7 @@ fn connected(lesson: &str) -> Learner {
 }
 
 #[test]
-fn heavy_no_place_saves_its_password_and_the_result_verifies() {
+fn no_place_saves_its_password_and_the_result_verifies() {
     for (lesson, places) in [(LINUX, BASH_PLACES), (WINDOWS, WINDOWS_PLACES)] {
         let mut learner = connected(lesson);
         let mut forbidden = Vec::new();

@@ -233,6 +233,46 @@ impl ScormVersion {
         assert_eq!(reported[self.score_element], self.perfect_score);
         assert_eq!(page.console_errors(), Vec::<String>::new());
     }
+
+    /// Clicks **Show me** in a drill to drop the score below the passing mark, then checks that the
+    /// app reports the drill as a SCORM interaction and ends the attempt.
+    ///
+    /// The platform sets the data model element `mastery_element` to the passing mark,
+    /// `mastery_score`. The app should set `exit_element` to `expected_exit`.
+    fn check_failed_drill(
+        &self,
+        (mastery_element, mastery_score): (&str, &str),
+        (exit_element, expected_exit): (&str, &str),
+    ) {
+        let package = unpack(self.package);
+        let initial_data = json!({ self.learner_element: "ann", mastery_element: mastery_score });
+        self.write_platform_page(&package, &initial_data, "");
+
+        let path = package.path().join(PLATFORM_PAGE);
+        let html = fs::read_to_string(&path)
+            .expect("failed to read the platform page")
+            .replace("lesson=activate-linux", "drill=easy");
+        fs::write(path, html).expect("failed to write the platform page");
+
+        let page = Page::open_directory(package.path(), PLATFORM_PAGE);
+        page.enter_frame();
+        page.click(CONNECT_BUTTON);
+        page.await_prompt(LINUX.instance_prompt);
+        page.run(LINUX.cmu_command, CMU_PROMPT);
+        page.run("listUsers", CMU_PROMPT);
+        page.await_text("Here's the ticket again");
+        page.click("Show me");
+        page.await_text("Your score is below");
+
+        let drill_id = page
+            .eval::<String>("location.hash")
+            .replace("#/lesson/", "");
+        let reported = close_scorm_lesson(&page);
+        assert!(drill_id.starts_with("drill-easy-"), "{drill_id}");
+        assert_eq!(reported["cmi.interactions.0.id"], drill_id, "{reported}");
+        assert_eq!(reported[self.status_element], "failed", "{reported}");
+        assert_eq!(reported[exit_element], expected_exit, "{reported}");
+    }
 }
 
 /// Closes the lesson's frame and checks that the app reported only valid values. Returns those
@@ -272,6 +312,16 @@ fn scorm_12_resumes_in_new_profile_and_reports_score() {
 #[test]
 fn scorm_2004_resumes_in_new_profile_and_reports_score() {
     SCORM_2004.check_resume_and_complete();
+}
+
+#[test]
+#[ignore = "slow, so it runs in `make test-long`"]
+fn scorm_reports_failed_drill_and_ends_attempt() {
+    SCORM_12.check_failed_drill(
+        ("cmi.student_data.mastery_score", "90"),
+        ("cmi.core.exit", ""),
+    );
+    SCORM_2004.check_failed_drill(("cmi.scaled_passing_score", "0.9"), ("cmi.exit", "normal"));
 }
 
 /// Breaks each API function in turn. The lesson must keep working, and must warn the learner if
