@@ -145,20 +145,20 @@ async fn damaged_progress_becomes_recovery_copy_and_resets() {
 
 #[wasm_bindgen_test]
 async fn progress_from_earlier_version_is_extended() {
-    let progress_with_steps = |done: &str| {
+    let progress_with_steps = |format: u32, done: &str| {
         format!(
-            r#"{{"format":1,"lessons":{{"activate-linux":{{"complete":true,"done":[{done}]}}}}}}"#
+            r#"{{"format":{format},"lessons":{{"activate-linux":{{"complete":true,"done":[{done}]}}}}}}"#
         )
     };
     local_storage().clear().unwrap();
     local_storage()
-        .set_item(storage::PROGRESS_KEY, &progress_with_steps("\"a\""))
+        .set_item(storage::PROGRESS_KEY, &progress_with_steps(1, "\"a\""))
         .unwrap();
     let page = TestPage::open("#/lesson/activate-linux").await;
     page.click("Connect to the client instance").await;
     assert_eq!(
         read_record(storage::PROGRESS_KEY),
-        Some(progress_with_steps("\"a\",\"connect\""))
+        Some(progress_with_steps(2, "\"a\",\"connect\""))
     );
 }
 
