@@ -1,9 +1,6 @@
 //! Parses `$name` and the contents of `${...}`.
 
-use brush_parser::{
-    ParserOptions,
-    word::{Parameter, SpecialParameter, SubstringMatchKind, parse_parameter},
-};
+use brush_parser::word::{Parameter, SpecialParameter, SubstringMatchKind};
 
 use super::{
     super::variables::{is_identifier, is_identifier_char},
@@ -179,11 +176,22 @@ fn name_length(text: &str) -> usize {
     length.max(text.chars().next().map_or(0, char::len_utf8))
 }
 
+/// `brush-parser` has a function for this, but it would add its whole word grammar to the download.
 fn parse_name(name: &str) -> Option<Parameter> {
     if !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_digit()) {
         return Some(Parameter::Positional(name.parse().unwrap_or(u32::MAX)));
     }
-    parse_parameter(name, &ParserOptions::default()).ok()
+    Some(Parameter::Special(match name {
+        "@" | "*" => SpecialParameter::AllPositionalParameters {
+            concatenate: name == "*",
+        },
+        "#" => SpecialParameter::PositionalParameterCount,
+        "?" => SpecialParameter::LastExitStatus,
+        "-" => SpecialParameter::CurrentOptionFlags,
+        "$" => SpecialParameter::ProcessId,
+        "!" => SpecialParameter::LastBackgroundProcessId,
+        _ => return is_identifier(name).then(|| Parameter::Named(name.to_owned())),
+    }))
 }
 
 fn split_parameter(text: &str) -> Option<(Parameter, &str)> {
