@@ -124,6 +124,9 @@
         if (!isStarted || !isStyled()) return false;
         message?.remove();
         document.getElementById('app').hidden = false;
+        // The input couldn't take the focus while it was hidden.
+        if (message && matchMedia('(width >= 48rem)').matches) document.querySelector('#app .prompt-line input')?.focus();
+        message &&= undefined;
         return true;
     };
 

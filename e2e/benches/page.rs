@@ -95,24 +95,32 @@ const EXPOSE_MEMORY: &str = "
         };
     }";
 
-/// A script that enters `LINE` at the first prompt. When the prompt changes, it sets
-/// `window.answered` to `[milliseconds since navigation, kilobytes downloaded]`.
+/// A script that enters `LINE` as soon as there's an input, which can be the static preview's. When
+/// the prompt changes, it sets `window.answered` to `[milliseconds until the input was painted,
+/// milliseconds until now, kilobytes downloaded]`.
 const RUN_FIRST_COMMAND: &str = "
-    let first;
-    new MutationObserver(() => {
-        const prompt = document.querySelector('.prompt-line .prompt')?.textContent;
-        if (prompt && !first) {
-            first = prompt;
-            const input = document.querySelector('[aria-label=\"Terminal input\"]');
+    let first, inputAt;
+    const enter = () => {
+        const input = document.querySelector('[aria-label=\"Terminal input\"]');
+        if (!input?.checkVisibility()) return requestAnimationFrame(enter);
+        setTimeout(() => {
+            inputAt = performance.now();
+            first = input.previousElementSibling.textContent.trim();
             input.value = LINE;
             const key = { key: 'Enter', bubbles: true, cancelable: true };
             input.dispatchEvent(new KeyboardEvent('keydown', key));
-        } else if (prompt && prompt !== first) {
+        });
+    };
+    requestAnimationFrame(enter);
+    new MutationObserver(() => {
+        const prompt = document.querySelector('#app .prompt-line .prompt')?.textContent.trim();
+        if (first && prompt && prompt !== first) {
             const files = [
                 ...performance.getEntriesByType('navigation'),
                 ...performance.getEntriesByType('resource'),
             ];
             window.answered ??= [
+                inputAt,
                 performance.now(),
                 files.reduce((sum, file) => sum + file.encodedBodySize / 1000, 0),
             ];
@@ -235,14 +243,17 @@ fn first_command() {
             page.add_init_script(&RUN_FIRST_COMMAND.replace("LINE", &json!(line).to_string()));
             page.goto_nonblocking(route);
             page.wait_for("the next prompt", || {
-                page.eval::<Option<(f64, f64)>>("window.answered ?? null")
+                page.eval::<Option<[f64; 3]>>("window.answered ?? null")
             })
         };
-        let (mut times, mut sizes): (Vec<_>, Vec<_>) = (0..3).map(visit).unzip();
+        let visits: Vec<_> = (0..3).map(visit).collect();
+        let [input, answer, size] = [0, 1, 2]
+            .map(|index| median(&mut visits.iter().map(|it| it[index]).collect::<Vec<_>>()));
 
         println!("First command at {route}: {line}");
-        println!("{:36} {:8.1} KB", "  downloaded", median(&mut sizes));
-        report("  time on a slow connection", median(&mut times), "ms");
+        println!("{:36} {:8.1} KB", "  downloaded", size);
+        report("  until the prompt takes input", input, "ms");
+        report("  until the first answer", answer, "ms");
     }
 }
 

@@ -45,6 +45,8 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let status_message = use_state(|| None);
     use_title(&route, &status_message);
     use_scroll_reset(&route);
+    // A terminal takes over the preview's input first, because a child's effects run earlier.
+    use_effect_with((), |()| browser::remove_preview());
 
     // Incrementing this remounts the current page, which makes it read storage again.
     let generation = use_state_eq(|| 0_u32);
@@ -85,6 +87,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
         on_change: &choose,
         status: &status_message,
         in_lab,
+        works_offline: offline_status.is_ready(),
         on_import: &reopen,
     };
     let settings_dialog = settings_dialog(&dialog, &placeholder.clone().unwrap_or_default());

@@ -79,6 +79,7 @@ pub fn show(summary: &str) -> Option<()> {
     if let Some(app) = document.get_element_by_id("app") {
         app.remove();
     }
+    browser::remove_preview();
     offer_reset(&document, &page)
 }
 

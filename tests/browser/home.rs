@@ -45,9 +45,10 @@ async fn static_previews_match_the_pages_that_replace_them() {
     let source = include_str!("../../index.html");
     html.set_inner_html(&source[source.find("<body>").unwrap()..]);
 
+    let home = html.query_selector(".static-home").unwrap().unwrap();
     let page = TestPage::fresh("#/").await;
     for selector in ["h1", ".lead", ".activation-card h2", ".hero .primary"] {
-        let element = html.query_selector(selector).unwrap().unwrap();
+        let element = home.query_selector(selector).unwrap().unwrap();
         assert_eq!(element.text_content().unwrap(), page.text(selector));
     }
     assert_eq!(
@@ -58,11 +59,17 @@ async fn static_previews_match_the_pages_that_replace_them() {
 
     let preview = html.query_selector("#lesson-preview").unwrap().unwrap();
     let page = TestPage::fresh(&links(&html, ".primary")[0]).await;
-    for selector in [".lesson-title h1", ".prose"] {
+    for selector in [
+        ".lesson-title h1",
+        ".prose",
+        ".current-step h2",
+        ".current-step p",
+        ".current-step pre",
+    ] {
         let element = preview.query_selector(selector).unwrap().unwrap();
         let text = element.text_content().unwrap();
         let text: String = text.lines().map(str::trim).collect();
-        assert_eq!(text, page.text(selector));
+        assert_eq!(text, page.text(selector).trim_end());
     }
 }
 

@@ -701,7 +701,7 @@ async fn completion_is_announced_once_and_shown_above_terminal() {
         "quit",
     ];
     page.submit_all(&lines).await;
-    let announcement = page.take_announcements("An optional step remains").await;
+    let announcement = page.take_announcements("try an optional step").await;
     assert_eq!(announcement.matches("Lesson complete").count(), 1);
     assert_contains(&announcement, "Check your understanding");
     assert!(

@@ -122,16 +122,11 @@ async fn side_panes_can_be_hidden_and_shown() {
 }
 
 #[wasm_bindgen_test]
-async fn overview_comes_before_first_step_and_links_to_the_current_tool() {
+async fn overview_comes_before_first_step_and_suggests_no_other_tool() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let text = page.text("#pane-lesson");
-    assert!(text.find("Your new AWS").unwrap() < text.find("ssh -i").unwrap());
-
-    page.click("Connect to the client instance").await;
-    assert!(
-        page.find(".overview a[href='#/lesson/activate-cloudhsm-cli-linux']")
-            .is_some()
-    );
+    assert!(text.find("In this lesson").unwrap() < text.find("ssh -i").unwrap());
+    assert!(!text.contains("CloudHSM CLI"), "{text}");
 }
 
 #[wasm_bindgen_test]

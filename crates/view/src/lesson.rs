@@ -31,8 +31,8 @@ pub const RECAP_HEADING: &str = "What you learned";
 /// The heading for the takeaways from the learner's mistakes in a completed lesson.
 pub const MISTAKES_HEADING: &str = "Takeaways from your mistakes";
 
-/// Introduces an optional step that's still open in a completed lesson.
-pub const OPTIONAL_STEP_REMAINS: &str = "An optional step remains.";
+/// Introduces the [`offered_step`].
+pub const OPTIONAL_STEP_OFFER: &str = "If you like, try an optional step:";
 
 /// Formats the current step's position, such as `Step 2 of 6`. Returns `None` if no steps remain.
 pub fn step_position(lab: &Lab) -> Option<String> {
@@ -46,15 +46,23 @@ pub fn step_position(lab: &Lab) -> Option<String> {
     Some(format!("Step {} of {}", index + 1, steps.len()))
 }
 
-/// Returns the optional step that the learner passed over on the way to completing the lesson. The
-/// ending comes first and offers this step.
+/// Returns the optional step that's still open in a completed lesson. The ending comes first and
+/// offers this step.
 pub fn offered_step(lab: &Lab) -> Option<&Step> {
-    let current = lab.current_step().filter(|_| lab.is_complete())?;
+    lab.current_step()
+        .filter(|_| lab.is_complete() && !lab.is_runbook_practice())
+}
+
+/// Returns the progress bar's value and maximum. It's full once the required steps are done.
+pub fn step_progress(lab: &Lab) -> (usize, usize) {
     let steps = lab.steps();
-    let mut later = steps.iter().skip_while(|(step, _)| step.id != current.id);
-    later
-        .any(|(_, state)| *state == StepState::Done)
-        .then_some(current)
+    if offered_step(lab).is_some() {
+        return (steps.len(), steps.len());
+    }
+    let finished = steps
+        .iter()
+        .filter(|(_, state)| matches!(state, StepState::Done | StepState::Skipped));
+    (finished.count(), steps.len())
 }
 
 /// Returns the heading that announces that the lab's lesson or task is complete.

@@ -56,9 +56,9 @@ pub use hsm_card::{HsmCard, HsmIcon, HsmStatus, Login, UserLine};
 pub use keys::{KeyRow, keys};
 pub use lesson::{
     COMPLETED_EARLY_HEADING, CONCEALED_MESSAGE, DIAGNOSIS_HEADING, FINDINGS_HEADING,
-    MISSING_HEADING, MISTAKES_HEADING, OPTIONAL_STEP_REMAINS, RECAP_HEADING, SITUATION_HEADING,
+    MISSING_HEADING, MISTAKES_HEADING, OPTIONAL_STEP_OFFER, RECAP_HEADING, SITUATION_HEADING,
     achievement_reason, completion_heading, last_completed_step, offered_step, split_at_command,
-    step_position, unaided_version,
+    step_position, step_progress, unaided_version,
 };
 pub use listing::{FileRow, file, listing};
 pub use pulse::{Pulse, Pulses};

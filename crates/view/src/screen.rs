@@ -159,14 +159,6 @@ impl Screen {
             .unwrap_or_default()
     }
 
-    /// Returns `true` if any text on the screen is marked as a secret, even if it's masked.
-    pub fn has_secrets(&self) -> bool {
-        self.blocks()
-            .flat_map(|block| &block.lines)
-            .flat_map(|line| &line.0)
-            .any(|span| span.meaning == Meaning::Secret)
-    }
-
     /// Returns `true` if the block IDs are increasing and a new ID can still be allocated. Check
     /// this after loading a screen from saved data.
     pub fn is_valid(&self) -> bool {

@@ -57,6 +57,14 @@ impl Page {
         self.steps().contains(&(id.to_owned(), "done".to_owned()))
     }
 
+    /// Opens the optional step that a completed lesson offers, if there is one.
+    pub fn accept_optional_step(&self) {
+        self.execute(
+            "document.querySelector('.offered-step button')?.click()",
+            Vec::new(),
+        );
+    }
+
     /// Waits until every lesson step is done, including the optional ones.
     #[track_caller]
     pub fn await_all_steps_done(&self) {

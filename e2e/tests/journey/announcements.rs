@@ -170,7 +170,7 @@ fn assert_progress(announcements: &[Announcement], titles: &[String]) {
         .filter(|line| line.starts_with("Step ") && !line.starts_with("Step 1 "))
         .collect();
     assert_eq!(steps, expected, "each step should be announced once");
-    for ending in ["An optional step remains.", "Check your understanding"] {
+    for ending in ["try an optional step", "Check your understanding"] {
         assert_eq!(text.matches(ending).count(), 1, "{text}");
     }
 }

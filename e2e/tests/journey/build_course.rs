@@ -96,6 +96,7 @@ fn take_lesson(lesson: &Lesson) {
 
     for step in &lesson.steps[1..] {
         page.wait_until(&step.id, || {
+            page.accept_optional_step();
             page.current_steps() == [&*step.id] && page.has_button("Show me")
         });
         if has_warning(step) {

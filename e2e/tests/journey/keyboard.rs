@@ -132,3 +132,48 @@ fn open_cmu() -> Page {
     page.run_with_keystrokes(LINUX.cmu_command, CMU_PROMPT);
     page
 }
+
+/// Yew can let the browser handle keys between changing the page and running effects, which it does
+/// when rendering is slow. The observer runs at the first moment that a key could arrive.
+#[test]
+fn the_focus_never_leaves_the_prompt_when_it_becomes_hidden() {
+    let page = Page::open("#/sandbox?preset=activation");
+    page.await_prompt(LINUX.instance_prompt);
+    page.execute(
+        "const now = performance.now.bind(performance);
+        const date = Date.now;
+        let skipped = 0;
+        performance.now = () => now() + (skipped += 20);
+        Date.now = () => date() + (skipped += 20);
+        window.focused = [];
+        const { port1, port2 } = new MessageChannel();
+        port1.onmessage = () => focused.push(document.activeElement.ariaLabel);
+        new MutationObserver(() => port2.postMessage(0))
+            .observe(document.querySelector('.prompt-line'), { childList: true });",
+        Vec::new(),
+    );
+    page.type_text("read -sp 'A: ' A; read -sp 'B: ' B; echo \"[$A $B]\"" + Key::Enter);
+    page.await_prompt("A: ");
+    page.send_keys("Keyb-Pass123" + Key::Enter + "Second-Pass4" + Key::Enter);
+    page.wait_until("both passwords", || {
+        page.output().ends_with("[Keyb-Pass123 Second-Pass4]")
+    });
+    let focused: Vec<Option<String>> = page.eval("focused");
+    assert!(!focused.is_empty());
+    assert!(
+        focused
+            .iter()
+            .all(|it| it.as_deref() == Some("Terminal input")),
+        "{focused:?}"
+    );
+}
+
+#[test]
+fn the_focus_moves_to_redo_when_there_is_nothing_left_to_undo() {
+    let page = Page::open("#/sandbox?preset=activation");
+    page.run("pwd", LINUX.instance_prompt);
+    page.click("Undo");
+    page.wait_until("Redo to have the focus", || {
+        page.focused_name().as_deref() == Some("Redo")
+    });
+}

@@ -49,9 +49,8 @@ fn assert_steps_in_view(size: (u32, u32), is_selected: impl Fn(&str) -> bool) {
         for step in &lesson.steps {
             let name = format!("{}/{}", lesson.id, step.id);
             await_step(&page, &step.id);
-            // The overview comes first, so it can push the first step out of view.
-            let has_room = size == LAPTOP && is_activation(&lesson.id);
-            if step.id == lesson.steps[0].id && !has_room {
+            // On a phone, the overview comes first and can push the first step out of view.
+            if step.id == lesson.steps[0].id && size == PHONE {
                 page.await_in_view(".overview .prose > :first-child");
                 page.click("Show me");
                 continue;
@@ -86,6 +85,7 @@ fn await_step(page: &Page, id: &str) {
                 Vec::new(),
             );
         }
+        page.accept_optional_step();
         page.current_steps() == [id] && page.has_button("Show me")
     });
 }

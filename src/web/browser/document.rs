@@ -57,9 +57,28 @@ pub(crate) fn terminal_input_id(terminal: TerminalId) -> String {
     format!("terminal-{terminal}-input")
 }
 
-/// Focuses a terminal's input field, scrolling it into view if necessary.
+/// Focuses a terminal's input field, and scrolls to its prompt if necessary.
 pub(crate) fn focus_terminal(terminal: TerminalId) {
-    focus(&terminal_input_id(terminal));
+    focus_terminal_without_scrolling(terminal);
+    if let Some(input) = element(&terminal_input_id(terminal)) {
+        reveal_in_terminal(&input);
+    }
+}
+
+/// Scrolls just far enough to show part of a terminal's prompt line, with the terminal's left edge
+/// in view. A browser would otherwise scroll sideways to the input.
+pub(crate) fn reveal_in_terminal(element: &Element) {
+    scroll_to_nearest_edge(element);
+    if let Ok(Some(scroller)) = element.closest(".scroller") {
+        scroller.set_scroll_left(0);
+    }
+}
+
+/// Removes the default lesson's static preview, if the page still has it.
+pub(crate) fn remove_preview() {
+    if let Some(preview) = element("lesson-preview") {
+        preview.remove();
+    }
 }
 
 /// Focuses a terminal's input field without scrolling.
@@ -114,10 +133,14 @@ pub(crate) fn scroll_into_view(id: &str) -> bool {
 /// Scrolls just far enough to show the first element that matches `selector`, if there is one.
 pub(crate) fn reveal(selector: &str) {
     if let Some(element) = document().and_then(|document| document.query_selector(selector).ok()?) {
-        let options = ScrollIntoViewOptions::new();
-        options.set_block(ScrollLogicalPosition::Nearest);
-        element.scroll_into_view_with_scroll_into_view_options(&options);
+        scroll_to_nearest_edge(&element);
     }
+}
+
+fn scroll_to_nearest_edge(element: &Element) {
+    let options = ScrollIntoViewOptions::new();
+    options.set_block(ScrollLogicalPosition::Nearest);
+    element.scroll_into_view_with_scroll_into_view_options(&options);
 }
 
 /// Returns the URL of the page's favicon.

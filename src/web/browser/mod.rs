@@ -26,8 +26,8 @@ pub(crate) use document::{
     add_nav_link, element_as, event_value, focus_first, focus_terminal,
     focus_terminal_without_scrolling, has_selection, has_unsaved_edits, icon_url, input_value,
     is_dialog_open, is_field_focused, is_touch_screen, normalize_newlines, prefers_reduced_motion,
-    reveal, script_url, scroll_into_view, select_all, selected_text, set_input_value, set_title,
-    terminal_input_id,
+    remove_preview, reveal, reveal_in_terminal, script_url, scroll_into_view, select_all,
+    selected_text, set_input_value, set_title, terminal_input_id,
 };
 pub use document::{
     create_element, element, field_value, focus, focus_is_within, root_data, set_root_data,

@@ -17,5 +17,5 @@ pub(crate) use after_render::{
 pub(crate) use copying::{CLIPBOARD_BLOCKED, copy_then};
 pub(crate) use demonstration::use_demonstration;
 pub use jobs::jobs;
-pub(crate) use reveal::{reveal_current_step, use_reveal};
+pub(crate) use reveal::{reveal_current_step, show_whole_overview, use_reveal};
 pub(crate) use waking::{delay_speedup, use_wake_timer};

@@ -9,9 +9,14 @@ use crate::web::{browser, state::LabHandle};
 /// The room to leave for the "More below" bar, in CSS pixels.
 const BAR_HEIGHT: f64 = 28.0;
 
+/// The attribute that limits the overview's height to its `--room` property.
+const SHORTENED: &str = "data-shortened";
+
+const COMMAND: &str = ".current-step > .prose .code-block";
+
 /// What has to fit in the pane. The first selector that matches is used.
 const ESSENTIALS: [&str; 4] = [
-    ".current-step .code-block",
+    COMMAND,
     ".current-step .prose > :first-child",
     ".question",
     ".lesson-summary",
@@ -61,12 +66,13 @@ pub(crate) fn use_reveal(handle: &LabHandle, pane: &'static str, automatic_steps
     };
     use_effect_with(trigger, move |_| {
         after_render(move || {
-            let overview = browser::element_as::<HtmlElement>("overview");
-            let is_shown = overview.is_some_and(|overview| overview.offset_parent().is_some());
-            match browser::element("lesson-body") {
-                Some(body) if shows_overview && is_shown => body.set_scroll_top(0),
-                Some(body) => reveal_step(&body, !shows_conclusion),
-                None => {}
+            show_whole_overview();
+            let overview = browser::element_as::<HtmlElement>("overview")
+                .filter(|overview| shows_overview && overview.offset_parent().is_some());
+            match (browser::element("lesson-body"), overview) {
+                (Some(body), Some(overview)) => reveal_with_overview(&body, &overview),
+                (Some(body), None) => reveal_step(&body, !shows_conclusion),
+                (None, _) => {}
             }
         });
     });
@@ -81,29 +87,81 @@ pub(crate) fn reveal_current_step() {
     });
 }
 
+/// Undoes the shortening that made room for the first step's command.
+pub(crate) fn show_whole_overview() {
+    if let Some(overview) = browser::element("overview") {
+        _ = overview.remove_attribute(SHORTENED);
+    }
+}
+
+/// Shows the overview from its beginning, shortened if that brings the first command into view.
+fn reveal_with_overview(body: &Element, overview: &HtmlElement) {
+    body.set_scroll_top(0);
+    let Some(command) = find(body, COMMAND).filter(|_| browser::is_wide()) else {
+        return;
+    };
+    let overhang = overhang(body, &command);
+    let height = overview.offset_height() - overhang.ceil() as i32;
+    if overhang > 0.0 {
+        let height = format!("{}px", height.max(0));
+        _ = overview.style().set_property("--room", &height);
+        _ = overview.set_attribute(SHORTENED, "");
+    }
+}
+
 /// Shows as much as fits above the step. The previous step's explanation is collapsed first. If that
-/// isn't enough, it scrolls out of view.
+/// isn't enough, it scrolls out of view, and then so does any text above the first command.
 fn reveal_step(body: &Element, may_collapse: bool) {
-    let find = |selector: &str| body.query_selector(selector).ok().flatten();
-    let fits = |is_explained| {
-        if let Some(details) = find(".step-result details") {
+    let show = |is_explained, anchor| {
+        if let Some(details) = find(body, ".step-result details") {
             _ = details.toggle_attribute_with_force("open", is_explained);
         }
-        browser::scroll_into_view("current-step");
-        let bar = if browser::element("more-below").is_some() {
-            0.0
-        } else {
-            BAR_HEIGHT
-        };
-        let limit = body.get_bounding_client_rect().bottom() - bar;
-        ESSENTIALS
-            .into_iter()
-            .find_map(find)
-            .is_none_or(|element| element.get_bounding_client_rect().bottom() <= limit)
+        browser::scroll_into_view(anchor);
     };
-    if !fits(true) && may_collapse && !fits(false) {
-        browser::scroll_into_view("step-start");
+    let fits = |element: &Element| {
+        let arrangements = [
+            (true, "current-step"),
+            (false, "current-step"),
+            (false, "step-start"),
+        ];
+        arrangements.into_iter().any(|(is_explained, anchor)| {
+            show(is_explained, anchor);
+            overhang(body, element) <= 0.0
+        })
+    };
+
+    let essential = ESSENTIALS.into_iter().find_map(|it| find(body, it));
+    let last_command = browser::select_all(COMMAND).pop();
+    let mut heading = ".lesson-now :focus:is(h2, h3)";
+    if !may_collapse || essential.is_none() {
+        show(true, "current-step");
+    } else if !last_command.iter().chain(&essential).any(fits)
+        && let Some(command) = find(body, COMMAND).filter(|_| browser::is_wide())
+    {
+        let top = |element: &Element| element.get_bounding_client_rect().top();
+        let distance = overhang(body, &command).min(top(&command) - top(body));
+        body.scroll_by_with_x_and_y(0.0, distance.max(0.0).ceil());
+        // Only someone who's using the keyboard needs the heading more than the command.
+        heading = ".lesson-now h2:focus-visible";
     }
-    browser::reveal(".lesson-now :focus:is(h2, h3)");
+    browser::reveal(heading);
     browser::reveal(FOCUSED_TERMINAL);
+}
+
+/// Returns how far `element` extends below the readable part of `body`, in CSS pixels. That part ends
+/// at the step's pinned buttons, and leaves room for the "More below" bar.
+fn overhang(body: &Element, element: &Element) -> f64 {
+    let bar = match browser::element("more-below") {
+        Some(_) => 0.0,
+        None => BAR_HEIGHT,
+    };
+    let buttons = find(body, ".hints > .row")
+        .filter(|_| browser::is_wide())
+        .map_or(0.0, |row| row.get_bounding_client_rect().height());
+    let limit = body.get_bounding_client_rect().bottom() - bar - buttons;
+    element.get_bounding_client_rect().bottom() - limit
+}
+
+fn find(body: &Element, selector: &str) -> Option<Element> {
+    body.query_selector(selector).ok()?
 }

@@ -17,7 +17,7 @@ use crate::web::{
     ui::{Badge, Button, Callout, Icon, Tone},
 };
 
-/// Renders the current step's instructions and hints. `connect_shortcut` goes next to the hint
+/// Renders the current step's instructions and hints. `connect_shortcut` goes below the hint
 /// buttons, or on its own if no steps are left.
 pub(super) fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
     let Some(step) = handle.model().current_step() else {
@@ -34,18 +34,15 @@ pub(super) fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
                 }
                 { skip_to_buttons(handle) }
             </div>
-            if lab.is_complete() {
-                <p class="already-complete">
-                    { dojo_view::completion_heading(lab) }{ ". " }{ dojo_view::OPTIONAL_STEP_REMAINS }
-                </p>
-            } else {
+            if !lab.is_complete() {
                 { damage_report(handle) }
             }
             { prose_around(handle, &lead, before_command(handle, step), &rest) }
             { how_to_finish(handle, step) }
             { unaided_status(lab) }
             { unmet_conditions(handle) }
-            { hints(handle, step, connect_shortcut) }
+            { hints(handle, step) }
+            { connect_shortcut }
         </section>
     }
 }
@@ -134,11 +131,14 @@ pub(crate) fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
         return Html::default();
     }
 
-    let is_ending = dojo_view::offered_step(handle.model().lab()).is_some();
-    let (position, title) = match handle.model().current_step().filter(|_| !is_ending) {
-        Some(step) => (progress_label(handle), step.title.as_str()),
+    let lab = handle.model().lab();
+    let step = lab
+        .current_step()
+        .filter(|_| dojo_view::offered_step(lab).is_none());
+    let (position, title) = match step.zip(dojo_view::step_position(lab)) {
+        Some((step, position)) => (position, step.title.as_str()),
         None => (
-            dojo_view::completion_heading(handle.model().lab()).to_owned(),
+            dojo_view::completion_heading(lab).to_owned(),
             "View your result",
         ),
     };
@@ -148,19 +148,4 @@ pub(crate) fn step_banner(handle: &LabHandle, on_open: &Callback<()>) -> Html {
             { title }
         </button>
     }
-}
-
-fn progress_label(handle: &LabHandle) -> String {
-    let lab = handle.model().lab();
-    let position = step_position(handle);
-    if lab.is_complete() && !lab.is_runbook_practice() {
-        format!("{}. {position}", dojo_view::completion_heading(lab))
-    } else {
-        position
-    }
-}
-
-/// Returns the current step's position, such as "Step 2 of 6".
-fn step_position(handle: &LabHandle) -> String {
-    dojo_view::step_position(handle.model().lab()).unwrap_or_default()
 }

@@ -54,7 +54,7 @@ fn CurrentWork(
         last_offered.replace(Some(step.id.clone()));
     }
 
-    // The offered step is the last one to be completed, even though it isn't last in the lesson.
+    // An offered step is the latest to be completed, even if it isn't last in the lesson.
     let completed_offer = lab.steps().into_iter().find(|(step, state)| {
         *state == StepState::Done && last_offered.borrow().as_ref() == Some(&step.id)
     });
@@ -91,7 +91,7 @@ fn offer(step: &Step, on_accept: Callback<MouseEvent>) -> Html {
     html! {
         <Callout tone={Tone::Info} class="offered-step">
             <p class="spoken">
-                { dojo_view::OPTIONAL_STEP_REMAINS }{ " " }
+                { dojo_view::OPTIONAL_STEP_OFFER }{ " " }
                 <Button
                     label={step.title.clone()}
                     variant={Variant::Quiet}

@@ -47,8 +47,8 @@ pub(crate) fn use_typed_hint(handle: &LabHandle) {
 }
 
 /// Renders the hints that the learner has revealed so far, followed by the buttons that apply to
-/// `step` ("Hint," "I'm done," "Show me," or "Skip") and then `extra_button`.
-pub(super) fn hints(handle: &LabHandle, step: &Step, extra_button: Html) -> Html {
+/// `step` ("Hint," "I'm done," "Show me," or "Skip").
+pub(super) fn hints(handle: &LabHandle, step: &Step) -> Html {
     let model = handle.model();
     let ladder = model.hints();
     let available = model.applicable_hints();
@@ -86,7 +86,6 @@ pub(super) fn hints(handle: &LabHandle, step: &Step, extra_button: Html) -> Html
         let onclick = then_focus(on_skip, STEP_FOCUS_TARGETS);
         buttons.push(html! { <Button label="Skip" variant={Variant::Quiet} {onclick} /> });
     }
-    buttons.push(extra_button);
     group("div", "hints", vec![list, group("p", "row", buttons)])
 }
 

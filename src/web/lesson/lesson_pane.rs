@@ -1,7 +1,7 @@
 //! The lesson pane's overall layout: a header with the learner's progress, a body that scrolls, and
 //! the undo controls.
 
-use dojo_lab::course::{Course, SHELL_BASICS, StepState};
+use dojo_lab::course::{Course, SHELL_BASICS};
 use dojo_lesson::Lesson;
 use dojo_runbook::Runbook;
 use yew::prelude::*;
@@ -96,11 +96,7 @@ pub(crate) fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Call
 /// Renders the title and the learner's progress. `parent` is the label and URL of a link above them.
 pub(crate) fn header(handle: &LabHandle, title: &str, parent: Option<(&str, String)>) -> Html {
     let lab = handle.model().lab();
-    let steps = lab.steps();
-    let finished = steps
-        .iter()
-        .filter(|(_, state)| matches!(state, StepState::Done | StepState::Skipped))
-        .count();
+    let (value, max) = dojo_view::step_progress(lab);
     // Reaching the end of a runbook doesn't mean that its job is done.
     let end = if lab.is_runbook_practice() {
         "Ended"
@@ -122,12 +118,12 @@ pub(crate) fn header(handle: &LabHandle, title: &str, parent: Option<(&str, Stri
                 { parent.map(|(label, href)| link(&href, label)) }
                 <h1>{ safe_text(title) }</h1>
             </div>
-            if steps.len() > 1 {
+            if max > 1 {
                 <div class="progress-row">
                     <span class="step-position">{ position }</span>
                     // Screen readers would announce each change, and the position says the same.
                     <span class="step-progress" aria-hidden="true">
-                        <ProgressBar name="Steps completed" value={finished} max={steps.len()} />
+                        <ProgressBar name="Steps completed" {value} {max} />
                     </span>
                     <Button
                         label="All steps"

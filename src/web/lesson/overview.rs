@@ -2,14 +2,16 @@
 
 use dojo_lab::Lab;
 use dojo_lesson::Lesson;
+use web_sys::Element;
 use yew::prelude::*;
 
 use super::{lesson_pane::course, prose::lesson_prose};
 use crate::web::{
-    addresses::lesson_hash,
     browser,
-    elements::{bool_attribute, link, list, literal, text_element},
+    effects::show_whole_overview,
+    elements::{bool_attribute, list, literal, text_element},
     state::LabHandle,
+    ui::{Button, Icon, Variant},
 };
 
 pub(super) fn overview(handle: &LabHandle, lesson: &Lesson) -> Html {
@@ -17,26 +19,35 @@ pub(super) fn overview(handle: &LabHandle, lesson: &Lesson) -> Html {
     // A course's page already says who its lessons are for.
     let shows_audience = !lesson.audience.is_empty() && course(handle).is_none();
     let is_unread = bool_attribute(lab.tally().has_no_activity());
+    // Nothing that has the focus may be cut off. The button's own click moves the focus here.
+    let on_focus = |event: FocusEvent| {
+        let target = event.target_dyn_into::<Element>();
+        if target.is_some_and(|it| !it.class_list().contains("read-more")) {
+            show_whole_overview();
+        }
+    };
     html! {
-        <section id="overview" class="overview" aria-label="Overview" data-unread={is_unread}>
+        <section
+            id="overview"
+            class="overview"
+            tabindex="-1"
+            aria-label="Overview"
+            data-unread={is_unread}
+            onfocusin={on_focus}
+        >
             { lesson_prose(handle, &lesson.text) }
-            { current_tool_link(lab) }
             if shows_audience {
                 { text_element("p", "help", &format!("Audience: {}", lesson.audience)) }
             }
+            <Button
+                class="read-more"
+                label="Read more"
+                icon={Icon::ChevronDown}
+                variant={Variant::Quiet}
+                onclick={|_| browser::focus("overview")}
+            />
         </section>
     }
-}
-
-/// Links from a CMU lesson to the version for new clusters, if it has one.
-pub(super) fn current_tool_link(lab: &Lab) -> Option<Html> {
-    let entry = dojo_view::current_tool_version(lab).filter(|_| !lab.is_exam())?;
-    Some(html! {
-        <p class="help current-tool">
-            { "New clusters use CloudHSM CLI, not CMU. " }
-            { link(&lesson_hash(entry.id), "Take the CLI version") }
-        </p>
-    })
 }
 
 /// Renders the lesson's usernames and passwords, which stay in view until there are no steps left.

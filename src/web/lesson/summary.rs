@@ -10,13 +10,12 @@ use dojo_view::Summary;
 use yew::prelude::*;
 
 use super::{
-    achievement::earned, lesson_pane::runbook_link, overview::current_tool_link, prose::list_item,
-    steps::STEP_FOCUS_TARGETS,
+    achievement::earned, lesson_pane::runbook_link, prose::list_item, steps::STEP_FOCUS_TARGETS,
 };
 use crate::web::{
     addresses, deferred,
     effects::{then_focus, then_reveal},
-    elements::{bullet_list, description_list, link_button, quiet_button},
+    elements::{bullet_list, description_list, link, link_button, quiet_button},
     pages::runbook::SurpriseOffer,
     state::LabHandle,
     ui::{Badge, Menu, Variant},
@@ -81,6 +80,17 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
             { below }
         </>
     }
+}
+
+/// Links from a CMU lesson to the version for new clusters, if it has one.
+fn current_tool_link(lab: &Lab) -> Option<Html> {
+    let entry = dojo_view::current_tool_version(lab)?;
+    Some(html! {
+        <p class="help current-tool">
+            { "New clusters use CloudHSM CLI, not CMU. " }
+            { link(&addresses::lesson_hash(entry.id), "Take the CLI version") }
+        </p>
+    })
 }
 
 /// Leads to the surprises of the lesson's own runbook, or of the course that it finishes.

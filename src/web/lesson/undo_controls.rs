@@ -1,9 +1,12 @@
 //! The "Undo," "Redo," and "Start over" buttons, and a history list for jumping to any command.
 
 use dojo_lab::Input;
+use web_sys::Element;
 use yew::prelude::*;
 
 use crate::web::{
+    browser,
+    effects::after_render,
     elements::{list, literal},
     state::{Action, LabHandle},
     ui::{Button, Icon, Menu, Variant},
@@ -87,6 +90,16 @@ fn input_button(
 ) -> Html {
     let disabled = tooltip.is_none();
     let title = tooltip.map(AttrValue::from);
-    let onclick = handle.on_click_input(input);
+    let handle = handle.clone();
+    let onclick = move |event: MouseEvent| {
+        handle.input(input.clone());
+        let button = event.target_dyn_into::<Element>();
+        // A disabled button can't keep the focus.
+        after_render(move || {
+            if button.is_some_and(|it| matches!(it.closest(":disabled"), Ok(Some(_)))) {
+                browser::focus_first(".undo-controls button:enabled");
+            }
+        });
+    };
     html! { <Button {label} {icon} {title} {disabled} variant={Variant::Quiet} {onclick} /> }
 }

@@ -23,8 +23,8 @@ const SLOW_RESPONSE_MS: u32 = 4_000;
 const HTTP_OK: u16 = 200;
 
 const WORK_IS_SAVED: &str = "Any work you've done in this lesson is still saved in this browser. \
-    After HSM Dojo finishes downloading and displays \"Ready to work offline,\" you can open any \
-    lesson without an internet connection.";
+    Once Settings says \"Ready to work offline,\" you can open any lesson without an internet \
+    connection.";
 
 /// The file name and contents of each lesson that's compiled into this build.
 static INCLUDED: OnceLock<&[(&str, &str)]> = OnceLock::new();

@@ -21,26 +21,32 @@ use crate::web::{
 /// How long to wait before registering the service worker, to avoid delaying the first prompt.
 const START_DELAY_MS: u32 = 1_000;
 
-/// How long "Ready to work offline" stays on the screen.
-const READY_MESSAGE_MS: u32 = 6_000;
-
 /// How often to resend the message that tells a new service worker to take over.
 const UPDATE_RETRY_MS: u32 = 1_000;
 
 /// The last line of `static/sw.js`. It's used to detect a wrong or truncated service worker script.
 const SIGNATURE: &str = "// hsm-dojo";
 
-/// The service worker status to show in a toast.
+/// The service worker's status, for the toast and the Settings dialog.
 #[derive(Clone, PartialEq)]
 pub(crate) enum OfflineStatus {
-    /// There's nothing to report, or the last message was dismissed.
+    /// The app isn't cached yet, or the message that it can't be was dismissed.
     Idle,
-    /// The app has just been cached and now works offline.
+    /// The app is cached and works offline.
     Ready,
     /// Offline mode failed. The string is the message for the learner.
     Unavailable(String),
     /// A new version of the app has finished downloading. Holds its service worker registration.
     UpdateAvailable(ServiceWorkerRegistration),
+}
+
+impl OfflineStatus {
+    /// Returns whether the app would open without a connection, or `None` if this build has no
+    /// offline mode.
+    pub(crate) fn is_ready(&self) -> Option<bool> {
+        (cfg!(in_parts) && browser::script_url("offline").is_some())
+            .then_some(matches!(self, Self::Ready | Self::UpdateAvailable(_)))
+    }
 }
 
 /// Starts the service worker shortly after `is_app_loaded` becomes `true`, and returns its status.
@@ -53,17 +59,6 @@ pub(crate) fn use_offline(is_app_loaded: bool) -> UseStateHandle<OfflineStatus> 
         // Only release builds use the service worker. In development, it would serve stale files.
         let timer = (cfg!(in_parts) && is_app_loaded)
             .then(|| Timeout::new(START_DELAY_MS, move || start_service_worker(set_status)));
-        move || drop(timer)
-    });
-
-    // The timer is canceled when the status changes, so it can't clear a later message.
-    let set_status = status.setter();
-    use_effect_with(*status == OfflineStatus::Ready, move |is_ready| {
-        let timer = is_ready.then(|| {
-            Timeout::new(READY_MESSAGE_MS, move || {
-                set_status.set(OfflineStatus::Idle);
-            })
-        });
         move || drop(timer)
     });
 
@@ -86,22 +81,15 @@ pub(crate) fn notification_area(
     }
 
     let set_status = status.setter();
-    let dismiss = Callback::from(move |_| set_status.set(OfflineStatus::Idle));
+    let dismiss = |next: OfflineStatus| {
+        let set_status = set_status.clone();
+        Callback::from(move |_| set_status.set(next.clone()))
+    };
     let (feedback, actions) = match &**status {
-        OfflineStatus::Idle => (None, Html::default()),
-        // A lab on a phone has no room for a message that needs no action.
-        OfflineStatus::Ready
-            if !browser::is_wide() && browser::element("pane-terminal").is_some() =>
-        {
-            (None, Html::default())
-        }
-        OfflineStatus::Ready => (
-            Some(Feedback::success("Ready to work offline.")),
-            button("Dismiss", dismiss),
-        ),
+        OfflineStatus::Idle | OfflineStatus::Ready => (None, Html::default()),
         OfflineStatus::Unavailable(message) => (
             Some(Feedback::new(Tone::Warning, message)),
-            button("Dismiss", dismiss),
+            button("Dismiss", dismiss(OfflineStatus::Idle)),
         ),
         // Don't interrupt a lesson with an update that's still waiting to be applied. If no worker
         // is waiting, another tab has already applied the update and this version's cached files
@@ -117,7 +105,10 @@ pub(crate) fn notification_area(
             let message = "An update is available. Your work will be kept.";
             (
                 Some(Feedback::new(Tone::Info, message)),
-                Html::from_iter([button("Update now", update), button("Later", dismiss)]),
+                Html::from_iter([
+                    button("Update now", update),
+                    button("Later", dismiss(OfflineStatus::Ready)),
+                ]),
             )
         }
     };
@@ -188,6 +179,10 @@ fn watch_updates(
             }
         }
     };
+    // A worker from an earlier visit takes control without an event.
+    if registration.active().is_some() && registration.active() == container.controller() {
+        set_status.set(OfflineStatus::Ready);
+    }
     report_waiting_worker();
 
     let watch_installing_worker = {

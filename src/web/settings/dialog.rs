@@ -64,6 +64,8 @@ pub(crate) struct SettingsDialog<'a> {
     pub status: &'a UseStateHandle<Option<Feedback>>,
     /// Whether a lab is open, in which case the dialog offers to export it.
     pub in_lab: bool,
+    /// Whether the app is cached for offline use, or `None` if this build has no offline mode.
+    pub works_offline: Option<bool>,
     /// Reloads the current page's data from storage after an import.
     pub on_import: &'a Callback<()>,
 }
@@ -120,7 +122,7 @@ pub(crate) fn dialog_contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
         shortcut_reference(),
         saved_work_section(dialog.status, dialog.in_lab, dialog.on_import),
         erase_section(),
-        about_section(),
+        about_section(dialog.works_offline),
     ]);
     sections
 }
@@ -182,7 +184,7 @@ fn erase_section() -> Html {
     }
 }
 
-fn about_section() -> Html {
+fn about_section(works_offline: Option<bool>) -> Html {
     let help = Route::parse(&browser::hash()).help_hash();
     html! {
         <section class="settings-group">
@@ -197,6 +199,23 @@ fn about_section() -> Html {
                 </div>
                 <a href={help} onclick={|_| close()}>{ "Help for this page" }</a>
             </div>
+            { works_offline.map(offline_row) }
         </section>
     }
+}
+
+fn offline_row(is_ready: bool) -> Html {
+    let (title, help) = if is_ready {
+        (
+            "Ready to work offline.",
+            "This browser has a copy of the whole app, including every lesson.",
+        )
+    } else {
+        (
+            "No offline copy yet.",
+            "The app saves one after it has loaded. That takes HTTPS and a browser that allows \
+             service workers.",
+        )
+    };
+    html! { <div><p class="setting-title">{ title }</p><p class="help">{ help }</p></div> }
 }

@@ -25,9 +25,6 @@ use super::{
     snapshots::{ScreenHistory, Screens, SnapshotScreens},
 };
 
-const PASSWORDS_MASKED: &str = "Your terminal output has been restored. Passwords that you typed \
-    in an HSM tool appear as ********.";
-
 /// The complete state of a lab page: the lab itself and the UI around it.
 ///
 /// The reducer clones the model for every action, so the lab is shared and copied only on write.
@@ -101,9 +98,6 @@ impl Model {
         model.panel.tab = PanelTab::initial(&model.lab);
         for warning in warnings {
             model.notes.add(NoteKind::Warning(warning));
-        }
-        if screens.iter().any(|(_, screen)| screen.has_secrets()) {
-            model.notes.notify(PASSWORDS_MASKED);
         }
 
         model.sync_terminals(screens);

@@ -15,6 +15,9 @@ use crate::web::browser;
 /// How far from the bottom, in CSS pixels, the learner can scroll before auto-scrolling pauses.
 const PAUSE_DISTANCE: i32 = 120;
 
+/// The event that tells a terminal that it was scrolled on the learner's behalf.
+const MOVED_EVENT: &str = "terminalmoved";
+
 const VISIBLE_SCROLLER: &str = ".terminal:not([hidden]) .scroller";
 
 /// The state and callbacks that `use_auto_scroll` returns for a terminal to use in its markup.
@@ -54,6 +57,16 @@ impl ScrollState {
             // The browser clamps this to the maximum scroll position.
             scroller.set_scroll_top(i32::MAX);
         }
+    }
+
+    /// Follows the output only if the terminal is near its latest line. Returns `true` if it isn't.
+    fn note_position(&self, scroller: &Element) -> bool {
+        let heights = Heights::of(scroller);
+        let is_scrolled_up =
+            heights.content - heights.viewport - scroller.scroll_top() > PAUSE_DISTANCE;
+        self.heights.set(heights);
+        self.is_following.set(!is_scrolled_up);
+        is_scrolled_up
     }
 
     fn sync_if_mounted(&self, scroller: &NodeRef) {
@@ -111,6 +124,28 @@ pub(crate) fn use_auto_scroll(lines_entered: u64) -> AutoScroll {
         }
     });
 
+    use_effect_with((), {
+        let scroller = scroller.clone();
+        let state = state.clone();
+        move |()| {
+            let listener = scroller.cast::<Element>().map(|scroller| {
+                EventListener::new(&scroller.clone(), MOVED_EVENT, move |_| {
+                    state.note_position(&scroller);
+                })
+            });
+            move || drop(listener)
+        }
+    });
+    // A learner who scrolled along a table shouldn't miss the start of the next command's output.
+    use_effect_with(lines_entered, {
+        let scroller = scroller.clone();
+        move |_| {
+            if let Some(scroller) = scroller.cast::<Element>() {
+                scroller.set_scroll_left(0);
+            }
+        }
+    });
+
     let on_scroll = {
         let is_scrolled_up = is_scrolled_up.setter();
         let state = state.clone();
@@ -121,11 +156,7 @@ pub(crate) fn use_auto_scroll(lines_entered: u64) -> AutoScroll {
             if state.heights.get() != Heights::of(&scroller) {
                 state.sync(&scroller);
             }
-
-            let distance_to_bottom =
-                scroller.scroll_height() - scroller.client_height() - scroller.scroll_top();
-            state.is_following.set(distance_to_bottom <= PAUSE_DISTANCE);
-            is_scrolled_up.set(distance_to_bottom > PAUSE_DISTANCE);
+            is_scrolled_up.set(state.note_position(&scroller));
         })
     };
     let jump_to_latest = {
@@ -141,6 +172,14 @@ pub(crate) fn use_auto_scroll(lines_entered: u64) -> AutoScroll {
         on_scroll,
         on_resize,
         jump_to_latest,
+    }
+}
+
+/// Keeps `scroller` where the app has just scrolled it. Scrolling to old output also resizes it, which
+/// would otherwise send the terminal back to its latest line.
+pub(super) fn stay_in_place(scroller: &Element) {
+    if let Ok(event) = Event::new(MOVED_EVENT) {
+        _ = scroller.dispatch_event(&event);
     }
 }
 

@@ -4,12 +4,16 @@
 //! DOM. Browsers that lack the API still scroll from match to match.
 
 use dojo_lab::TerminalId;
+use gloo::timers::callback::Timeout;
 use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Document, KeyboardEvent, Node, Range};
 use yew::prelude::*;
 
-use super::names::output_id;
+use super::{
+    auto_scroll::stay_in_place,
+    names::{output_id, prompt_id},
+};
 use crate::web::{
     browser,
     elements::quiet_button,
@@ -19,6 +23,12 @@ use crate::web::{
 
 const MAX_MATCHES: usize = 2_000;
 
+/// The room to leave beside a match that's scrolled in from the side, in CSS pixels.
+const MATCH_MARGIN: f64 = 24.0;
+
+/// How long the browser gets to lay out the old output around a match, which can move it.
+const SETTLE_MS: u32 = 100;
+
 /// The value of `NodeFilter.SHOW_TEXT`, which limits a tree walker to text nodes.
 const SHOW_TEXT: u32 = 4;
 
@@ -27,6 +37,14 @@ enum Target {
     Newest,
     Previous,
     Next,
+}
+
+/// The match that the terminal has scrolled to.
+#[derive(Default)]
+struct Selection {
+    index: usize,
+    /// Centers the match again once it has settled.
+    settling: Option<Timeout>,
 }
 
 #[derive(Clone, PartialEq, Properties)]
@@ -47,7 +65,7 @@ pub(crate) fn search_bar(handle: &LabHandle, on_close: Callback<()>) -> Html {
 fn SearchBar(SearchBarProps { handle, on_close }: &SearchBarProps) -> Html {
     let terminal = handle.terminal_id();
     let status = use_state_eq(String::new);
-    let current_index = use_mut_ref(|| 0_usize);
+    let selection = use_mut_ref(Selection::default);
     use_effect_with((), move |()| {
         browser::focus(&search_field_id(terminal));
         || highlight_matches(&[], None)
@@ -56,11 +74,7 @@ fn SearchBar(SearchBarProps { handle, on_close }: &SearchBarProps) -> Html {
     let go_to = {
         let status = status.setter();
         Callback::from(move |target| {
-            status.set(go_to_match(
-                terminal,
-                &mut current_index.borrow_mut(),
-                target,
-            ));
+            status.set(go_to_match(terminal, &mut selection.borrow_mut(), target));
         })
     };
     html! {
@@ -100,10 +114,12 @@ fn arrow_button(go_to: &Callback<Target>, label: &'static str, icon: Icon, targe
     html! { <Button name={label} title={label} {icon} variant={Variant::Quiet} {onclick} /> }
 }
 
-/// Sets `index` to the `target` match and scrolls to it. Returns a status such as "3 of 12".
+/// Selects the `target` match and scrolls to it. Returns a status such as "3 of 12".
 ///
 /// The search runs again on every call, because the output might have changed.
-fn go_to_match(terminal: TerminalId, index: &mut usize, target: Target) -> String {
+fn go_to_match(terminal: TerminalId, selection: &mut Selection, target: Target) -> String {
+    let Selection { index, settling } = selection;
+    *settling = None;
     let query = browser::input_value(&search_field_id(terminal));
     let matches = find_matches(terminal, &query).unwrap_or_default();
     let Some(last) = matches.len().checked_sub(1) else {
@@ -125,6 +141,10 @@ fn go_to_match(terminal: TerminalId, index: &mut usize, target: Target) -> Strin
     let current = &matches[*index];
     highlight_matches(&matches, Some(current));
     scroll_to_center(current);
+    let current = current.clone();
+    *settling = Some(Timeout::new(SETTLE_MS, move || {
+        scroll_to_center(&current);
+    }));
 
     if matches.len() == MAX_MATCHES && target == Target::Newest {
         format!("{MAX_MATCHES}+ matches, newest first")
@@ -133,73 +153,92 @@ fn go_to_match(terminal: TerminalId, index: &mut usize, target: Target) -> Strin
     }
 }
 
-/// Searches a terminal's output for `query`, ignoring ASCII case. Returns up to [`MAX_MATCHES`] of
-/// the most recent matches, oldest first.
+/// A terminal's text, and the DOM nodes that it came from.
+#[derive(Default)]
+struct ScreenText {
+    text: String,
+    /// Each text node, and the byte offset in `text` at which it starts.
+    nodes: Vec<(usize, Node)>,
+}
+
+impl ScreenText {
+    /// Reads the scrollback and then the prompt. Returns `None` if they aren't in the DOM.
+    fn read(document: &Document, terminal: TerminalId) -> Option<Self> {
+        let mut screen = Self::default();
+        for id in [output_id(terminal), prompt_id(terminal)] {
+            let walker = document
+                .create_tree_walker_with_what_to_show(browser::element(&id)?.as_ref(), SHOW_TEXT)
+                .ok()?;
+            while let Ok(Some(node)) = walker.next_node() {
+                let start = screen.text.len();
+                screen.text.push_str(&node.node_value().unwrap_or_default());
+                screen.nodes.push((start, node));
+            }
+        }
+        Some(screen)
+    }
+
+    /// Creates the DOM range for a nonempty range of bytes, which can span several nodes.
+    fn range(&self, document: &Document, start: usize, end: usize) -> Option<Range> {
+        // Returns the node that has `byte`, and the UTF-16 distance from its start to `offset`.
+        let position = |byte: usize, offset: usize| {
+            let count = self.nodes.partition_point(|(start, _)| *start <= byte);
+            let (node_start, node) = self.nodes[..count].last()?;
+            let units = self.text.get(*node_start..offset)?.encode_utf16().count();
+            Some((node, u32::try_from(units).ok()?))
+        };
+        let range = document.create_range().ok()?;
+        let (node, offset) = position(start, start)?;
+        range.set_start(node, offset).ok()?;
+        let (node, offset) = position(end - 1, end)?;
+        range.set_end(node, offset).ok()?;
+        Some(range)
+    }
+}
+
+/// Searches a terminal for `query`, ignoring ASCII case. Returns up to [`MAX_MATCHES`] of the most
+/// recent matches, oldest first.
 ///
-/// Returns `None` if `query` is empty or the output isn't in the DOM.
+/// Returns `None` if `query` is empty or the terminal isn't in the DOM.
 fn find_matches(terminal: TerminalId, query: &str) -> Option<Vec<Range>> {
     if query.is_empty() {
         return None;
     }
-    let query = query.to_ascii_lowercase();
-    let output = browser::element(&output_id(terminal))?;
     let document = web_sys::window()?.document()?;
-    let walker = document
-        .create_tree_walker_with_what_to_show(&output, SHOW_TEXT)
-        .ok()?;
-
-    let mut matches = Vec::new();
-    while let Ok(Some(node)) = walker.next_node() {
-        let text = node.node_value().unwrap_or_default();
-        for (start, _) in text.to_ascii_lowercase().match_indices(&query) {
-            matches.extend(text_range(&document, &node, &text, start, query.len()));
-        }
-    }
-    let excess = matches.len().saturating_sub(MAX_MATCHES);
-    Some(matches.split_off(excess))
+    let mut screen = ScreenText::read(&document, terminal)?;
+    screen.text.make_ascii_lowercase();
+    let mut matches: Vec<_> = (screen.text.rmatch_indices(&query.to_ascii_lowercase()))
+        .take(MAX_MATCHES)
+        .filter_map(|(start, text)| screen.range(&document, start, start + text.len()))
+        .collect();
+    matches.reverse();
+    Some(matches)
 }
 
-/// Creates a DOM range within the text node `node`, whose contents are `text`. `start` and `len`
-/// are in bytes, and are converted to the DOM's UTF-16 offsets.
-fn text_range(
-    document: &Document,
-    node: &Node,
-    text: &str,
-    start: usize,
-    len: usize,
-) -> Option<Range> {
-    let to_utf16 = |end: usize| {
-        Some(u32::try_from(text.get(..end)?.encode_utf16().count()).unwrap_or(u32::MAX))
-    };
-    let range = document.create_range().ok()?;
-    range.set_start(node, to_utf16(start)?).ok()?;
-    range.set_end(node, to_utf16(start + len)?).ok()?;
-    Some(range)
-}
-
-/// Scrolls the terminal so that `range` is vertically centered.
-fn scroll_to_center(range: &Range) {
-    let Some(parent) = range
-        .start_container()
-        .ok()
-        .and_then(|node| node.parent_element())
-    else {
-        return;
-    };
-    let Ok(Some(scroller)) = parent.closest(".scroller") else {
-        return;
-    };
+/// Scrolls the terminal so that `range` is vertically centered, and sideways only if it has to.
+fn scroll_to_center(range: &Range) -> Option<()> {
+    let parent = range.start_container().ok()?.parent_element()?;
+    let scroller = parent.closest(".scroller").ok()??;
 
     // A segment of long output isn't laid out until it's near the viewport, so bring it into view
     // before measuring.
     if parent.class_list().contains("segment") {
         parent.scroll_into_view();
     }
+    scroller.set_scroll_left(0);
 
     let bounds = range.get_bounding_client_rect();
     let viewport = scroller.get_bounding_client_rect();
-    let distance = bounds.top() - viewport.top() - viewport.height() / 2.0;
-    scroller.set_scroll_top(scroller.scroll_top().saturating_add(distance as i32));
+    let overhang = bounds.right() - viewport.left() - f64::from(scroller.client_width());
+    let sideways = if overhang > 0.0 {
+        overhang + MATCH_MARGIN
+    } else {
+        0.0
+    };
+    let down = bounds.top() - viewport.top() - viewport.height() / 2.0;
+    scroller.scroll_by_with_x_and_y(sideways, down);
+    stay_in_place(&scroller);
+    Some(())
 }
 
 /// Highlights every range in `matches` and gives `current` a separate style. Any previous

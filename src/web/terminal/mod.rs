@@ -12,6 +12,7 @@ mod auto_scroll;
 mod block;
 mod clipboard;
 mod double_click;
+mod early_input;
 mod editing;
 mod find;
 mod history_search;

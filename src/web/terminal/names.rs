@@ -19,3 +19,8 @@ pub(crate) fn accessible_name(terminal: TerminalId, suffix: &str) -> String {
 pub(crate) fn output_id(terminal: TerminalId) -> String {
     format!("terminal-{terminal}-output")
 }
+
+/// Returns the ID of the element that shows a terminal's prompt, after any unfinished output.
+pub(crate) fn prompt_id(terminal: TerminalId) -> String {
+    format!("terminal-{terminal}-prompt")
+}

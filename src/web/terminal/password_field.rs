@@ -3,36 +3,38 @@
 //! They're separate elements, because a screen reader can go on speaking keys in a field whose type
 //! changes while it has the focus.
 
-use dojo_lab::TerminalId;
 use web_sys::HtmlInputElement;
-use yew::prelude::*;
+use yew::{platform::spawn_local, prelude::*};
 
-use crate::web::browser;
+use crate::web::{browser, state::LabHandle};
 
-/// Moves the focus to the element that replaces `input`. Type-ahead moves to a password field too,
-/// but a partially typed password never moves to a text field, where it would be readable.
+/// Moves the focus and any type-ahead to the element that replaces `input`. A password that was
+/// never entered is discarded instead, because it would be readable in a text field.
 #[hook]
-pub(super) fn use_field_switch(terminal: TerminalId, input: &NodeRef, is_masked: bool) {
-    let is_password = |field: &HtmlInputElement| field.type_() == "password";
-    let replaced = use_mut_ref(|| None);
+pub(super) fn use_field_switch(handle: &LabHandle, input: &NodeRef, is_masked: bool) {
+    let lines = handle.terminal().submitted_lines();
+    let was_answered = use_mut_ref(|| lines).replace(lines) != lines;
     // The old field is still in the page during this render.
-    if let Some(old) = input.cast::<HtmlInputElement>()
-        && is_password(&old) != is_masked
-    {
-        let had_focus = browser::focus_is_within(&old.id());
-        replaced.borrow_mut().get_or_insert((old, had_focus));
+    let Some(old) = input.cast::<HtmlInputElement>() else {
+        return;
+    };
+    if (old.type_() == "password") == is_masked {
+        return;
     }
 
+    let had_focus = browser::focus_is_within(&old.id());
+    let terminal = handle.terminal_id();
     let input = input.clone();
-    use_effect(move || {
-        let Some(((old, had_focus), new)) = replaced.take().zip(input.cast()) else {
-            return;
-        };
+    // An effect would be too late, because Yew can let the browser handle keys before it runs one.
+    spawn_local(async move {
         if had_focus {
             browser::focus_terminal_without_scrolling(terminal);
         }
-        if !is_password(&old) {
-            browser::set_input_value(&new, &old.value());
+        if let Some(new) = input.cast::<HtmlInputElement>()
+            && (is_masked || was_answered)
+            && !old.value().is_empty()
+        {
+            browser::set_input_value(&new, &(old.value() + &new.value()));
         }
         old.set_value("");
     });

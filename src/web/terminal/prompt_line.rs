@@ -9,10 +9,11 @@ use yew::prelude::*;
 
 use super::{
     clipboard::{copy_lines, on_paste},
+    early_input::use_early_input,
     editing,
     history_search::{HistorySearch, SEARCH_PROMPT, search_status},
     line_keys::{on_key_down, submit_if_single_key},
-    names::accessible_name,
+    names::{accessible_name, prompt_id},
     password_field::use_field_switch,
     unsent::{self, use_unsent_line},
 };
@@ -44,9 +45,10 @@ pub(crate) fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -
     let prompt = screen.prompt();
     let kind = prompt.map(|prompt| prompt.kind);
     let is_masked = kind == Some(PromptKind::Hidden);
-    use_field_switch(terminal, &input, is_masked);
+    use_field_switch(handle, &input, is_masked);
     use_input_effects(handle, &input, !hidden);
     use_unsent_line(handle, &input);
+    use_early_input(handle, &input);
 
     let prompt_text = if search.is_some() {
         SEARCH_PROMPT.to_owned()
@@ -54,7 +56,6 @@ pub(crate) fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -
         screen.partial_line().plain() + prompt.map_or("", |prompt| &prompt.text)
     };
     let input_type = if is_masked { "password" } else { "text" };
-    let prompt_id = format!("terminal-{terminal}-prompt");
     let placeholder = if kind == Some(PromptKind::Key) {
         Some("Space: next page, q: quit")
     } else if screen.is_empty() && !is_masked {
@@ -74,7 +75,7 @@ pub(crate) fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -
         <>
             <div class={classes!("prompt-line", prompt.is_none().then_some("busy"))}>
                 // As the input's description, each new prompt would be spoken before the output.
-                <span class="prompt" id={prompt_id}>{ text_node(&prompt_text) }</span>
+                <span class="prompt" id={prompt_id(terminal)}>{ text_node(&prompt_text) }</span>
                 <input
                     key={input_type}
                     ref={input}
@@ -208,7 +209,7 @@ fn update_wrapped_line(event: &Event) {
     }
     if needs_copy {
         _ = wrapped.remove_attribute("hidden");
-        wrapped.scroll_into_view_with_bool(false);
+        browser::reveal_in_terminal(&wrapped);
     }
 }
 

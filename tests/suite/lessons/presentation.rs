@@ -193,9 +193,13 @@ fn only_the_guided_cmu_activations_point_to_cloudhsm_cli() {
 }
 
 #[test]
-fn the_ending_offers_only_an_optional_step_that_was_passed_over() {
+fn the_ending_fills_the_bar_and_offers_any_open_step() {
     let offered =
         |terminal: &Terminal| dojo_view::offered_step(&terminal.lab).map(|it| it.id.clone());
+    let is_full = |terminal: &Terminal| {
+        let (value, max) = dojo_view::step_progress(&terminal.lab);
+        value == max
+    };
     for (id, list) in [
         ("activate-linux", "listUsers"),
         ("activate-cloudhsm-cli-linux", "user list"),
@@ -203,13 +207,16 @@ fn the_ending_offers_only_an_optional_step_that_was_passed_over() {
         let mut terminal = Terminal::before(id, "prove");
         terminal.play(&[list]);
         assert_eq!(offered(&terminal), None, "{id}");
+        assert!(!is_full(&terminal), "{id}");
         terminal.play(&["quit"]);
         assert_eq!(offered(&terminal).as_deref(), Some("prove"), "{id}");
+        assert!(is_full(&terminal), "{id}");
     }
 
     let terminal = Terminal::before("users-cloudhsm-cli", "single");
     assert!(terminal.lab.is_complete());
-    assert_eq!(offered(&terminal), None, "a last step is simply next");
+    assert_eq!(offered(&terminal).as_deref(), Some("single"));
+    assert!(is_full(&terminal));
 }
 
 #[test]

@@ -9,8 +9,8 @@ use crate::{
     tools::{MAIN_SCRIPT, Tools},
 };
 
-/// Minifies the inline script (`static/start.js` and `static/translation.js`), then adds a policy
-/// that allows only that script, WebAssembly, and the app's own files.
+/// Minifies the inline script (see `Trunk.toml`), then adds a policy that allows only that script,
+/// WebAssembly, and the app's own files.
 pub(super) fn protect_app_page(page: &mut Document, tools: &impl Tools) -> Result<()> {
     let count = page.text().matches("<script").count();
     ensure!(

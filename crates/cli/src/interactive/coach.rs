@@ -198,7 +198,7 @@ impl Coach {
             self.ending = Ending::Printed;
             lines.extend(debrief(lab, lesson, width));
             if lab.current_step().is_some() {
-                lines.push(dojo_view::OPTIONAL_STEP_REMAINS.to_owned());
+                lines.push(dojo_view::OPTIONAL_STEP_OFFER.to_owned());
                 self.announced_step = None;
             }
         }
@@ -394,11 +394,10 @@ pub(crate) fn sheet(lab: &Lab, terminal: TerminalId, width: usize) -> Vec<String
         &lab.fill_placeholders(&lesson.text, terminal),
         width,
     ));
-    for section in [credentials(lab), current_tool_notice(lab)] {
-        if !section.is_empty() {
-            lines.push(String::new());
-            lines.extend(section);
-        }
+    let credentials = credentials(lab);
+    if !credentials.is_empty() {
+        lines.push(String::new());
+        lines.extend(credentials);
     }
     lines
 }

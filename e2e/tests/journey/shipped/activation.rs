@@ -9,7 +9,7 @@ use crate::{
     lesson::{
         CMU_PROMPT, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, Lesson, PASSWORD, RETRY_PROMPT, WINDOWS,
     },
-    shipped::offline::OFFLINE_READY,
+    shipped::offline::await_offline_ready,
 };
 
 #[test]
@@ -58,7 +58,7 @@ fn reload_resumes_at_retry_and_password_confirmation_prompts() {
 /// after it reports that it's ready to work offline.
 fn activate_without_reloads(lesson: &Lesson) {
     let page = open_lesson_with_service_worker(lesson);
-    page.await_text(OFFLINE_READY);
+    await_offline_ready(&page);
     let initial_requests = page.requests();
 
     page.click(CONNECT_BUTTON);

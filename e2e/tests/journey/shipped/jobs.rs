@@ -10,6 +10,7 @@ use thirtyfour::Key;
 use crate::{
     lesson::{CONNECT_BUTTON, LINUX},
     page::Page,
+    shipped::offline::await_offline_ready,
     site::{Fault, dist_dir},
 };
 
@@ -205,7 +206,7 @@ fn command_resumes_once_failed_worker_loads() {
 #[test]
 fn key_generation_works_offline_after_one_visit() {
     let page = Page::open_with_service_worker(SANDBOX_ROUTE);
-    page.await_text("Ready to work offline.");
+    await_offline_ready(&page);
     page.site().go_offline();
     page.reload();
     page.await_prompt(LINUX.instance_prompt);

@@ -1,16 +1,19 @@
-//! Tests that notifications, such as the offline-ready message, don't get in the learner's way.
+//! Tests that notifications, such as a warning about offline mode, don't get in the learner's way.
 
 use crate::{
     lesson::{CONNECT_BUTTON, LINUX},
     page::Page,
-    shipped::offline::OFFLINE_READY,
+    site::Fault,
 };
 
-/// A lab on a phone doesn't get this particular message, so the window shrinks after it appears.
+const WARNING: &str = "Offline mode isn't available";
+
 fn open_with_notification(width: u32, height: u32) -> Page {
-    let page = Page::open_with_service_worker(LINUX.route);
+    let page = Page::start();
+    page.site().set_fault("sw.js", Fault::WrongContentType);
+    page.goto(LINUX.route);
     page.click(CONNECT_BUTTON);
-    page.await_text(OFFLINE_READY);
+    page.await_text(WARNING);
     page.resize(width, height);
     page
 }
@@ -34,7 +37,6 @@ fn notification_leaves_the_step_and_the_terminal_uncovered() {
             page_width <= width,
             "the page is {page_width} pixels wide at width {width}"
         );
-        page.assert_no_errors();
     }
 }
 
@@ -44,6 +46,7 @@ fn notification_does_not_move_or_resize_the_lab_on_phone() {
     let positions = "[...document.querySelectorAll('.pane-switcher, main')]
         .map(element => element.getBoundingClientRect().bottom)";
     let before: Vec<f64> = page.eval(positions);
-    page.wait_until("the message to go", || !page.text().contains(OFFLINE_READY));
+    page.click("Dismiss");
+    page.wait_until("the message to go", || !page.text().contains(WARNING));
     assert_eq!(page.eval::<Vec<f64>>(positions), before);
 }

@@ -14,7 +14,7 @@ use crate::{
     site::{self, Fault},
 };
 
-/// The notification that appears once the service worker has cached the whole app.
+/// What Settings says once the service worker has cached the whole app.
 pub(crate) const OFFLINE_READY: &str = "Ready to work offline.";
 
 /// The notification that appears once a new version has been downloaded.
@@ -45,17 +45,14 @@ fn app_works_offline_after_first_load() {
     page.execute("location.href = './?from=somewhere#/sandbox'", Vec::new());
     page.await_text("Experiment freely");
     page.await_prompt(LINUX.instance_prompt);
-    assert!(
-        !page.text().contains(OFFLINE_READY),
-        "the notification should appear only once"
-    );
+    await_offline_ready(&page);
 }
 
 #[test]
 #[ignore = "slow, so it runs in `make test-long`"]
 fn lessons_open_offline_without_earlier_visit() {
     let page = Page::open_with_service_worker("#/");
-    page.await_text(OFFLINE_READY);
+    await_offline_ready(&page);
     page.site().set_fault("", Fault::DroppedExceptWorker);
 
     for entry in course::catalog().iter().step_by(effort::stride(5, 5)) {
@@ -76,20 +73,17 @@ fn lessons_open_offline_without_earlier_visit() {
 #[test]
 fn a_repeated_controller_event_is_not_an_update() {
     let page = open_cached_lesson();
-    page.wait_until("the notification to close", || {
-        !page.text().contains(OFFLINE_READY)
-    });
     page.execute(
         "navigator.serviceWorker.dispatchEvent(new Event('controllerchange'))",
         Vec::new(),
     );
-    let notification = page.wait_for("a notification", || {
-        let text = page.text();
-        [OFFLINE_READY, UPDATE_AVAILABLE]
-            .into_iter()
-            .find(|message| text.contains(message))
-    });
-    assert_eq!(notification, OFFLINE_READY);
+    // The app fetches the worker's script to verify it before it reports either.
+    page.wait_until_js(
+        "the second check",
+        "performance.getEntriesByType('resource').filter(it => it.name.includes('sw.js?')).length > 1",
+    );
+    await_offline_ready(&page);
+    assert!(!page.text().contains(UPDATE_AVAILABLE));
 }
 
 #[test]
@@ -97,7 +91,7 @@ fn certificates_are_available_offline() {
     let page = Page::open_with_service_worker(certificates::SANDBOX_ROUTE);
     page.await_prompt(LINUX.instance_prompt);
     certificates::await_download(&page, 0);
-    page.await_text(OFFLINE_READY);
+    await_offline_ready(&page);
 
     page.site().go_offline();
     page.reload();
@@ -241,21 +235,7 @@ fn update_is_not_offered_during_lesson() {
 #[test]
 #[ignore = "slow, so it runs in `make test-long`"]
 fn update_applied_in_one_tab_is_offered_in_other() {
-    let page = Page::start();
-    // Intercept the six-second timer that dismisses the offline notification, so that the test
-    // controls when it fires.
-    page.add_init_script(
-        "{
-            const [set, clear] = [setTimeout, clearTimeout];
-            window.held = new Set();
-            window.setTimeout = (act, delay) =>
-                delay === 6000 ? (held.add(act), act) : set(act, delay);
-            window.clearTimeout = timer => held.delete(timer) || clear(timer);
-        }",
-    );
-    page.goto(LINUX.route);
-    page.await_text(OFFLINE_READY);
-    page.wait_until_js("the notification's timer", "held.size > 0");
+    let page = open_cached_lesson();
 
     let version_b = build_version_b();
     page.site().serve(version_b.path());
@@ -266,7 +246,6 @@ fn update_applied_in_one_tab_is_offered_in_other() {
 
     page.await_prompt(LINUX.laptop_prompt);
     page.await_button("Update now");
-    page.execute("held.forEach(act => act())", Vec::new());
     page.click("Update now");
     await_version_b(&page);
     page.await_prompt(LINUX.laptop_prompt);
@@ -329,10 +308,29 @@ fn app_works_without_service_workers() {
     }
 }
 
+/// Waits for any of `texts` with Settings open, and then closes it.
+#[track_caller]
+pub(crate) fn await_in_settings(page: &Page, texts: &[&str]) {
+    page.wait_until(&format!("one of {texts:?}"), || {
+        page.execute(
+            "if (!document.querySelector('dialog[open]')) page.button('Settings')?.click()",
+            Vec::new(),
+        );
+        texts.iter().any(|text| page.text().contains(text))
+    });
+    page.execute("page.button('Done')?.click()", Vec::new());
+}
+
+#[track_caller]
+pub(crate) fn await_offline_ready(page: &Page) {
+    await_in_settings(page, &[OFFLINE_READY]);
+}
+
 fn open_cached_lesson() -> Page {
     let page = Page::open_with_service_worker(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
-    page.await_text(OFFLINE_READY);
+    await_offline_ready(&page);
+    assert!(page.eval::<bool>("named('App notifications').textContent === ''"));
     page.assert_no_errors();
     page
 }

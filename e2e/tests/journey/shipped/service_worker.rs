@@ -9,7 +9,9 @@ use crate::{
     effort,
     lesson::LINUX,
     page::Page,
-    shipped::offline::{OFFLINE_READY, await_version_b, build_version_b},
+    shipped::offline::{
+        OFFLINE_READY, await_in_settings, await_offline_ready, await_version_b, build_version_b,
+    },
     site::{self, Fault},
 };
 
@@ -99,13 +101,13 @@ fn redirect_during_first_visit(page: &Page, start_redirecting: &dyn Fn()) {
     page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
     start_redirecting();
-    await_any_text(page, &[OFFLINE_READY, "Offline mode isn't available"]);
+    await_in_settings(page, &[OFFLINE_READY, "Offline mode isn't available"]);
 }
 
 fn redirect_before_first_visit(page: &Page, start_redirecting: &dyn Fn()) {
     start_redirecting();
     page.goto_nonblocking(LINUX.route);
-    await_any_text(page, &[OFFLINE_READY, "Welcome to the network"]);
+    await_in_settings(page, &[OFFLINE_READY, "Welcome to the network"]);
 }
 
 fn redirect_during_update(page: &Page, start_redirecting: &dyn Fn()) {
@@ -275,7 +277,7 @@ fn unusual_headers_allow_offline_mode_or_show_message() {
         page.goto_nonblocking(LINUX.route);
         page.await_prompt(LINUX.laptop_prompt);
         page.site().set_fault("-", fault);
-        page.await_text(OFFLINE_READY);
+        await_offline_ready(&page);
         assert_recovers(&page);
     }
 
@@ -317,7 +319,7 @@ fn reset_browser(page: &Page) {
 fn cache_app(page: &Page) {
     page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
-    page.await_text(OFFLINE_READY);
+    await_offline_ready(&page);
 }
 
 #[track_caller]
