@@ -109,7 +109,7 @@ fn slow_app_replaces_loading_warning_when_it_starts() {
 #[test]
 fn home_page_is_readable_before_the_app_loads() {
     let hero = "['h1', '.lead', 'a.primary'].map(selector => {
-        const element = document.querySelector(selector);
+        const element = document.querySelector('#app ' + selector);
         return shown(element) ? element.textContent + (element.hash ?? '') : '';
     })";
     let page = Page::start_nonblocking();

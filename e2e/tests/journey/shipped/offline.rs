@@ -312,13 +312,12 @@ fn app_works_without_service_workers() {
 #[track_caller]
 pub(crate) fn await_in_settings(page: &Page, texts: &[&str]) {
     page.wait_until(&format!("one of {texts:?}"), || {
-        page.execute(
-            "if (!document.querySelector('dialog[open]')) page.button('Settings')?.click()",
-            Vec::new(),
+        page.eval::<bool>(
+            "!document.querySelector('dialog[open]') && !page.button('Settings')?.click()",
         );
         texts.iter().any(|text| page.text().contains(text))
     });
-    page.execute("page.button('Done')?.click()", Vec::new());
+    page.eval::<bool>("!page.button('Done')?.click()");
 }
 
 #[track_caller]
