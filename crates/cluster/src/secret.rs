@@ -7,9 +7,9 @@
 //!
 //! When a tool's input is recorded, each password is replaced with a [`stand_in`], a word that
 //! encodes its digest. Replaying that word produces the same secret. A password that's entered
-//! anywhere else is replaced right away, by [`Salt::conceal`].
+//! anywhere else is saved as the stand-in from [`Salt::conceal`].
 
-use std::{borrow::Cow, fmt, ops::Range};
+use std::{fmt, ops::Range};
 
 use dojo_base::{
     bytes::{from_hex, to_hex},
@@ -79,6 +79,13 @@ impl Salt {
         let Some(memory) = self.memory.as_ref().filter(|_| is_plain) else {
             return password.to_owned();
         };
+        let stand_in = self.stand_in(password);
+        memory.insert(&stand_in, password);
+        stand_in
+    }
+
+    /// Like [`Self::conceal`], without remembering the password.
+    pub fn stand_in(&self, password: &str) -> String {
         let secret = Secret::from_password(self, password);
         let mistake = MISTAKE_SUFFIXES
             .iter()
@@ -88,9 +95,12 @@ impl Salt {
             | u8::from(secret.has_colon) << 2
             | mistake.map_or(0, |index| index as u8 + 1) << 3;
         let fields = [&secret.digest.0[..], &[properties]].concat();
-        let stand_in = StandIn::write(password, &self.with_check(&fields));
-        memory.insert(stand_in.clone(), password.to_owned());
-        stand_in
+        StandIn::write(password, &self.with_check(&fields))
+    }
+
+    /// Returns the key under which a password that's made of `parts` is recorded.
+    fn joined_key(&self, parts: &str) -> String {
+        to_hex(&self.random_bytes(parts))
     }
 
     /// Encodes a stand-in's fields with check digits, so that a digest that's copied from a saved
@@ -99,14 +109,6 @@ impl Salt {
         let fields = to_hex(fields);
         let check = to_hex(&self.random_bytes(&fields)[..4]);
         fields + &check
-    }
-
-    /// Puts back the remembered passwords in `text`, for a command that needs their text.
-    pub fn reveal<'a>(&self, text: &'a str) -> Cow<'a, str> {
-        match &self.memory {
-            Some(memory) => memory.reveal(text),
-            None => Cow::Borrowed(text),
-        }
     }
 
     /// Derives 32 deterministic pseudo-random bytes from the salt and `label`.
@@ -149,17 +151,30 @@ impl Secret {
         {
             return secret;
         }
+        let Some(memory) = &salt.memory else {
+            return Self::from_concealed(salt, text)
+                .unwrap_or_else(|| Self::from_password(salt, text));
+        };
         if !passwords::has_stand_in(text) {
+            // A replay will have the stand-ins for its parts instead.
+            let parts = memory.conceal_parts(text);
+            if parts != text {
+                memory.insert_joined(salt.joined_key(&parts), salt.stand_in(text));
+            }
             return Self::from_password(salt, text);
         }
+        // Version 0.2.0 recorded the parts themselves as the key.
         let joined = || {
-            salt.memory
-                .as_ref()?
-                .join(text, &|whole| salt.conceal(whole))
+            memory
+                .joined(&salt.joined_key(text))
+                .or(memory.joined(text))
         };
         Self::from_concealed(salt, text)
             .or_else(|| Self::from_concealed(salt, &joined()?))
-            .unwrap_or_else(|| Self::from_password(salt, text))
+            .unwrap_or_else(|| {
+                memory.examine(text);
+                Self::from_password(salt, text)
+            })
     }
 
     /// Decodes `text` if all of it is one stand-in from [`Salt::conceal`].
@@ -439,6 +454,8 @@ mod tests {
         ] {
             let word = live.conceal(password);
             assert!(!word.contains("rse"), "{word}");
+            let (_, found) = passwords::stand_ins(&word).next().unwrap();
+            assert_eq!(found.may_have_space(), password.contains(' '));
             assert_eq!(
                 saved::write(&Secret::new(&reloaded, &word)),
                 saved::write(&Secret::new(&reloaded, password)),
@@ -446,7 +463,8 @@ mod tests {
         }
 
         let joined = format!("{}-{}", live.conceal("sea"), live.conceal("horse"));
-        assert_eq!(Secret::new(&live, &joined), Secret::new(&live, "sea-horse"));
+        let whole = Secret::new(&live, "sea-horse");
+        assert_eq!(Secret::new(&live, &joined), whole);
     }
 
     #[test]

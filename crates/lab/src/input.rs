@@ -135,6 +135,29 @@ pub enum Input {
 }
 
 impl Input {
+    /// Returns the line that the learner or **Show me** entered.
+    pub(super) fn line(&self) -> Option<&str> {
+        match self {
+            Self::Line(line) | Self::Show(line) => Some(crate::terminals::first_line(line)),
+            _ => None,
+        }
+    }
+
+    /// Returns `true` if the input goes to the program that's running in the terminal.
+    pub(super) fn is_for_program(&self) -> bool {
+        matches!(
+            self,
+            Self::Line(_)
+                | Self::Show(_)
+                | Self::Interrupt
+                | Self::EndOfInput
+                | Self::Tick
+                | Self::Connect
+                | Self::File(_)
+                | Self::Job(..)
+        )
+    }
+
     pub(super) fn cause(&self) -> InputSource {
         match self {
             Self::Show(_) => InputSource::ShowMe,

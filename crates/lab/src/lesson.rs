@@ -407,8 +407,9 @@ impl Lab {
     fn record_unsupported(&mut self, console: Console) -> Console {
         let (effects, events) = console.into_parts();
         let mut console = Console::default();
-        for effect in effects {
-            if let Effect::NotSimulated(notice) = &effect {
+        for mut effect in effects {
+            if let Effect::NotSimulated(notice) = &mut effect {
+                *notice = self.passwords.mask(notice);
                 self.state.world.record_unsupported(notice);
             }
             console.emit(effect);

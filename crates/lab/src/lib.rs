@@ -37,7 +37,7 @@ mod typing_mistakes;
 mod undo;
 mod waiting_lines;
 
-use std::rc::Rc;
+use std::{ops::ControlFlow, rc::Rc};
 
 #[cfg(not(target_arch = "wasm32"))]
 pub use blocking::{BlockingRunner, run_blocking};
@@ -50,7 +50,6 @@ use dojo_base::{
     event::ToolEvent,
     passwords::PasswordMemory,
     record::Record,
-    text::Text,
 };
 use dojo_cluster::assets::Certificates;
 pub use driver::Driver;
@@ -66,7 +65,12 @@ pub use story::needs_first_stages;
 use dojo_lesson::Lesson;
 use dojo_world::World;
 
-use self::{failure::FailureLog, state::State, undo::UndoHistory};
+use self::{
+    failure::FailureLog,
+    passwords::{Asking, Prepared},
+    state::State,
+    undo::UndoHistory,
+};
 use crate::{
     course::{Counter, Exercise, ExerciseKind, Tally},
     grading::damage::DamageCache,
@@ -116,6 +120,7 @@ pub struct Lab {
     record: Option<Box<Record>>,
     /// The passwords that have been entered outside the HSM tools. They aren't saved.
     passwords: PasswordMemory,
+    asking: Asking,
 }
 
 impl Lab {
@@ -149,6 +154,7 @@ impl Lab {
             events: None,
             record: None,
             passwords: PasswordMemory::default(),
+            asking: Asking::default(),
         }
     }
 
@@ -205,14 +211,27 @@ impl Lab {
     fn advance(&mut self, at: LabTime, terminal: TerminalId, input: Input) -> Vec<Effect> {
         let mut console = Console::default();
         let input = self.filter_input(input, &mut console);
-        let echo = match &input {
-            Input::Line(line) | Input::Show(line) => {
-                self.echo(terminal, terminals::first_line(line))
-            }
-            _ => Text::default(),
+        let ControlFlow::Continue(prepared) = self.prepare(at, terminal, input, &mut console)
+        else {
+            let mut effects = console.into_effects();
+            effects.extend(self.waiting_effect(terminal));
+            return effects;
         };
-        let input = self.conceal(terminal, input);
-        self.record_input(at, terminal, &input);
+        self.handle(at, terminal, prepared, console)
+    }
+
+    fn handle(
+        &mut self,
+        at: LabTime,
+        terminal: TerminalId,
+        Prepared {
+            input,
+            echo,
+            recorded,
+        }: Prepared,
+        mut console: Console,
+    ) -> Vec<Effect> {
+        self.record_input(at, terminal, &input, &recorded);
         self.align_baseline();
         self.set_clock(at);
 
@@ -247,8 +266,9 @@ impl Lab {
                 text,
             } => self.put_file(machine, &path, text, &mut console),
             Input::Fault { .. } | Input::AddHsm => self.change_hsms(input, &mut console),
-            input => self.pass_to_program(terminal, input, echo, &mut console),
+            input => self.pass_to_program(terminal, input, echo, &recorded, &mut console),
         }
+        self.share_passwords();
 
         let effects = self.finish_input(terminal, console, cause);
         self.record_joined_passwords();

@@ -23,10 +23,7 @@ use dojo_machine::MachineId;
 use dojo_world::{NodeChange, Session};
 use serde::{Deserialize, Serialize};
 
-use super::{
-    FIRST_TERMINAL, GoalResult, Input, Lab, Start, TerminalId, terminals::first_line,
-    undo::Snapshot,
-};
+use super::{FIRST_TERMINAL, GoalResult, Input, Lab, Start, TerminalId, undo::Snapshot};
 use crate::{
     course::{Counter, Tally},
     migrate,
@@ -100,7 +97,7 @@ pub struct RecordingEntry {
     /// The output of a job that used a passphrase, as JSON. A replay can't run such a job.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub job_output: Option<String>,
-    /// The passwords that the shell put together while it handled the input.
+    /// The passwords that the shell first put together while it handled the input.
     #[serde(default, skip_serializing_if = "JoinedPasswords::is_empty")]
     pub joined_passwords: JoinedPasswords,
 }
@@ -390,8 +387,15 @@ impl Lab {
         self.record(terminal, NO_OP);
     }
 
-    /// Records an input if recording is on. Call this before the lab handles the input.
-    pub(super) fn record_input(&mut self, at: LabTime, terminal: TerminalId, input: &Input) {
+    /// Records an input if recording is on. `line` is its line, with stand-ins for any passwords.
+    /// Call this before the lab handles the input.
+    pub(super) fn record_input(
+        &mut self,
+        at: LabTime,
+        terminal: TerminalId,
+        input: &Input,
+        line: &str,
+    ) {
         if self.attempts.is_empty() {
             return;
         }
@@ -399,10 +403,8 @@ impl Lab {
         let waiting = self
             .session(terminal)
             .and_then(|session| session.waiting(self.world()));
-        let redact = |line: &str| match (self.session(terminal), &waiting) {
-            (Some(session), Some(Waiting::Line(_))) => {
-                session.line_to_record(first_line(line), self.world())
-            }
+        let redact = || match (self.session(terminal), &waiting) {
+            (Some(session), Some(Waiting::Line(_))) => session.line_to_record(line, self.world()),
             // A busy program ignores the line. It could be a password, so leave out the text.
             _ => String::new(),
         };
@@ -413,11 +415,11 @@ impl Lab {
         };
 
         let recorded = match (input, &waiting) {
-            (Input::Line(line), Some(Waiting::Line(prompt))) if !prompt.echoes() => {
-                RecordedInput::Hidden(redact(line))
+            (Input::Line(_), Some(Waiting::Line(prompt))) if !prompt.echoes() => {
+                RecordedInput::Hidden(redact())
             }
-            (Input::Line(line), _) => RecordedInput::Line(redact(line)),
-            (Input::Show(line), _) => RecordedInput::Show(redact(line)),
+            (Input::Line(_), _) => RecordedInput::Line(redact()),
+            (Input::Show(_), _) => RecordedInput::Show(redact()),
             (Input::Hint, _) => RecordedInput::Hint,
             (Input::Check, _) => RecordedInput::Check,
             (Input::Interrupt, _) => RecordedInput::Interrupt,
@@ -498,7 +500,16 @@ impl Lab {
     }
 
     pub(super) fn record_joined_passwords(&mut self) {
-        let joined = self.passwords.replace_joined(JoinedPasswords::new());
+        if self.world().salt.accepts_stand_ins {
+            return;
+        }
+        let mut joined = self.passwords.take_joined();
+        let earlier = self.attempts.last().map_or(&[][..], |it| &it.inputs);
+        joined.retain(|key, _| {
+            !earlier
+                .iter()
+                .any(|it| it.joined_passwords.contains_key(key))
+        });
         if !joined.is_empty()
             && let Some(entry) = self.current_entry()
         {
@@ -515,11 +526,6 @@ impl Lab {
 
     /// Returns the cryptographic job that a terminal is waiting for, if any.
     pub fn awaited_job(&self, terminal: TerminalId) -> Option<Job> {
-        Some(self.reveal_job(self.waiting_job(terminal)?))
-    }
-
-    /// Like [`Self::awaited_job`], but with the stand-in for any passphrase.
-    pub(super) fn waiting_job(&self, terminal: TerminalId) -> Option<Job> {
         match self.session(terminal)?.waiting(self.world())? {
             Waiting::Job(job) => Some(job),
             _ => None,
@@ -540,8 +546,9 @@ impl Lab {
         self.certificates = (!recorded.before_certificates).then(|| Rc::clone(certificates));
         self.run_job = None;
         self.state.world.salt.accepts_stand_ins = true;
-        self.passwords
-            .replace_joined(recorded.joined_passwords.clone());
+        for (key, stand_in) in recorded.joined_passwords.clone() {
+            self.passwords.insert_joined(key, stand_in);
+        }
         let job = job.map(|(job, output)| {
             let recorded = recorded
                 .job_output

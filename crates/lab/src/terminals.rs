@@ -3,7 +3,6 @@
 use dojo_base::{
     console::{Console, EditRequest, Effect, Prompt, PromptKind},
     event::ToolEvent,
-    passwords,
     program::{InputKind, Waiting},
     text::{self, Meaning, Text},
 };
@@ -252,6 +251,7 @@ impl Lab {
         if terminal == FIRST_TERMINAL {
             return;
         }
+        self.asking.cancel(terminal);
         if let Some(closed) = self.state.sessions.remove(&terminal) {
             self.drop_lost_clients(|client| client != closed.client());
             self.record(terminal, RecordedInput::Close);
@@ -264,23 +264,24 @@ impl Lab {
         self.state.world.drop_lost_clients(alive);
     }
 
-    /// `echo` is a line as it was typed, since `input` has stand-ins for its passwords.
+    /// Mistakes are found in the `recorded` form of a line, so that a replay finds the same ones.
     pub(super) fn pass_to_program(
         &mut self,
         id: TerminalId,
         input: Input,
-        echo: Text,
+        echo: Option<Text>,
+        recorded: &str,
         console: &mut Console,
     ) {
         self.snapshot_before_command(id, &input);
         self.count_line(id, &input);
 
         let job = self
-            .waiting_job(id)
+            .awaited_job(id)
             .filter(|_| matches!(input, Input::Tick));
         let input = match (job, self.run_job) {
             (Some(job), Some(run)) => {
-                let output = run(&self.reveal_job(job.clone()));
+                let output = run(&job);
                 Input::Job(job, output)
             }
             _ => input,
@@ -310,15 +311,14 @@ impl Lab {
             Input::Line(line) | Input::Show(line) => {
                 let line = first_line(&line);
                 let newline = prompt.is_some_and(|prompt| prompt.echoes());
-                console.emit(Effect::Typed {
-                    text: echo,
-                    newline,
-                });
+                if let Some(text) = echo {
+                    console.emit(Effect::Typed { text, newline });
+                }
                 if self.lesson.is_some() || self.events.is_some() {
-                    for mistake in typing_mistakes(line, session, world) {
+                    for mistake in typing_mistakes(recorded, session, world) {
                         console.report(mistake);
                     }
-                    if let Some(mistake) = copy_mistake(line, session, world) {
+                    if let Some(mistake) = copy_mistake(recorded, session, world) {
                         console.report(ToolEvent::Miscopied { mistake });
                     }
                 }
@@ -371,7 +371,6 @@ impl Lab {
             Some(Effect::RunJob(_)) if self.run_job.is_some() => {
                 Some(Effect::WakeAt(self.state.world.clock))
             }
-            Some(Effect::RunJob(job)) => Some(Effect::RunJob(self.reveal_job(job))),
             effect => effect,
         }
     }
@@ -401,7 +400,7 @@ impl Lab {
 
     fn undo_label(&self, id: TerminalId, line: &str) -> String {
         let label = self.echo(id, line).masked().plain();
-        let label = passwords::mask(&label).into_owned();
+        let label = self.passwords.mask(&label);
         if label.chars().count() > LABEL_MAX {
             label.chars().take(LABEL_MAX - 1).chain(['…']).collect()
         } else {
@@ -426,7 +425,7 @@ pub(super) fn first_line(line: &str) -> &str {
     line.split('\n').next().unwrap_or_default()
 }
 
-fn visible(text: Text) -> Text {
+pub(super) fn visible(text: Text) -> Text {
     let mut escaped = Text::default();
     for span in text.0 {
         escaped = escaped.with(span.meaning, text::escape_control(&span.text));

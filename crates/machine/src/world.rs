@@ -63,9 +63,14 @@ pub trait World: Any {
         None
     }
 
-    /// Returns the passwords that stand-ins have replaced, if the simulator replaces any.
+    /// Returns the passwords that the lab knows, if the simulator keeps track of any.
     fn passwords(&self) -> Option<&PasswordMemory> {
         None
+    }
+
+    /// Returns `true` if every stand-in in `arguments` is where the command `name` takes a password.
+    fn takes_as_passwords(&self, _name: &str, _arguments: &[String]) -> bool {
+        false
     }
 
     /// Called when an environment variable is set or removed. On removal, `value` is empty.

@@ -94,11 +94,19 @@ impl dojo_machine::World for World {
         self.salt.memory.as_ref()
     }
 
+    fn takes_as_passwords(&self, name: &str, arguments: &[String]) -> bool {
+        crate::passwords::takes_as_passwords(name, arguments)
+    }
+
     /// Mirrors CloudHSM CLI's environment variables into `derived`, storing the password as a
     /// digest. CloudHSM CLI reads `derived` instead of the shell's variables, because some saved
     /// labs contain only the digest.
     fn variable_set(&self, name: &str, value: &str, derived: &mut Value) {
         if Environment::is_known_variable(name) {
+            if let Some(passwords) = &self.salt.memory {
+                // Only what follows a PIN's colon is hashed.
+                passwords.examine(value.split(':').next().unwrap_or_default());
+            }
             let mut environment = tools::decode_environment(derived);
             environment.set(name, value, &self.salt);
             *derived = tools::encode_environment(&environment);

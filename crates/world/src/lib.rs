@@ -40,7 +40,7 @@ pub use client::{
 };
 pub use import::{Basis, COPY_PASSWORD, Import};
 pub use passwords::{
-    may_hold_password,
+    is_command, may_hold_password,
     positions::{option_values, password_arguments},
 };
 pub use preset::Preset;

@@ -3,6 +3,7 @@
 use std::ops::{Deref, DerefMut};
 
 use dojo_base::console::Console;
+use dojo_base::passwords::PasswordMemory;
 use dojo_cluster::{
     cloud::Cluster,
     cloudhsm_cli::Environment,
@@ -46,6 +47,12 @@ impl DerefMut for Session {
 }
 
 impl Session {
+    /// Makes the session leave the passwords in `memory` out whenever it's saved, and gives it the
+    /// text of any that it was saved without.
+    pub fn use_passwords(&mut self, memory: &PasswordMemory) {
+        self.0.use_passwords(memory, &EXTENSION);
+    }
+
     /// Starts a session with a shell on `machine`. `client` identifies this terminal to the HSMs
     /// when a tool connects to them.
     pub fn shell(client: Client, machine: MachineId, world: &World) -> Self {

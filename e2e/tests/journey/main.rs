@@ -50,6 +50,7 @@ mod page_audits;
 mod persistent_storage;
 mod printing;
 mod quorum;
+mod recalled_passwords;
 mod rehearsal;
 mod released;
 mod reloads;

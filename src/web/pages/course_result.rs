@@ -20,7 +20,7 @@ use crate::web::{
 pub(super) const NAME_FIELD: &str = "summary-name";
 
 const PRIVACY_NOTICE: &str = "The result file is for your instructor. It has your first answers and \
-    everything you typed in this course. Only passwords entered in a CloudHSM tool are hashed.";
+    everything you typed in this course. What you entered as a password is hashed.";
 
 #[derive(PartialEq, Properties)]
 pub(super) struct SaveCourseResultProps {

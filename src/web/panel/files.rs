@@ -156,14 +156,14 @@ fn file_viewer(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html
     } else {
         let on_edit = change_and_focus(handle, PanelChange::EditFile(true), EDITOR_ID);
         let name = entry.name.clone();
-        let text = contents.to_owned();
+        let text = handle.model().lab().recall(contents);
         let on_download = Callback::from(move |_| browser::download(&name, &text));
         buttons.push(file_button(Some(EDIT_BUTTON_ID), "Edit", on_edit));
         buttons.push(file_button(None, "Download", on_download));
         buttons.push(file_button(None, "Delete", on_delete(handle, machine.id)));
 
         html! {
-            <pre translate="no" class="file" tabindex="0" aria-label="File contents">{ text_node(contents) }</pre>
+            <pre translate="no" class="file" tabindex="0" aria-label="File contents">{ text_node(&handle.model().lab().recall(contents)) }</pre>
         }
     };
     vec![

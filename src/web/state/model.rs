@@ -5,11 +5,7 @@
 
 use std::rc::Rc;
 
-use dojo_base::{
-    clock::LabTime,
-    console::Effect,
-    text::{Meaning, Text},
-};
+use dojo_base::{clock::LabTime, console::Effect};
 use dojo_lab::{
     FIRST_TERMINAL, Input, Lab, TerminalId,
     course::{HintLadder, Hints},
@@ -312,13 +308,7 @@ impl Model {
                 self.resume_demonstration(id);
             }
             Action::Interrupt(line) => {
-                let mut echo = Text::default();
-                for (index, line) in line.split('\n').enumerate() {
-                    if index > 0 {
-                        echo.push(Meaning::Typed, "\n");
-                    }
-                    echo.0.extend(self.lab.echo(id, line).0);
-                }
+                let echo = self.lab.echo_abandoned(id, &line);
                 self.with_terminal(id, |terminal| terminal.abandon_line(echo));
                 self.input(micros, id, Input::Interrupt);
             }

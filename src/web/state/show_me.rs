@@ -120,7 +120,9 @@ impl Model {
 
         // Pause so that the learner can enter their own passphrase. When the demonstration resumes,
         // it skips the solution's passphrase, because the program is no longer prompting for one.
-        if self.lab.needs_learner_passphrase(id) && current.number > 0 {
+        if (self.lab.needs_learner_passphrase(id) && current.number > 0)
+            || self.lab.is_asking_for_password(id)
+        {
             return self.pause_for_password(id);
         }
         let Some(solution_line) = self.lab.next_demonstration_line(home, &mut current.guide) else {

@@ -40,7 +40,6 @@ struct TerminalInput {
     /// Never stored, because any of these lines could be the answer to a hidden prompt.
     #[serde(skip)]
     type_ahead: VecDeque<String>,
-    /// A shell reads these as commands, so they never answer a prompt.
     pasted: WaitingLines,
     inserted: Option<String>,
     to_insert: VecDeque<String>,
@@ -61,9 +60,14 @@ impl Unfinished {
     pub(crate) fn without_passwords(mut self, lab: &Lab) -> Option<Self> {
         for input in &mut self.terminals {
             let is_safe = |lines: Vec<&str>| is_safe_to_store(lab, input.id, &lines);
-            input
-                .pasted
-                .retain(|lines| is_safe(lines.iter().map(String::as_str).collect()));
+            // A learner may paste a command together with the answers to its prompts.
+            let is_at_hidden_prompt = lab.prompt(input.id).is_some_and(|it| !it.echoes());
+            input.pasted.retain(|lines| {
+                let lines: Vec<_> = lines.iter().map(String::as_str).collect();
+                !is_at_hidden_prompt
+                    && !lab.possible_answers(&lines.join("\n")).contains(&true)
+                    && is_safe(lines)
+            });
             input
                 .history
                 .retain(|(_, command)| is_safe(command.lines().collect()));

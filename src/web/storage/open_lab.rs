@@ -56,8 +56,9 @@ pub struct OpenedRecord {
 }
 
 thread_local! {
-    /// The passwords entered since the page loaded, which outlast a visit to another page.
-    static PASSWORDS: PasswordMemory = PasswordMemory::default();
+    /// The passwords entered in each lab since the page loaded, by its address and seed.
+    static PASSWORDS: RefCell<Vec<((LabAddress, u64), PasswordMemory)>> =
+        const { RefCell::new(Vec::new()) };
 
     /// A lab queued by [`open_next`], waiting for the next [`open_lab()`] call with its address.
     static NEXT: RefCell<Option<(LabAddress, SavedLab)>> = const { RefCell::new(None) };
@@ -91,7 +92,19 @@ pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
 
     // The emulated programs haven't loaded yet, so don't look in storage. If another tab has just
     // saved this lab, parsing it without those programs would wrongly report it as corrupted.
-    OpenedLab::new(address, Lab::new(new_start(address), lesson))
+    let mut opened = OpenedLab::new(address, Lab::new(new_start(address), lesson));
+    remember_passwords(address, &mut opened.lab);
+    opened
+}
+
+/// Makes the lab's passwords outlast a visit to another page.
+fn remember_passwords(address: LabAddress, lab: &mut Lab) {
+    let key = (address, lab.start().seed);
+    let memory = PASSWORDS.with_borrow_mut(|labs| match labs.iter().find(|it| it.0 == key) {
+        Some((_, memory)) => memory.clone(),
+        None => labs.push_mut((key, PasswordMemory::default())).1.clone(),
+    });
+    lab.set_password_memory(memory);
 }
 
 fn new_start(address: LabAddress) -> Start {
@@ -176,7 +189,7 @@ impl OpenedLab {
             last_seen_head = unsaved.last_seen_head;
         }
 
-        opened.lab.set_password_memory(PASSWORDS.with(Clone::clone));
+        remember_passwords(address, &mut opened.lab);
         if let Some(notice) = opened.lab.take_mask_notice() {
             opened.warnings.push(notice);
             opened.record.is_outdated = true;

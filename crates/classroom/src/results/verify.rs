@@ -38,6 +38,9 @@ const MAX_REPLAY_COST: usize = 30_000;
 /// counts toward [`MAX_REPLAY_COST`].
 const ATTEMPT_START_COST: usize = 50;
 
+const EXAMINED_PASSWORD: &str = "has a command that depends on the characters of a password, which \
+    aren't recorded, and the replay ended differently. Read the commands to decide";
+
 /// The outcome of verifying a result file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
@@ -51,7 +54,7 @@ pub enum Verdict {
     /// Replaying the inputs gives a different outcome, possibly because another version of HSM Dojo
     /// recorded them. Holds that version.
     OtherVersion(String),
-    /// The recorded inputs couldn't be replayed to the end. Holds the reason.
+    /// The recorded inputs couldn't be replayed to the end, or not faithfully. Holds the reason.
     NotReplayed(String),
 }
 
@@ -335,6 +338,9 @@ async fn replay(
         entry.claim.contradiction_across_builds(&replayed, lesson)
     };
     match contradiction {
+        Some(_) if entry.version == VERSION && lab.has_examined_password() => {
+            Err(ReplayError::NotReplayed(EXAMINED_PASSWORD))
+        }
         Some(mismatch) => Err(ReplayError::Mismatch(mismatch)),
         None => Ok((lab, replayed)),
     }

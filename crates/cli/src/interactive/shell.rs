@@ -279,6 +279,9 @@ impl<'a> Shell<'a> {
         let lab = Rc::new(RefCell::new(lab));
         let keyboard = Keyboard::open()?;
         let screen = Screen::new().strict(strict);
+        if !keyboard.is_terminal() {
+            lab.borrow_mut().never_ask_for_passwords();
+        }
         let is_interactive = keyboard.is_terminal() && screen.is_terminal();
         let can_edit = is_interactive && environment::can_edit_lines();
         let editor = can_edit.then(|| LineEditor::new(Rc::clone(&lab)));

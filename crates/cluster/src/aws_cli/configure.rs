@@ -8,7 +8,6 @@ use super::{
     failure::Failure,
     home::{DEFAULT_PROFILE, KEY_ID, SECRET_KEY, is_secret},
 };
-use crate::secret::Salt;
 
 pub(super) const SECRET_KEY_LABEL: &str = "AWS Secret Access Key";
 
@@ -34,13 +33,12 @@ pub(super) fn run(
     profile: &str,
     replay: &mut Replay,
     home: &mut Home,
-    salt: &Salt,
 ) -> Result<Exit, Stop> {
     let missing = |names| {
         Err(Failure::Usage(format!("the following arguments are required: {names}")).into())
     };
     match words.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        [] => prompt_for_settings(profile, replay, home, salt)?,
+        [] => prompt_for_settings(profile, replay, home)?,
         ["get", name] => {
             let (profile, name) = split_profile(name, profile);
             return Ok(match home.file_setting(profile, name) {
@@ -85,17 +83,12 @@ fn split_profile<'a>(name: &'a str, current_profile: &'a str) -> (&'a str, &'a s
 
 /// Prompts for each setting. An empty answer keeps the current value. Nothing is written until the
 /// last prompt has been answered.
-fn prompt_for_settings(
-    profile: &str,
-    replay: &mut Replay,
-    home: &mut Home,
-    salt: &Salt,
-) -> Result<(), Stop> {
+fn prompt_for_settings(profile: &str, replay: &mut Replay, home: &mut Home) -> Result<(), Stop> {
     let mut answers = Vec::new();
     for (name, label) in PROMPTS {
         let current = match home.file_setting(profile, name) {
             None => "None".to_owned(),
-            Some(secret) if is_secret(name) => mask(secret, salt),
+            Some(secret) if is_secret(name) => mask(secret),
             Some(value) => value.to_owned(),
         };
         let answer = replay.line(&format!("{label} [{current}]: "))?;
@@ -111,12 +104,11 @@ fn prompt_for_settings(
 }
 
 /// Hides all but the last few characters of a credential behind a fixed number of asterisks.
-fn mask(secret: &str, salt: &Salt) -> String {
+fn mask(secret: &str) -> String {
     const ASTERISKS: usize = 16;
     const VISIBLE_CHARACTERS: usize = 4;
 
-    let secret = (salt.memory.as_ref()).map_or(secret.into(), |memory| memory.recall(secret));
-    let secret = passwords::mask(&secret);
+    let secret = passwords::mask(secret);
     let hidden = secret.chars().count().saturating_sub(VISIBLE_CHARACTERS);
     let visible: String = secret.chars().skip(hidden).collect();
     "*".repeat(ASTERISKS) + &visible

@@ -230,9 +230,7 @@ fn run(
             output: format!("{}\n", failure::version_text(context.version)),
             ..Exit::default()
         }),
-        Command::Configure(words) => {
-            configure::run(words, &profile, replay, context.home, context.salt)
-        }
+        Command::Configure(words) => configure::run(words, &profile, replay, context.home),
         Command::Operation(operation, options) => run_operation(
             line,
             operation,

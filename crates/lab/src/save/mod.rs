@@ -20,6 +20,7 @@ use super::{
 use crate::{
     course::{Exercise, Tally},
     migrate,
+    passwords::Asking,
 };
 
 /// The format version of a lab that's saved as a single JSON document without chunks.
@@ -253,6 +254,7 @@ impl SavedLab {
         let mut lab = Lab {
             tally,
             custom_lesson,
+            asking: Asking::for_restored(&state),
             ..Lab::with_state(start, lesson, state)
         };
         // Releases up to 0.1.2 didn't save how a surprise ended.

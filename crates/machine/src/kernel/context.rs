@@ -70,6 +70,8 @@ pub struct ProgramContext<'a> {
     pub console: &'a mut Console,
     /// The ID of the terminal session the program is running in.
     pub session: u32,
+    /// The program's name, or `shell`.
+    pub(super) program: &'static str,
     /// The machine that the program runs on.
     pub machine: MachineId,
     /// The user whose permissions apply to file access.
@@ -195,10 +197,12 @@ impl ProgramContext<'_> {
         } else if self.read(path) == Err(FileError::Missing) {
             self.report_missing_system_path(path);
         }
-        match self.pipes.find_path(path) {
-            Some(pipe) => Ok(self.pipes.take(pipe)),
-            None => self.read(path).map(<[u8]>::to_vec),
-        }
+        let mut bytes = match self.pipes.find_path(path) {
+            Some(pipe) => self.pipes.take(pipe),
+            None => self.read(path)?.to_vec(),
+        };
+        self.receive(&mut bytes);
+        Ok(bytes)
     }
 
     /// Carries out a tool's file request.

@@ -49,6 +49,12 @@ pub(crate) fn has_linux_default(name: &str) -> bool {
 impl ProgramContext<'_> {
     /// Returns the value of an environment variable. Names are case-insensitive on Windows.
     pub fn variable(&self, name: &str) -> Option<String> {
+        self.password_variable(name)
+            .inspect(|value| self.need(value))
+    }
+
+    /// Like [`Self::variable`], for a caller that can do with a password's hash.
+    pub fn password_variable(&self, name: &str) -> Option<String> {
         let is_windows = self.flavour() == Flavour::Windows;
         let is_match = |key: &str| key == name || (is_windows && key.eq_ignore_ascii_case(name));
 

@@ -130,7 +130,8 @@ impl ProgramContext<'_> {
                 }
                 // Permissions were checked when the file was opened. If a directory has replaced
                 // the file since then, the bytes are discarded.
-                let bytes = self.reveal_bytes(bytes);
+                let bytes = self.recall(bytes);
+                self.examine_bytes(&bytes);
                 let result = self.files_mut().append(path, &bytes, &user, now);
                 self.disk_is_full |= result == Err(FileError::Full);
             }

@@ -1,58 +1,82 @@
-//! Gives a program the text of the passwords that [stand-ins](dojo_base::passwords) have replaced.
+//! Notices when a command needs the text behind a [stand-in](dojo_base::passwords).
+//!
+//! Only a reopened lab and a replay have stand-ins. Any use of one counts as examining it, except
+//! for the few here that can't depend on its characters.
 
 use std::borrow::Cow;
 
-use dojo_base::program::Event;
+use dojo_base::passwords::has_stand_in;
 
-use super::{context::ProgramContext, program::Program};
+use super::{context::ProgramContext, streams::Sink};
 
-/// The programs that work on the characters of their arguments.
-const TEXT_PROGRAMS: [&str; 5] = ["awk", "expr", "grep", "jq", "sed"];
+/// The programs that show some or all of their input's lines.
+const VIEWERS: [&str; 7] = ["cat", "grep", "head", "less", "more", "sort", "tail"];
 
-/// The programs that only pass their input on. A pager holds it for long enough to be saved.
-const COPYING_PROGRAMS: [&str; 4] = ["cat", "less", "more", "tee"];
+pub(super) fn is_viewer(program: &str) -> bool {
+    VIEWERS.contains(&program)
+}
 
 impl ProgramContext<'_> {
-    /// Puts the passwords back in `event` if `program` needs their text.
-    pub(super) fn reveal_to(&self, program: &Program, event: &mut Event) {
-        match event {
-            Event::Started(arguments) if TEXT_PROGRAMS.contains(&program.name()) => {
-                self.reveal_all(arguments);
-            }
-            Event::Bytes(bytes)
-                if program.as_shell().is_none() && !COPYING_PROGRAMS.contains(&program.name()) =>
-            {
-                if let Cow::Owned(revealed) = self.reveal_bytes(bytes) {
-                    *bytes = revealed;
-                }
-            }
-            _ => {}
+    /// Notes that the result can depend on the characters of `text`.
+    pub(crate) fn examine(&self, text: &str) {
+        if let Some(passwords) = self.world.passwords() {
+            passwords.examine(text);
         }
     }
 
-    /// Replaces the stand-ins in `text` with their passwords.
-    pub(crate) fn reveal<'a>(&self, text: &'a str) -> Cow<'a, str> {
-        match self.world.passwords() {
-            Some(passwords) => passwords.reveal(text),
-            None => Cow::Borrowed(text),
+    /// Like [`Self::examine`], for a use whose result is recorded for a replay.
+    pub(crate) fn need(&self, text: &str) {
+        if let Some(passwords) = self.world.passwords() {
+            passwords.need(text);
         }
     }
 
-    pub(crate) fn reveal_all(&self, words: &mut [String]) {
-        for word in words {
-            *word = self.reveal(word).into_owned();
+    pub(crate) fn writes_to_screen(&self) -> bool {
+        self.streams.output == Sink::Terminal
+    }
+
+    /// Examines a command's words, unless it only displays them or takes them as passwords.
+    pub(crate) fn examine_command(&self, name: &str, arguments: &[String]) {
+        self.examine(name);
+        if !arguments.iter().any(|argument| has_stand_in(argument)) {
+            return;
+        }
+        let first = arguments[0].as_str();
+        let is_harmless = match name.rsplit('/').next().unwrap_or_default() {
+            ":" => true,
+            "[" | "test" => matches!(first, "-n" | "-z") && arguments.len() <= 3,
+            "echo" | "Write-Host" | "Write-Output" => self.writes_to_screen(),
+            "printf" => self.writes_to_screen() && !first.replace("%s", "").contains(['%', '-']),
+            _ => self.world.takes_as_passwords(name, arguments),
+        };
+        if !is_harmless {
+            self.examine(&arguments.join(" "));
         }
     }
 
-    /// Undoes [`Self::reveal`] if `text` is exactly a password.
-    pub(crate) fn conceal(&self, text: &str) -> String {
-        let stand_in = self.world.passwords().and_then(|it| it.stand_in_of(text));
-        stand_in.unwrap_or_else(|| text.to_owned())
+    /// Puts any known passwords back in a program's input, and examines the others.
+    pub(super) fn receive(&self, bytes: &mut Vec<u8>) {
+        if let Cow::Owned(recalled) = self.recall(bytes) {
+            *bytes = recalled;
+        }
+        let passes_on = match self.streams.output {
+            Sink::Pipe(pipe) => self.pipes.is_pipeline(pipe),
+            _ => self.writes_to_screen(),
+        };
+        if !(passes_on && is_viewer(self.program)) {
+            self.examine_bytes(bytes);
+        }
     }
 
-    pub(super) fn reveal_bytes<'a>(&self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
-        match str::from_utf8(bytes).map(|text| self.reveal(text)) {
-            Ok(Cow::Owned(text)) => Cow::Owned(text.into_bytes()),
+    pub(super) fn examine_bytes(&self, bytes: &[u8]) {
+        self.examine(str::from_utf8(bytes).unwrap_or_default());
+    }
+
+    /// The AWS CLI's credentials file has stand-ins even while their passwords are known.
+    pub(super) fn recall<'a>(&self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
+        let text = str::from_utf8(bytes).ok().zip(self.world.passwords());
+        match text.map(|(text, passwords)| passwords.recall(text)) {
+            Some(Cow::Owned(text)) => Cow::Owned(text.into_bytes()),
             _ => Cow::Borrowed(bytes),
         }
     }

@@ -3,6 +3,7 @@
 use std::{any::Any, fmt};
 
 use dojo_base::{
+    passwords::{Concealed, PasswordMemory},
     program::{Event, Outcome, Waiting},
     saved::{self, Value},
 };
@@ -24,7 +25,7 @@ const SHELL: &str = "shell";
 /// A dyn-compatible interface for running, cloning, and saving any program's state.
 pub trait State: Run + Any {
     fn clone_box(&self) -> Box<dyn State>;
-    fn save(&self) -> Value;
+    fn save(&self, passwords: Option<&PasswordMemory>) -> Value;
 }
 
 impl<T: Run + Any + Clone + Serialize> State for T {
@@ -32,8 +33,8 @@ impl<T: Run + Any + Clone + Serialize> State for T {
         Box::new(self.clone())
     }
 
-    fn save(&self) -> Value {
-        saved::to_value(self)
+    fn save(&self, passwords: Option<&PasswordMemory>) -> Value {
+        saved::to_value(&Concealed(self, passwords))
     }
 }
 
@@ -45,13 +46,13 @@ impl Clone for Box<dyn State> {
 
 impl PartialEq for dyn State {
     fn eq(&self, other: &Self) -> bool {
-        self.save() == other.save()
+        self.save(None) == other.save(None)
     }
 }
 
 impl fmt::Debug for dyn State {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.save().fmt(f)
+        self.save(None).fmt(f)
     }
 }
 
@@ -138,7 +139,7 @@ fn code_of(id: &str, extension: &Extension) -> Option<CodeKind> {
 
 /// The program that a process runs, including its state.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Program {
+pub(crate) enum Program {
     /// A shell. It has its own variant because the session needs its working directory, variables,
     /// and streams.
     Shell(Shell),
@@ -149,12 +150,12 @@ pub enum Program {
 
 impl Program {
     /// Creates a program that has no state yet. Call [`Program::load`] before running it.
-    pub fn new(installed: &'static InstalledProgram) -> Self {
+    pub(crate) fn new(installed: &'static InstalledProgram) -> Self {
         Self::Other(installed, None)
     }
 
     /// Returns the program's primary command name, or `shell` for any shell.
-    pub fn name(&self) -> &'static str {
+    pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::Shell(_) => SHELL,
             Self::Other(installed, _) => installed.name(),
@@ -163,7 +164,7 @@ impl Program {
 
     /// Creates the program's initial state. Does nothing if the state already exists or the
     /// program's code hasn't loaded yet.
-    pub fn load(&mut self, extension: &Extension) {
+    pub(crate) fn load(&mut self, extension: &Extension) {
         if let Self::Other(installed, state @ None) = self
             && let Some(CodeKind::Other { new, .. }) = code_of(installed.id, extension)
         {
@@ -180,7 +181,7 @@ impl Program {
     }
 
     /// Returns `true` if this is one of the programs that `extension` adds.
-    pub fn is_from(&self, extension: &Extension) -> bool {
+    pub(crate) fn is_from(&self, extension: &Extension) -> bool {
         matches!(self, Self::Other(installed, _) if extension.programs.iter().any(|other| other.id == installed.id))
     }
 
@@ -200,7 +201,7 @@ impl Program {
     }
 
     /// Returns the interface for querying the program between events.
-    pub fn interactive(&self) -> &dyn Interactive {
+    pub(crate) fn interactive(&self) -> &dyn Interactive {
         match self {
             Self::Shell(shell) => shell,
             Self::Other(_, Some(state)) => &**state,
@@ -209,7 +210,7 @@ impl Program {
     }
 
     /// Delivers an event. A program whose code hasn't loaded ignores everything except Ctrl-C.
-    pub fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
+    pub(crate) fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match self {
             Self::Shell(shell) => match code_of(shell.flavour().id(), context.world.extension()) {
                 Some(CodeKind::Shell(interpreter)) => interpreter(shell, event, context),
@@ -222,7 +223,7 @@ impl Program {
     }
 }
 
-/// A stand-in for a program whose code hasn't loaded.
+/// Takes the place of a program whose code hasn't loaded.
 struct Unloaded;
 
 impl Interactive for Unloaded {
@@ -231,13 +232,17 @@ impl Interactive for Unloaded {
     }
 }
 
+/// A program to save, with the passwords to leave out.
+pub(super) struct ProgramToSave<'a>(pub &'a Program, pub Option<&'a PasswordMemory>);
+
 /// Serializes like an externally tagged enum: `{"id": state}`.
-impl Serialize for Program {
+impl Serialize for ProgramToSave<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self {
-            Self::Shell(shell) => serializer.collect_map([(SHELL, shell)]),
-            Self::Other(installed, state) => {
-                serializer.collect_map([(installed.id, state.as_deref().map(State::save))])
+        match self.0 {
+            Program::Shell(shell) => serializer.collect_map([(SHELL, Concealed(shell, self.1))]),
+            Program::Other(installed, state) => {
+                let state = state.as_deref().map(|state| state.save(self.1));
+                serializer.collect_map([(installed.id, state)])
             }
         }
     }
@@ -245,7 +250,7 @@ impl Serialize for Program {
 
 /// A deserialized [`Program`]. A shell is fully parsed, but any other program's state stays a raw
 /// `Value`, because parsing it requires code that might not have loaded yet.
-pub enum SavedProgram {
+pub(crate) enum SavedProgram {
     Shell(Box<Shell>),
     Other(String, Value),
 }
@@ -256,7 +261,7 @@ impl SavedProgram {
     /// # Errors
     /// Fails if the program is unknown, its code hasn't loaded, or its state is invalid. The
     /// message starts with the program's ID.
-    pub fn open(self, extension: &Extension) -> Result<Program, String> {
+    pub(crate) fn open(self, extension: &Extension) -> Result<Program, String> {
         let (id, state) = match self {
             Self::Shell(shell) => return Ok(Program::Shell(*shell)),
             Self::Other(id, state) => (id, state),

@@ -22,7 +22,12 @@ impl SimpleProgram for Printenv {
         for name in arguments {
             context.report_omitted_variable(name);
             match variables.get(name) {
-                Some(value) => context.print_line(value),
+                Some(value) => {
+                    if !context.writes_to_screen() {
+                        context.examine(value);
+                    }
+                    context.print_line(value);
+                }
                 None => status = 1,
             }
         }

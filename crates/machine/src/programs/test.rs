@@ -78,12 +78,6 @@ pub(crate) fn evaluate_condition(
              {SIMULATOR} doesn't simulate that bug."
         ));
     }
-    let mut arguments = arguments.to_vec();
-    // A test with one operand, such as `-n`, doesn't need the text of a password.
-    if arguments.len() > 2 {
-        context.reveal_all(&mut arguments);
-    }
-    let arguments = &arguments;
     warn_about_system_paths(arguments, context);
     let tree = if arguments.len() > MAX_ARGUMENTS {
         None

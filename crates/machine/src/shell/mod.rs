@@ -46,7 +46,7 @@ use crate::{
 
 /// The state of a shell process.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Shell {
+pub(crate) struct Shell {
     #[serde(rename = "place")]
     machine: MachineId,
     flavour: Flavour,
@@ -118,7 +118,7 @@ impl Shell {
     pub(crate) const LOGIN_NAME: &str = "-bash";
 
     /// Creates the shell that the machine's default user gets after logging in.
-    pub fn new(machine: &Machine) -> Self {
+    pub(crate) fn new(machine: &Machine) -> Self {
         Self {
             machine: machine.id,
             flavour: machine.flavour,
@@ -177,7 +177,7 @@ impl Shell {
     }
 
     /// Creates an interactive Bash shell that isn't a login shell.
-    pub fn interactive(context: &ProgramContext) -> Self {
+    pub(crate) fn interactive(context: &ProgramContext) -> Self {
         let mut shell = Self::child_of(context);
         shell.bash.become_interactive();
         shell
@@ -191,7 +191,7 @@ impl Shell {
     }
 
     /// Adds environment variables that the parent process set for this shell.
-    pub fn inherit(&mut self, variables: Vec<(String, String)>, world: &dyn World) {
+    pub(crate) fn inherit(&mut self, variables: Vec<(String, String)>, world: &dyn World) {
         for (name, value) in &variables {
             self.update_derived(name, value, world);
         }
@@ -201,21 +201,21 @@ impl Shell {
         }
     }
 
-    pub fn flavour(&self) -> Flavour {
+    pub(crate) fn flavour(&self) -> Flavour {
         self.flavour
     }
 
-    pub fn is_powershell(&self) -> bool {
+    pub(crate) fn is_powershell(&self) -> bool {
         self.cmd.is_powershell()
     }
 
-    pub fn machine(&self) -> MachineId {
+    pub(crate) fn machine(&self) -> MachineId {
         self.machine
     }
 
     /// Returns the lines in Bash's history, oldest first. Subshells report none, since their
     /// history is only a copy of their parent's.
-    pub fn history(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn history(&self) -> impl Iterator<Item = &str> {
         self.remembered_commands().flat_map(str::lines)
     }
 
@@ -272,17 +272,17 @@ impl Shell {
     }
 
     /// Returns the shell's working directory, which is the base for relative paths.
-    pub fn directory(&self) -> &Path {
+    pub(crate) fn directory(&self) -> &Path {
         &self.directory
     }
 
     /// Returns `true` if this is the client instance's login shell. Exiting it ends the connection.
-    pub fn is_login(&self) -> bool {
+    pub(crate) fn is_login(&self) -> bool {
         self.machine == MachineId::Instance && self.bash.is_login() && self.cmd.is_login()
     }
 
     /// Returns the variables that the shell passes to the programs it starts.
-    pub fn exported(&self) -> Variables {
+    pub(crate) fn exported(&self) -> Variables {
         match self.flavour {
             Flavour::Linux => self.bash.exported(),
             Flavour::Windows => self.cmd.exported(),
@@ -290,7 +290,7 @@ impl Shell {
     }
 
     /// Returns the state that the simulator has derived from the shell's environment variables.
-    pub fn derived(&self) -> &Value {
+    pub(crate) fn derived(&self) -> &Value {
         &self.derived
     }
 

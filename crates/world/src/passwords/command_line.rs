@@ -8,9 +8,17 @@ use super::{
     words::{self, Letter},
 };
 
-/// Programs whose arguments are only text to them, such as a line for a file that's being written.
-const TEXT_PROGRAMS: [&str; 9] = [
+/// The words that can come before a command's name.
+const PREFIXES: [&str; 12] = [
+    "!", "builtin", "command", "do", "elif", "else", "if", "sudo", "then", "until", "while", "{",
+];
+
+/// Programs whose arguments are only text to them, such as a pattern or a line for a file.
+const TEXT_PROGRAMS: [&str; 13] = [
+    "[",
+    "[[",
     "awk",
+    "case",
     "echo",
     "find",
     "findstr",
@@ -18,6 +26,7 @@ const TEXT_PROGRAMS: [&str; 9] = [
     "jq",
     "printf",
     "sed",
+    "test",
     "write-output",
 ];
 
@@ -72,8 +81,10 @@ fn collect(text: &[Letter], syntax: Syntax, depth: usize, found: &mut Vec<Letter
         };
         let program = words
             .iter()
-            .position(|word| word != "sudo" && !word.contains('='));
-        let end = program.filter(|index| is_one_of(&words[*index], &TEXT_PROGRAMS));
+            .position(|word| !PREFIXES.contains(&word.as_str()) && !word.contains('='));
+        // The scanner divides `[[ a && b ]]` like two commands.
+        let ends_test = words.last().is_some_and(|word| word == "]]");
+        let end = program.filter(|index| ends_test || is_one_of(&words[*index], &TEXT_PROGRAMS));
 
         let runner = words
             .iter()
@@ -164,6 +175,11 @@ mod tests {
                 "changePswd CO admin «pw»",
                 "createUser CU bob «pw»",
                 "cloudhsm-cli interactive <<EOF\nlogin --password «pw»\nEOF",
+                "$CLI interactive <<EOF | tail -1\nlogin --password «pw»\nEOF",
+                "cat <<EOF | hsm interactive\nlogin --password «pw»\nEOF",
+                "ADMIN_PASSWORD=«pw» passphrase='«p w»' PASSWORD_FILE=name cli",
+                "case $1 in a) cli --password «pw»;; esac",
+                "cli --password «a»{«b»,«c»}",
                 "cat >f <<'EOF'\nit's --password text\nEOF\ncli --password «pw»",
                 "ls # it's\ncli --password «pw» more",
             ],
@@ -186,6 +202,12 @@ mod tests {
                 "echo 'cli --password text' --password text >> script.sh",
                 "openssl rsa -passin env:PASS -passout file:pass.txt",
                 "mkdir -p Password1",
+                "if [ \"$1\" = --password ]; then :; fi",
+                "[[ -n $1 && $1 == CLOUDHSM_PIN=a:* ]] || test $1 = --password=b",
+                "case $1 in -p) ;; --password=*|-q) ;;\nCLOUDHSM_PIN=*) ;; esac",
+                "for u in a; do printf 'CLOUDHSM_PIN=%s:%s' $u text; done",
+                "{ printf 'MY_PASSWORD=%s' text; }",
+                "cat <<EOF | sudo tee script.sh\ncli --password text\nEOF",
             ],
         );
     }

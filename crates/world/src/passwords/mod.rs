@@ -4,7 +4,7 @@ pub(crate) mod command_line;
 pub(crate) mod positions;
 mod words;
 
-use dojo_base::passwords::TypedPassword;
+use dojo_base::passwords::{TypedPassword, has_stand_in, stand_ins};
 use dojo_cluster::hsm::UserType;
 use dojo_machine::{LineUse, Syntax};
 
@@ -19,6 +19,13 @@ const PIN_VARIABLES: [&str; 3] = [
 
 /// The environment variables that hold only a secret. They're also settings of the AWS CLI.
 const PASSWORD_VARIABLES: [&str; 2] = ["AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"];
+
+/// Any other variable holds a password if its name ends with one of these, in either case.
+const PASSWORD_ENDINGS: [&str; 2] = ["password", "passphrase"];
+
+/// A known password this long is concealed in any assignment. A shorter one could be a word that
+/// the replay needs, such as `admin`, and the HSMs don't accept it anyway.
+const ASSIGNED_BYTES_MIN: usize = 7;
 
 /// Every option, variable, and command that takes a password has one of these in its name.
 const CLUES: [&str; 8] = [
@@ -47,7 +54,7 @@ impl Session {
                 for TypedPassword { range, .. } in &mut passwords {
                     *range = range.start - start.len()..range.end - start.len();
                 }
-                passwords
+                with_known(passwords, line, world, &|at| is_assigned(&line[..at]))
             }
             LineUse::Variables {
                 names,
@@ -57,9 +64,92 @@ impl Session {
                 values.retain_mut(|value| remove_username(value, line, world));
                 values
             }
-            LineUse::Variables { .. } | LineUse::Other => Vec::new(),
+            LineUse::Variables { .. } => with_known(Vec::new(), line, world, &|_| true),
+            LineUse::Other => Vec::new(),
         }
     }
+}
+
+impl World {
+    /// Returns `true` if `aws configure` saved a secret that the lab no longer knows.
+    pub fn has_forgotten_access_key(&self) -> bool {
+        [&self.laptop, &self.instance].into_iter().any(|machine| {
+            let path = machine.home.join(".aws").join("credentials");
+            let bytes = machine.files.read(&path, &machine.user);
+            let text = str::from_utf8(bytes.unwrap_or_default()).unwrap_or_default();
+            (self.salt.memory.as_ref()).is_some_and(|it| has_stand_in(&it.recall(text)))
+        })
+    }
+}
+
+/// Adds the known passwords in `line` that start where `is_wanted` says, keeping `found` in order.
+fn with_known(
+    mut found: Vec<TypedPassword>,
+    line: &str,
+    world: &World,
+    is_wanted: &dyn Fn(usize) -> bool,
+) -> Vec<TypedPassword> {
+    for (range, _) in world.salt.memory.iter().flat_map(|it| it.find(line)) {
+        let index = found.partition_point(|other| other.range.end <= range.start);
+        let is_free = (found.get(index)).is_none_or(|other| range.end <= other.range.start);
+        // A quote or an escape character in it could have a meaning here.
+        let is_literal = !line[range.clone()].contains(['\\', '\'', '"']);
+        if is_free && is_literal && range.len() >= ASSIGNED_BYTES_MIN && is_wanted(range.start) {
+            found.splice(index..index, TypedPassword::at(line, range));
+        }
+    }
+    found
+}
+
+/// Returns `true` if what follows `before` is part of the value in `NAME=value`.
+fn is_assigned(before: &str) -> bool {
+    before.match_indices('=').any(|(index, _)| {
+        let name = before[..index]
+            .rsplit([' ', ';'])
+            .next()
+            .unwrap_or_default();
+        let value = &before[index + 1..];
+        let is_in_quotes = |quote| value.starts_with(quote) && value.matches(quote).count() == 1;
+        name.starts_with(|it: char| it.is_ascii_alphabetic() || it == '_' || it == '$')
+            && (!value.contains([' ', ';']) || is_in_quotes('"') || is_in_quotes('\''))
+    })
+}
+
+/// Returns `true` if every stand-in in `arguments` is where the command `name` takes a password.
+pub(crate) fn takes_as_passwords(name: &str, arguments: &[String]) -> bool {
+    // A word with a space could be a command, which another shell would parse.
+    if (arguments.iter()).any(|word| has_stand_in(word) && word.contains(char::is_whitespace)) {
+        return false;
+    }
+    let words = arguments.iter().map(|word| word.replace('\'', ""));
+    let command = words.fold(name.to_owned(), |command, word| {
+        format!("{command} '{word}'")
+    });
+    let found = in_command(&command, Syntax::Bash);
+    stand_ins(&command).all(|(start, _)| found.iter().any(|it| it.range.contains(&start)))
+}
+
+/// Returns `true` if a shell would find something to run in `line`, so it isn't a password.
+pub fn is_command(line: &str) -> bool {
+    const KEYWORDS: [&str; 14] = [
+        "case", "do", "done", "elif", "else", "esac", "fi", "for", "function", "if", "then",
+        "until", "while", "[[",
+    ];
+    let mut words = line.split([' ', '\t', ';']).filter(|word| !word.is_empty());
+    let Some(first) = words.next() else {
+        return true;
+    };
+    let is_variable = |name: &str| name.chars().all(|it| it.is_ascii_uppercase() || it == '_');
+    EXTENSION.simulates(first)
+        || KEYWORDS.contains(&first)
+        || ["/", "./", "~/", "$(", "\"$"]
+            .iter()
+            .any(|it| first.starts_with(it))
+        || matches!(first, "#" | "{" | "}" | "(" | ")")
+        || first.strip_prefix('$').is_some_and(is_variable)
+        || (first.split_once('=')).is_some_and(|(name, value)| {
+            is_variable(name) || value.starts_with(['$', '"', '\'', '('])
+        })
 }
 
 /// Returns `true` if `line` has a place for a password when it's read by any shell or HSM tool.
@@ -81,17 +171,36 @@ fn has_clue(command: &str) -> bool {
     CLUES.iter().any(|clue| command.contains(clue))
 }
 
-fn holds_password(variable: &str) -> bool {
-    let mut names = PIN_VARIABLES.iter().chain(&PASSWORD_VARIABLES);
-    names.any(|name| name.eq_ignore_ascii_case(variable))
+/// Returns `true` if the variable's value, or the part after `USER:`, is a password.
+pub(crate) fn holds_password(variable: &str) -> bool {
+    is_pin_variable(variable) || is_password_variable(variable)
 }
 
-/// Returns `true` if `line` is an HSM user's password, typed at a prompt that didn't ask for it.
+fn is_pin_variable(name: &str) -> bool {
+    PIN_VARIABLES.iter().any(|it| it.eq_ignore_ascii_case(name))
+}
+
+fn is_password_variable(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    let is_identifier = name
+        .chars()
+        .all(|it| it.is_ascii_alphanumeric() || it == '_');
+    let has_ending = PASSWORD_ENDINGS.iter().any(|it| name.ends_with(it));
+    (is_identifier && has_ending && !is_pin_variable(&name))
+        || PASSWORD_VARIABLES
+            .iter()
+            .any(|it| it.eq_ignore_ascii_case(&name))
+}
+
+/// Returns `true` if `line` is a password, typed at a prompt that didn't ask for it.
 fn is_stray_password(line: &str, world: &World) -> bool {
-    line.contains(|character: char| character.is_ascii_digit())
-        && !line.contains([' ', '/'])
-        && world.is_user_password(line)
-        && !EXTENSION.simulates(line)
+    let is_known = (world.salt.memory.as_ref()).is_some_and(|it| it.is_password(line));
+    let is_users = || {
+        line.contains(|character: char| character.is_ascii_digit())
+            && !line.contains([' ', '/'])
+            && world.is_user_password(line)
+    };
+    (is_known || is_users()) && !is_command(line)
 }
 
 /// Leaves the `USER:` of a PIN out of `value`, because the tools need it as text. Returns `false`

@@ -2,7 +2,7 @@
 
 use dojo_cluster::{cloudhsm_cli, cmu, kmu};
 
-use super::{PASSWORD_VARIABLES, PIN_VARIABLES};
+use super::{is_password_variable, is_pin_variable};
 use crate::tools::{aws, pkcs11_tool};
 
 /// The options of OpenSSL's commands that take a source, such as `pass:TEXT` or `file:PATH`.
@@ -17,20 +17,20 @@ pub(super) fn shell_passwords(words: &[String]) -> Vec<&str> {
     let sources = option_values(words, is_openssl_option);
     let mut passwords = password_arguments(words);
     passwords.extend(sources.filter_map(|source| source.strip_prefix("pass:")));
-    passwords.extend(variable_values(words, &PASSWORD_VARIABLES));
-    let pins = variable_values(words, &PIN_VARIABLES);
+    passwords.extend(variable_values(words, is_password_variable));
+    let pins = variable_values(words, is_pin_variable);
     passwords.extend(pins.map(|pin| pin.split_once(':').map_or(pin, |(_, password)| password)));
     passwords
 }
 
 /// Returns the values in `NAME=VALUE`, PowerShell's `$env:NAME = VALUE`, and commands such as
 /// `setx NAME VALUE` and `aws configure set profile.dev.name VALUE`.
-fn variable_values<'a>(words: &'a [String], names: &'a [&str]) -> impl Iterator<Item = &'a str> {
-    let is_listed = |name: &str| {
+fn variable_values(words: &[String], is_wanted: fn(&str) -> bool) -> impl Iterator<Item = &str> {
+    let is_listed = move |name: &str| {
         let name = name.to_ascii_lowercase();
         let name = name.strip_prefix("$env_").unwrap_or(&name);
         let name = name.rsplit([':', '.']).next().unwrap_or_default();
-        names.iter().any(|listed| listed.eq_ignore_ascii_case(name))
+        is_wanted(name.trim_start_matches('$'))
     };
     let takes_separate_value = |word: &String| {
         let word = word.to_ascii_lowercase();

@@ -7,8 +7,8 @@ use std::mem;
 
 use dojo_machine::Syntax;
 
-/// The names of the tools whose standard input is commands.
-const HSM_TOOLS: [&str; 2] = ["cloudhsm-cli", "_mgmt_util"];
+/// The programs that a here-document is only text to. Any other could be an HSM tool by any name.
+const DOCUMENT_READERS: [&str; 6] = ["awk", "cat", "grep", "jq", "sed", "tee"];
 
 /// One character of a word.
 #[derive(Clone, Copy)]
@@ -47,6 +47,8 @@ pub(super) fn commands(text: &[Letter], syntax: Syntax) -> Vec<Vec<Word>> {
         finished: Vec::new(),
         delimiters: Vec::new(),
         is_in_comment: false,
+        document_start: 0,
+        pipeline_start: 0,
     };
     while let Some(letter) = scanner.next() {
         scanner.read(letter);
@@ -84,6 +86,10 @@ struct Scanner<'a> {
     /// The lines that end the here-documents that start after this line.
     delimiters: Vec<String>,
     is_in_comment: bool,
+    /// The number of finished commands before the latest one with a here-document.
+    document_start: usize,
+    /// The number of finished commands before the current pipeline.
+    pipeline_start: usize,
 }
 
 impl Scanner<'_> {
@@ -138,8 +144,13 @@ impl Scanner<'_> {
                 self.push_special(letter);
             }
             (Bash, None, '(') => self.enclosing.push(mem::take(&mut self.command)),
+            (Bash, None, ')') if self.enclosing.is_empty() => self.discard_patterns(),
             (Bash, None, ')') => self.close(letter),
-            (_, None, '|' | '&') | (Bash | PowerShell, None, ';') => self.end_command(),
+            (_, None, '|') => self.end_command(),
+            (_, None, '&') | (Bash | PowerShell, None, ';') => self.end_pipeline(),
+            (Bash, None, '{' | ',' | '}') if letter.character == '{' || self.has_brace() => {
+                self.push_special(letter);
+            }
             (_, None, '<' | '>') => self.redirect(letter),
             (_, None, ' ' | '\t') | (PowerShell, None, '(' | ')' | ',') => self.end_word(),
             (_, None, _) => self.push(letter),
@@ -237,10 +248,9 @@ impl Scanner<'_> {
         while let Some(letter) = self.next_if(&|next| "<>&".contains(next)) {
             operator.push(letter.character);
         }
-        let is_tool = |word: &Word| HSM_TOOLS.iter().any(|tool| text(word).ends_with(tool));
-        let is_text = operator == "<<" && !self.command.words.iter().any(is_tool);
-        self.command.redirection = Some(if is_text {
+        self.command.redirection = Some(if operator == "<<" {
             self.next_if(&|next| next == '-');
+            self.document_start = self.finished.len();
             Redirection::HereDocument
         } else {
             Redirection::File
@@ -264,6 +274,23 @@ impl Scanner<'_> {
         self.finished.push(mem::take(&mut self.command.words));
     }
 
+    fn end_pipeline(&mut self) {
+        self.end_command();
+        self.pipeline_start = self.finished.len();
+    }
+
+    /// Drops what came before an unmatched `)`, which is the patterns of a `case` branch.
+    fn discard_patterns(&mut self) {
+        self.command = Command::default();
+        self.finished.truncate(self.pipeline_start);
+    }
+
+    /// Returns `true` if the current word may have a brace expansion.
+    fn has_brace(&self) -> bool {
+        let mut letters = self.command.word.iter().flatten();
+        letters.any(|letter| letter.character == '{' && !letter.is_literal)
+    }
+
     /// Ends a substitution or subshell, whose output is unknown but still part of a word.
     fn close(&mut self, letter: Letter) {
         self.end_command();
@@ -271,12 +298,29 @@ impl Scanner<'_> {
         self.push_special(letter);
     }
 
-    /// Ends the command, and skips any here-documents, which are text that the learner wrote.
+    /// Ends the command, and skips any here-documents that are only text. The lines of the others
+    /// are scanned as commands.
     fn end_line(&mut self) {
-        self.end_command();
+        self.end_pipeline();
         self.command.quote = None;
         self.is_in_comment = false;
-        for delimiter in mem::take(&mut self.delimiters) {
+        let may_run_document = |words: &Vec<Word>| {
+            let name = words
+                .iter()
+                .map(|word| text(word))
+                .find(|word| word != "sudo");
+            name.is_some_and(|name| !DOCUMENT_READERS.contains(&name.as_str()))
+        };
+        let mut delimiters = mem::take(&mut self.delimiters);
+        if self
+            .finished
+            .iter()
+            .skip(self.document_start)
+            .any(may_run_document)
+        {
+            delimiters.clear();
+        }
+        for delimiter in delimiters {
             while !self.rest.is_empty() {
                 let length = self
                     .rest

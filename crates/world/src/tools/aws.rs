@@ -17,6 +17,7 @@ use dojo_machine::{
 use serde::{Deserialize, Serialize};
 
 use super::{lab_world, lab_world_mut};
+use crate::passwords::holds_password;
 
 /// Gives AWS KMS the password for a key store's `kmsuser`.
 pub(crate) const PASSWORD_OPTION: &str = "--key-store-password";
@@ -162,7 +163,11 @@ fn read_aws_file(name: &str, context: &ProgramContext) -> String {
         .files()
         .read(&path, &context.user)
         .unwrap_or_default();
-    String::from_utf8_lossy(bytes).into_owned()
+    let text = String::from_utf8_lossy(bytes);
+    match context.world.passwords() {
+        Some(passwords) => passwords.recall(&text).into_owned(),
+        None => text.into_owned(),
+    }
 }
 
 /// Like [`read_settings`], but under `sudo`, the Region defaults to the instance's own, which the
@@ -190,6 +195,8 @@ fn read_settings(context: &ProgramContext, caller_variables: &[(String, String)]
                 .iter()
                 .find(|(name, _)| name == variable)
                 .map(|(_, value)| value.clone())
+        } else if holds_password(variable) {
+            context.password_variable(variable)
         } else {
             context.variable(variable)
         }
@@ -231,11 +238,23 @@ fn write_home(home: &Home, context: &mut ProgramContext) {
     }
 }
 
+/// Replaces the secrets that the learner typed with stand-ins, which programs never see.
+fn without_secrets(settings: &str, context: &ProgramContext) -> String {
+    let conceal = |line: &str| match (line.split_once(" = "), context.world.passwords()) {
+        (Some((name, value)), Some(passwords)) if holds_password(name) => {
+            format!("{name} = {}", passwords.conceal(value))
+        }
+        _ => line.to_owned(),
+    };
+    settings.split_inclusive('\n').map(conceal).collect()
+}
+
 fn write_aws_file(name: &str, text: &str, context: &mut ProgramContext) {
     if text == read_aws_file(name, context) {
         return;
     }
 
+    let text = &without_secrets(text, context);
     let path = context
         .files()
         .style()

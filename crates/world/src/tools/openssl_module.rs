@@ -126,8 +126,8 @@ impl Session {
         let world = lab_world(context.world).clone();
         let mut environment = decode_environment(&context.derived);
         if kind == ModuleKind::Engine
-            && context.variable(cli::PIN).is_none()
-            && let Some(pin) = context.variable(OLD_PIN_VARIABLE)
+            && context.password_variable(cli::PIN).is_none()
+            && let Some(pin) = context.password_variable(OLD_PIN_VARIABLE)
         {
             environment.set(cli::PIN, &pin, &world.salt);
         }

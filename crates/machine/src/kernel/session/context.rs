@@ -43,6 +43,7 @@ impl Session {
             world,
             console,
             session: self.number,
+            program: self.processes.0[index].program.name(),
             machine: location.machine,
             user: location.user,
             directory: location.directory,

@@ -4,8 +4,9 @@
 //! processes, moves bytes through pipes, serves file requests, and propagates exit statuses. This
 //! file handles input, [`scheduler`] runs the processes in the order that [`priority`] picks,
 //! [`lifecycle`] starts and removes them, [`pipelines`] handles full and closed pipes, [`signals`]
-//! delivers Ctrl-C, [`pauses`] stops between commands, [`recording`] keeps track of what ran, and
-//! [`status`] and [`line_editor`] have the read-only queries.
+//! delivers Ctrl-C, [`pauses`] stops between commands, [`recording`] keeps track of what ran,
+//! [`passwords`] keeps them out of a saved session, and [`status`] and [`line_editor`] have the
+//! read-only queries.
 //!
 //! After each input, the session runs until every program is idle or its [`budget`] is spent. If
 //! there's work left, it asks to be woken immediately, which gives the front end a chance to render
@@ -16,6 +17,7 @@ mod context;
 mod lifecycle;
 mod line_editor;
 pub(crate) mod line_use;
+mod passwords;
 mod pauses;
 mod pipelines;
 mod priority;
@@ -29,15 +31,16 @@ use std::num::NonZeroU32;
 use dojo_base::{
     console::Console,
     crypto::{Job, JobOutput},
+    passwords::Concealed,
     program::{Event, FileFailure, Waiting},
     saved::Value,
 };
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Serialize, Serializer, ser::SerializeMap};
 
 use super::{
     context::PipelineStage,
     process::{Processes, SavedProcess},
-    program::{Program, SavedProgram},
+    program::{Program, ProgramToSave, SavedProgram},
     streams::{Pipes, Sink, Streams},
 };
 use crate::{Extension, InstalledProgram, World, system::machine::MachineId};
@@ -76,48 +79,60 @@ pub struct Session {
     /// Whether to pause between commands.
     pauses: bool,
     pause: Option<pauses::Pause>,
+    passwords: passwords::Passwords,
 }
 
 /// The serialized form of a [`Session`]. Use [`SavedSession::open`] to restore the session.
-#[derive(Serialize, Deserialize)]
-pub struct SavedSession<P = SavedProgram> {
+#[derive(Deserialize)]
+pub struct SavedSession {
     #[serde(rename = "client")]
     number: u32,
     #[serde(rename = "opening")]
     first: FirstProgram,
-    stack: Vec<P>,
-    #[serde(rename = "ties", default, skip_serializing_if = "Vec::is_empty")]
+    stack: Vec<SavedProgram>,
+    #[serde(rename = "ties", default)]
     processes: Vec<SavedProcess>,
-    #[serde(default, skip_serializing_if = "Pipes::is_unused")]
+    #[serde(default)]
     pipes: Pipes,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     shell_count: Option<NonZeroU32>,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default)]
     has_trapped_interrupt: bool,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default)]
     has_reported_race: bool,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default)]
     has_listed_environment: bool,
 }
 
 impl Serialize for Session {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let saved = SavedSession {
-            number: self.number,
-            first: self.first,
-            stack: self
-                .processes
-                .iter()
-                .map(|process| &process.program)
-                .collect(),
-            processes: self.processes.to_saved(),
-            pipes: self.pipes.clone(),
-            shell_count: NonZeroU32::new(self.shell_count),
-            has_trapped_interrupt: self.has_trapped_interrupt,
-            has_reported_race: self.has_reported_race,
-            has_listed_environment: self.has_listed_environment,
-        };
-        saved.serialize(serializer)
+        let passwords = (self.passwords.memory.as_ref()).filter(|it| !it.is_empty());
+        let programs = (self.processes.iter()).map(|it| ProgramToSave(&it.program, passwords));
+        let processes = self.processes.to_saved();
+
+        let mut saved = serializer.serialize_map(None)?;
+        saved.serialize_entry("client", &self.number)?;
+        saved.serialize_entry("opening", &self.first)?;
+        saved.serialize_entry("stack", &programs.collect::<Vec<_>>())?;
+        if !processes.is_empty() {
+            saved.serialize_entry("ties", &Concealed(&processes, passwords))?;
+        }
+        if !self.pipes.is_unused() {
+            saved.serialize_entry("pipes", &Concealed(&self.pipes, passwords))?;
+        }
+        if self.shell_count > 0 {
+            saved.serialize_entry("shell_count", &self.shell_count)?;
+        }
+        for (name, is_set) in [
+            ("has_trapped_interrupt", self.has_trapped_interrupt),
+            ("has_reported_race", self.has_reported_race),
+            ("has_listed_environment", self.has_listed_environment),
+        ] {
+            if is_set {
+                saved.serialize_entry(name, &true)?;
+            }
+        }
+        saved.end()
     }
 }
 
@@ -144,6 +159,7 @@ impl SavedSession {
             derived: Value::Null,
             pauses: false,
             pause: None,
+            passwords: passwords::Passwords::restored(),
         })
     }
 }
@@ -170,6 +186,7 @@ impl Session {
             derived,
             pauses: false,
             pause: None,
+            passwords: passwords::Passwords::default(),
         }
     }
 

@@ -455,10 +455,14 @@ impl Session {
 }
 
 fn deliver(mut event: Event, program: &mut Program, context: &mut ProgramContext) -> Outcome {
-    if let Event::Started(arguments) = &event {
-        context.report_files(arguments);
+    match &mut event {
+        Event::Started(arguments) => {
+            context.report_files(arguments);
+            context.examine_command(program.name(), arguments);
+        }
+        Event::Bytes(bytes) => context.receive(bytes),
+        _ => {}
     }
-    context.reveal_to(program, &mut event);
     let has_finished_waiting = matches!(event, Event::ChildrenExited(_));
     let is_interrupt =
         matches!(event, Event::Interrupt) || (has_finished_waiting && context.was_interrupted);

@@ -24,6 +24,9 @@ use crate::{
     system::machine::MachineId,
 };
 
+/// It names the simulator, because no real machine shows it.
+const PASSWORD_PROMPT: &str = "Password (for HSM Dojo): ";
+
 impl Session {
     /// Returns what the session is waiting for, or `None` if it has no processes.
     ///
@@ -31,6 +34,9 @@ impl Session {
     /// front end wakes the session immediately.
     pub fn waiting(&self, world: &dyn World) -> Option<Waiting> {
         let foreground = self.processes.foreground()?;
+        if self.passwords.is_asking {
+            return Some(Waiting::Line(Prompt::hidden(PASSWORD_PROMPT)));
+        }
         if self.lacks_code(world) {
             return Some(Waiting::Code);
         }
@@ -165,6 +171,9 @@ impl Session {
     /// Returns the kind of input the current prompt expects, or `None` if the program is busy or
     /// reading standard input.
     pub fn input_kind(&self) -> Option<InputKind> {
+        if self.passwords.is_asking {
+            return Some(InputKind::Answer);
+        }
         self.foreground_program()?.interactive().input_kind()
     }
 

@@ -232,6 +232,7 @@ impl Awk {
                 }
             }
             let environment = context.all_variables().into_iter();
+            let environment = environment.inspect(|(_, text)| context.examine(text));
             self.variables
                 .extend(environment.map(|(name, text)| element_entry("ENVIRON", &name, text)));
         }

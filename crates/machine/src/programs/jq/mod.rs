@@ -422,9 +422,13 @@ impl Jq {
 
 fn report_environment_use(filter: &filter::Filter, context: &mut ProgramContext) {
     let Some(names) = filter.environment_names() else {
+        for text in context.all_variables().values() {
+            context.examine(text);
+        }
         return context.report_partial_environment();
     };
     for name in names {
+        context.examine(&context.variable(name).unwrap_or_default());
         context.report_omitted_variable(name);
     }
 }

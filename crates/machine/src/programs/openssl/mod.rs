@@ -154,12 +154,6 @@ impl Run for Openssl {
                 if self.is_at_passphrase_prompt() {
                     context.write_to(&Sink::Terminal, b"\n");
                 }
-                // A filter earlier in the pipeline gets a password as text.
-                let line = if self.reads_password() {
-                    context.conceal(&line)
-                } else {
-                    line
-                };
                 self.progress.replies.push(Response::Line(line));
             }
             Event::Bytes(bytes) => {

@@ -28,7 +28,10 @@ impl Call<'_, '_> {
         };
         let (source, rest) = argument.split_once(':').unwrap_or((argument, ""));
         let error = match source {
-            "pass" => return Ok(Some(rest.to_owned())),
+            "pass" => {
+                self.context.need(rest);
+                return Ok(Some(rest.to_owned()));
+            }
             "env" => match self.context.variable(rest) {
                 Some(value) => return Ok(Some(value)),
                 None => format!("Can't read environment variable {rest}"),
@@ -59,14 +62,8 @@ impl Call<'_, '_> {
         Err(self.fail(&format!("{error}\nError getting {noun}")))
     }
 
-    /// Returns `true` if `line` repeats `first`, which is text if version 0.1.2 saved the command.
-    fn is_repeat(&self, first: &str, line: &str) -> bool {
-        let passwords = self.context.world.passwords();
-        first == line || passwords.is_some_and(|passwords| passwords.recall(line) == first)
-    }
-
-    /// Asks for a passphrase that was entered before a reload. The lab remembers the answer, so the
-    /// job that needed it can be repeated.
+    /// Asks for a passphrase that was entered before a reload. The lab asks sooner, so only a lab or
+    /// a recording from version 0.2.0 gets here.
     pub(super) fn ask_for_forgotten_passphrase(&mut self) -> Result<(), Stop> {
         self.notice("Passwords aren't saved, so enter this command's passphrase again.");
         match self.read_line(Need::Passphrase("Passphrase:".to_owned()))? {
@@ -111,10 +108,7 @@ impl Call<'_, '_> {
                     self.print_stderr(&length_error(MAX_LENGTH));
                     continue 'retry;
                 }
-                if passphrase
-                    .as_ref()
-                    .is_some_and(|first| !self.is_repeat(first, &line))
-                {
+                if passphrase.as_ref().is_some_and(|first| *first != line) {
                     self.print_stderr("Verify failure\nUser interface error");
                     return Ok(None);
                 }
@@ -149,10 +143,7 @@ impl Call<'_, '_> {
                 };
                 return Ok(Err(format!("{error}\n{failure}")));
             }
-            if passphrase
-                .as_ref()
-                .is_some_and(|first| !self.is_repeat(first, &line))
-            {
+            if passphrase.as_ref().is_some_and(|first| *first != line) {
                 self.print_stderr("Verify failure");
                 return Ok(Err(failure));
             }

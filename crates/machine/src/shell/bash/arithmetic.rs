@@ -26,6 +26,7 @@ pub(super) fn evaluate(text: &str, expander: &mut Expander) -> Result<i64, Halt>
     if text.is_empty() {
         return Ok(0);
     }
+    expander.context.examine(text);
     let (mut source, subscripts) = extract_subscripts(text);
     if expander.version() == Version::V4_2 {
         source = fill_empty_bases(&source);

@@ -235,6 +235,9 @@ impl Expander<'_, '_> {
         }
 
         let text = [old, value].concat();
+        if variable.attributes.contains(['l', 'u']) {
+            self.context.examine(&text);
+        }
         if variable.attributes.contains(['l', 'u']) && !text.is_ascii() {
             self.warn("declare -l or -u with non-ASCII text");
         }

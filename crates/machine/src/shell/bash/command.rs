@@ -40,6 +40,7 @@ impl Shell {
         check_subscripts(&raw_words)?;
         self.bash.is_expanding_words = true;
         let mut expander = Expander::new(self, context);
+        expander.passes_values_on = true;
         let words = expand_words(&mut expander, &raw_words)?;
         warn_about_array_order(&mut expander, &raw_words, &command.arrays);
         let mut arrays = BTreeMap::new();

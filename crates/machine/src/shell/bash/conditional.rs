@@ -13,7 +13,6 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Result<Option<usize>, Halt> {
         let mut expander = Expander::new(self, context);
-        expander.reveals_passwords = true;
         let text = expander.expand_string(word)?;
         for (pattern, target) in patterns {
             if expander.expand_pattern(pattern, &text)?.matches(&text) {
@@ -57,7 +56,7 @@ impl Shell {
     ) -> Result<i32, Halt> {
         let mut expander = Expander::new(self, context);
         let words: Vec<_> = words.iter().map(String::as_str).collect();
-        expander.reveals_passwords = words.len() > 2;
+        expander.passes_values_on = matches!(words[..], [_] | ["-n" | "-z", _]);
         let arguments = match words[..] {
             [left, operator @ ("=" | "==" | "!="), pattern] => {
                 let text = expander.expand_string(left)?;

@@ -48,6 +48,7 @@ impl Shell {
         let mut values = VecDeque::new();
         if let Some(words) = words {
             let mut expander = Expander::new(self, context);
+            expander.passes_values_on = true;
             for word in words {
                 if word.contains("$LINENO") || word.contains("${LINENO") {
                     expander

@@ -159,7 +159,7 @@ impl Interpreter<'_, '_> {
             .iter()
             .filter(|name| strip_prefix_ignoring_case(name, prefix).is_some())
             .filter_map(|name| {
-                let value = variable(self.shell, name, self.context)?;
+                let value = super::variable_to_pass_on(self.shell, name, self.context)?;
                 Some(format!("{name}={value}"))
             })
             .collect();

@@ -73,6 +73,12 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
 /// Returns the value of an environment variable or a dynamic variable such as `%CD%`. Returns
 /// `None` if the variable is unset.
 fn variable(shell: &Shell, name: &str, context: &ProgramContext) -> Option<String> {
+    // cmd parses a line after expanding it, so every character matters.
+    variable_to_pass_on(shell, name, context).inspect(|value| context.examine(value))
+}
+
+/// Like [`variable`], for a value that's only displayed or passed on.
+fn variable_to_pass_on(shell: &Shell, name: &str, context: &ProgramContext) -> Option<String> {
     if let Some(value) = shell.cmd.get(name) {
         return (!value.is_empty()).then(|| value.to_owned());
     }
@@ -82,7 +88,7 @@ fn variable(shell: &Shell, name: &str, context: &ProgramContext) -> Option<Strin
         "date" => Some(wording::windows_date(context.now())),
         "time" => Some(wording::windows_time(context.now())),
         "random" => Some((context.now().micros() / 1000 % 32768).to_string()),
-        _ => context.variable(name),
+        _ => context.password_variable(name),
     }
 }
 
@@ -376,8 +382,15 @@ impl<'a, 'b> Interpreter<'a, 'b> {
             return;
         }
 
+        let only_displays = words::strip_prefix_ignoring_case(line, "echo ")
+            .is_some_and(|text| !text.contains(['|', '>', '&', ':']));
+        let lookup = if only_displays {
+            variable_to_pass_on
+        } else {
+            variable
+        };
         let line =
-            expansion::expand_percent(line, None, |name| variable(self.shell, name, self.context));
+            expansion::expand_percent(line, None, |name| lookup(self.shell, name, self.context));
         let text = match pending {
             Some(pending) => format!("{pending}\n{line}"),
             None => line,

@@ -89,6 +89,9 @@ impl Shell {
         context.variables = self.exported();
 
         self.warn_about_temporary_variables(invocation, context);
+        if !is_declaration(name) {
+            context.examine_command(name, arguments);
+        }
         let status = match (name, words.as_slice()) {
             (_, ["--help", ..]) if Version::of(context) == Version::V5_2 && has_help(name) => {
                 return Err(Halt::Unsupported(format!("{name} --help")));

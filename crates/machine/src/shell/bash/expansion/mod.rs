@@ -16,7 +16,7 @@ mod patterns;
 mod pieces;
 mod replacement;
 
-use dojo_base::{clock::LabTime, event::ToolEvent};
+use dojo_base::{clock::LabTime, event::ToolEvent, passwords::stand_ins};
 
 pub(super) use self::{arithmetic::escape_subscript, braces::has_brace_expansion};
 use self::{
@@ -35,7 +35,11 @@ use crate::{
     },
     shell::{
         Shell,
-        bash::{Version, variables::is_identifier, warn},
+        bash::{
+            Version,
+            variables::{DEFAULT_IFS, is_identifier},
+            warn,
+        },
     },
 };
 
@@ -63,8 +67,8 @@ pub(super) struct Expander<'a, 'b> {
     pub substitutions_used: usize,
     /// The number of punctuation characters in the arithmetic expressions being evaluated.
     pub arithmetic_punctuation: usize,
-    /// Whether a variable expands to the text of its passwords instead of their stand-ins.
-    pub reveals_passwords: bool,
+    /// Whether values are only passed on, so a [stand-in](dojo_base::passwords) will do.
+    pub passes_values_on: bool,
     /// Whether the step can still be restarted. It can't once a built-in has begun to run.
     can_restart: bool,
     position: Position,
@@ -80,7 +84,7 @@ impl<'a, 'b> Expander<'a, 'b> {
             context,
             substitutions_used: 0,
             arithmetic_punctuation: 0,
-            reveals_passwords: false,
+            passes_values_on: false,
             can_restart: true,
             position: Position::Argument,
             nesting_depth: 0,
@@ -246,6 +250,9 @@ impl<'a, 'b> Expander<'a, 'b> {
             } = segment
             {
                 self.warn_about_separators(&separators, text);
+                if separators != DEFAULT_IFS || stand_ins(text).any(|it| it.1.may_have_space()) {
+                    self.context.examine(text);
+                }
             }
         }
         fields::split(segments, &separators)

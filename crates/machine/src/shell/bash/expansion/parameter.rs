@@ -108,16 +108,12 @@ impl Expander<'_, '_> {
                 }
             }
             Expression::Modified(subject, operator) => {
-                let revealed = std::mem::replace(&mut self.reveals_passwords, true);
-                let value = self.apply_operator(subject, operator, quoted);
-                self.reveals_passwords = revealed;
-                if revealed {
-                    value?
-                } else {
-                    value?.map(|text| self.context.conceal(text))
-                }
+                self.passing_values_on(false, |it| it.apply_operator(subject, operator, quoted))?
             }
-            Expression::Length(parameter) => self.length(parameter)?,
+            // A stand-in has its password's length.
+            Expression::Length(parameter) => {
+                self.passing_values_on(true, |it| it.length(parameter))?
+            }
             Expression::Keys { name, is_joined } => self.list_keys(name, is_joined)?,
             Expression::Names { prefix, is_joined } => self.list_names(prefix, is_joined)?,
         };
@@ -221,7 +217,7 @@ impl Expander<'_, '_> {
         parameter: Parameter,
         indirect: bool,
     ) -> Result<(Parameter, Value), Halt> {
-        let value = self.revealed_value(&parameter)?;
+        let value = self.used_value(&parameter)?;
         if !indirect {
             return Ok((parameter, value));
         }
@@ -231,6 +227,7 @@ impl Expander<'_, '_> {
         }
 
         let reference = value.items().join(" ");
+        self.context.examine(&reference);
         let is_undeclared = match &parameter {
             Parameter::Named(name) | Parameter::NamedWithIndex { name, .. } => {
                 !self.shell.is_declared(name, self.context)
@@ -240,7 +237,7 @@ impl Expander<'_, '_> {
         let problem = match parse_reference(&reference) {
             // A subscript could refer back to this same parameter.
             Some(target) => {
-                return self.nested(|it| Ok((target.clone(), it.revealed_value(&target)?)));
+                return self.nested(|it| Ok((target.clone(), it.used_value(&target)?)));
             }
             None if self.version() == Version::V4_2 => None,
             None if !value.items().is_empty() => {
@@ -252,12 +249,19 @@ impl Expander<'_, '_> {
         problem.map_or(Ok((parameter, Value::Unset)), |it| Err(Halt::Strict(it)))
     }
 
-    fn revealed_value(&mut self, parameter: &Parameter) -> Result<Value, Halt> {
+    fn used_value(&mut self, parameter: &Parameter) -> Result<Value, Halt> {
         let value = self.value(parameter)?;
-        if !self.reveals_passwords {
-            return Ok(value);
+        for text in value.items().iter().filter(|_| !self.passes_values_on) {
+            self.context.examine(text);
         }
-        Ok(value.map(|text| self.context.reveal(text).into_owned()))
+        Ok(value)
+    }
+
+    fn passing_values_on<T>(&mut self, passes: bool, expand: impl FnOnce(&mut Self) -> T) -> T {
+        let outer = std::mem::replace(&mut self.passes_values_on, passes);
+        let result = expand(self);
+        self.passes_values_on = outer;
+        result
     }
 
     /// Like [`Self::resolve`], but an unset parameter is an error if `set -u` is on.

@@ -7,7 +7,7 @@ use super::parser::next_quote;
 use crate::{
     kernel::streams::PipeId,
     shell::cmd::{
-        Interpreter, ast::Node, set_variable, state::Task, variable,
+        Interpreter, ast::Node, set_variable, state::Task, variable_to_pass_on,
         words::strip_prefix_ignoring_case,
     },
 };
@@ -148,7 +148,7 @@ impl Interpreter<'_, '_> {
     fn powershell_variable(&self, name: &str) -> String {
         let name = name.to_ascii_lowercase();
         if let Some(name) = name.strip_prefix(ENV_PREFIX) {
-            return variable(self.shell, name, self.context).unwrap_or_default();
+            return variable_to_pass_on(self.shell, name, self.context).unwrap_or_default();
         }
         if let Some(powershell) = &self.shell.cmd.powershell
             && let Some(value) = powershell.variables.get(&name)

@@ -1,12 +1,16 @@
 //! A password that's entered outside the HSM tools works as it would on a real machine, but is
 //! never saved.
 
+mod differential;
+mod reopened;
+
 use base64::{Engine, engine::general_purpose::STANDARD};
 use dojo_base::{
     bytes::{Bytes, to_hex},
     console::Effect,
     crypto::{Job, JobOutput},
     saved,
+    text::MASK,
 };
 use dojo_classroom::{platform, results::Verdict};
 use dojo_lab::{FIRST_TERMINAL, Input, RecordedInput, Start};
@@ -75,6 +79,33 @@ const BASH_PLACES: &[&[&str]] = &[
     ],
     &["read -s p", "PW", "x=$(echo $p | cat); history | less", "q"],
     &["su", "PW"],
+    &[
+        "tool=CLI",
+        "$tool interactive <<EOF",
+        "login --username admin --role admin --password PW",
+        "EOF",
+    ],
+    &[
+        "export CLOUDHSM_PIN=admin:PW",
+        "export CLOUDHSM_PIN=${CLOUDHSM_PIN/admin/alice}",
+        "own=$(echo $CLOUDHSM_PIN | cut -d: -f2)",
+        "note=\"it was PW\"",
+        "set -- $own; list=(a $own); eval \"f() { : $own; }\"; alias a=\"echo $own\"",
+        "echo !$",
+        "sleep 1 | grep $own",
+        "nmap $own",
+    ],
+    &[
+        "export ADMIN_PASSWORD=PW",
+        "key_passphrase='PW'",
+        "declare -p",
+    ],
+    &[
+        "MY_PASSWORD='PW'\\''$'",
+        "set; declare -p MY_PASSWORD; printf %q \"$MY_PASSWORD\"",
+    ],
+    &["GENERATE -out d.key", "PW", "PW", "PW", "history"],
+    &["CLI login --username nobody --role admin", "PW", "PW"],
     &["read -s secret", "PW", "echo \"$secret\"", "copy=$secret"],
     &["read -rsn 40 first second", "PW PW"],
     &["read CLOUDHSM_PIN", "admin:PW"],
@@ -153,7 +184,7 @@ fn assert_verifies(learner: &Learner) {
     assert!(matches!(verdict, Verdict::Verified(_)), "{verdict}");
 }
 
-fn printed(learner: &mut Learner, lines: &[&str]) -> String {
+fn run(learner: &mut Learner, lines: &[&str]) -> String {
     learner.effects.clear();
     for line in lines {
         learner.send(Input::Line(expand(line, "")));
@@ -164,6 +195,19 @@ fn printed(learner: &mut Learner, lines: &[&str]) -> String {
         _ => String::new(),
     });
     text.collect()
+}
+
+/// Returns what programs have printed, without the lab's notices.
+fn printed(learner: &Learner) -> String {
+    let text = learner.effects.iter().map(|effect| match effect {
+        Effect::Print(text) => text.plain(),
+        _ => String::new(),
+    });
+    text.collect()
+}
+
+fn is_asking(learner: &Learner) -> bool {
+    learner.lab.is_asking_for_password(FIRST_TERMINAL)
 }
 
 fn connected(lesson: &str) -> Learner {
@@ -214,7 +258,7 @@ fn no_place_saves_its_password_and_the_result_verifies() {
 fn lab_logs_in_after_a_reload() {
     let mut learner = connected(LINUX);
     let create = "CLI user create --role admin --username";
-    let output = printed(
+    let output = run(
         &mut learner,
         &[
             "word=Own",
@@ -229,15 +273,15 @@ fn lab_logs_in_after_a_reload() {
 
     learner.reload();
     let line = format!("{create} second --password Other-Passw0rd");
-    assert_contains(&printed(&mut learner, &[&line]), "\"username\": \"second\"");
+    assert_contains(&run(&mut learner, &[&line]), "\"username\": \"second\"");
     let line =
         format!("CLOUDHSM_PIN=first:Wrong-Passw0rd {create} third --password Other-Passw0rd");
     assert_contains(
-        &printed(&mut learner, &[&line]),
+        &run(&mut learner, &[&line]),
         "Incorrect authentication credentials",
     );
     assert_eq!(
-        printed(&mut learner, &["echo $CLOUDHSM_PIN"]),
+        run(&mut learner, &["echo $CLOUDHSM_PIN"]),
         "admin:********\n"
     );
     assert_verifies(&learner);
@@ -247,7 +291,7 @@ fn lab_logs_in_after_a_reload() {
 fn recalled_command_works_after_a_reload() {
     let mut learner = connected(LINUX);
     let login = "CLI login --username admin --role admin --password Own-Passw0rd";
-    printed(
+    run(
         &mut learner,
         &["CLI cluster activate --password Own-Passw0rd", login],
     );
@@ -262,14 +306,14 @@ fn recalled_command_works_after_a_reload() {
         .unwrap();
     let recalled = learner.lab.recall(last);
     assert!(recalled.ends_with("--password ********"), "{recalled}");
-    assert_contains(&printed(&mut learner, &[&recalled]), "\"error_code\": 0");
+    assert_contains(&run(&mut learner, &[&recalled]), "\"error_code\": 0");
     assert_verifies(&learner);
 }
 
 #[test]
 fn key_is_encrypted_with_the_real_passphrase_and_opens_after_a_reload() {
     let mut learner = connected(LINUX);
-    printed(
+    run(
         &mut learner,
         &[
             "read -s P; export P",
@@ -278,17 +322,11 @@ fn key_is_encrypted_with_the_real_passphrase_and_opens_after_a_reload() {
         ],
     );
     learner.reload();
-    let output = printed(
+    let output = run(
         &mut learner,
         &["GENERATE -out b.key -pass env:P", "Wrong", "Own Phrase"],
     );
-    assert_eq!(
-        output
-            .matches("enter this command's passphrase again")
-            .count(),
-        2,
-        "{output}"
-    );
+    assert_contains(&output, "That isn't the password");
 
     for name in ["a.key", "b.key"] {
         let key =
@@ -303,18 +341,15 @@ fn key_is_encrypted_with_the_real_passphrase_and_opens_after_a_reload() {
 
     learner.reload();
     let read = "openssl pkey -in a.key -pubout";
-    assert_not_contains(
-        &printed(&mut learner, &[read, "Wrong Phrase"]),
-        "PUBLIC KEY",
-    );
-    assert_contains(&printed(&mut learner, &[read, "Own Phrase"]), "PUBLIC KEY");
+    assert_not_contains(&run(&mut learner, &[read, "Wrong Phrase"]), "PUBLIC KEY");
+    assert_contains(&run(&mut learner, &[read, "Own Phrase"]), "PUBLIC KEY");
     assert_verifies(&learner);
 }
 
 #[test]
 fn commands_and_files_get_the_real_text() {
     let mut learner = connected(LINUX);
-    printed(
+    run(
         &mut learner,
         &["read -s p; read -s q", r"  Hör\se-42 ", "Hörse-42"],
     );
@@ -338,14 +373,10 @@ fn commands_and_files_get_the_real_text() {
         ("case $p in H*2) echo matches;; esac", "matches"),
         ("echo xHörse-42 | grep -c \"$p\"", "1"),
     ] {
-        assert_eq!(
-            printed(&mut learner, &[line]).trim_end(),
-            expected,
-            "{line}"
-        );
+        assert_eq!(run(&mut learner, &[line]).trim_end(), expected, "{line}");
     }
 
-    printed(
+    run(
         &mut learner,
         &[
             "echo \"$p\" >notes",
@@ -353,14 +384,14 @@ fn commands_and_files_get_the_real_text() {
             "cat >>notes <<EOF",
         ],
     );
-    printed(&mut learner, &["CLOUDHSM_PIN=a:As\\ typed", "EOF"]);
+    run(&mut learner, &["CLOUDHSM_PIN=a:As\\ typed", "EOF"]);
     learner.reload();
     assert_eq!(
-        printed(&mut learner, &["cat notes"]),
+        run(&mut learner, &["cat notes"]),
         "Hörse-42\ncli --password As typed\nCLOUDHSM_PIN=a:As\\ typed\n"
     );
     assert_contains(
-        &printed(&mut learner, &["echo $p >copy"]),
+        &run(&mut learner, &["echo $p >copy"]),
         "Passwords aren't saved",
     );
 }
@@ -368,7 +399,7 @@ fn commands_and_files_get_the_real_text() {
 #[test]
 fn password_typed_as_a_command_is_not_saved() {
     let mut learner = connected(LINUX);
-    let output = printed(
+    let output = run(
         &mut learner,
         &[
             "CLI cluster activate",
@@ -383,9 +414,24 @@ fn password_typed_as_a_command_is_not_saved() {
 }
 
 #[test]
+fn an_abandoned_paste_shows_no_password_or_answer_once_it_is_saved() {
+    let learner = connected(LINUX);
+    let paste =
+        "cli login --password \\\n  First-Pass1\nopenssl genrsa -aes256\nsecond pass\nls -l";
+    let echo = learner.lab.echo_abandoned(FIRST_TERMINAL, paste);
+    assert_eq!(echo.plain(), paste);
+    assert_eq!(
+        echo.masked().plain(),
+        paste
+            .replace("First-Pass1", MASK)
+            .replace("second pass", MASK)
+    );
+}
+
+#[test]
 fn hidden_prompt_outside_the_tools_is_recorded_as_hidden() {
     let mut learner = connected(LINUX);
-    printed(&mut learner, &["su", "Own-Passw0rd"]);
+    run(&mut learner, &["su", "Own-Passw0rd"]);
     let inputs = &learner.lab.attempts().last().unwrap().inputs;
     assert!(
         inputs
@@ -410,5 +456,8 @@ fn sandbox_keeps_a_working_access_key_without_its_secret() {
         "AWS Secret Access Key [****************ey44]: "
     );
     terminal.play(&["", "", ""]);
+    terminal.play(&["grep -c MadeUpSecretKey44 ~/.aws/credentials > count"]);
+    let count = read_instance_file(terminal.lab.world(), "/home/ec2-user/count");
+    assert_eq!(count.unwrap(), b"1\n");
     assert_not_contains(&terminal.lab.save(), "MadeUpSecret");
 }

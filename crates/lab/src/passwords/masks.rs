@@ -1,0 +1,108 @@
+//! Works out which password each mask in a recalled command stands for.
+
+use dojo_base::{
+    passwords::{self, stand_ins},
+    text::MASK,
+};
+use dojo_machine::LineUse;
+
+use crate::{Lab, TerminalId};
+
+/// The masks that are left in a line.
+pub(super) enum Masks {
+    None,
+    /// Only the learner knows which of these stand-ins the first mask is for.
+    OneOf(Vec<String>),
+}
+
+/// Returns the offset of each run of asterisks that's exactly a mask.
+fn mask_offsets(line: &str) -> impl Iterator<Item = usize> {
+    let offsets = line.match_indices(MASK).map(|(start, _)| start);
+    offsets.filter(|start| {
+        !line[..*start].ends_with('*') && !line[start + MASK.len()..].starts_with('*')
+    })
+}
+
+/// Replaces the first masks in `line` with `stand_ins`.
+pub(super) fn fill_masks(line: &str, stand_ins: &[String]) -> String {
+    let mut filled = line.to_owned();
+    for stand_in in stand_ins {
+        let Some(start) = mask_offsets(&filled).next() else {
+            break;
+        };
+        filled.replace_range(start..start + MASK.len(), stand_in);
+    }
+    filled
+}
+
+impl Lab {
+    /// If `line` is a shell command that the history has, puts back its passwords or their stand-ins.
+    pub(super) fn resolve_masks(&self, terminal: TerminalId, line: &mut String) -> Masks {
+        let Some(session) = self
+            .session(terminal)
+            .filter(|_| line.contains(MASK) || passwords::has_stand_in(line))
+        else {
+            return Masks::None;
+        };
+        if !matches!(
+            session.line_use(line, self.world()),
+            LineUse::Command { .. }
+        ) {
+            return Masks::None;
+        }
+
+        let recallable = &self.asking.recallable;
+        let mut alike = (recallable.iter())
+            .filter(|earlier| passwords::mask(earlier) == *line || self.recall(earlier) == *line);
+        if let Some(earlier) = alike.next()
+            && alike.all(|other| other == earlier)
+        {
+            line.clone_from(earlier);
+        }
+        let has_mask = mask_offsets(line).next().is_some();
+        if !has_mask {
+            *line = self.passwords.recall(line).into_owned();
+            return Masks::None;
+        }
+
+        let typed = session.typed_passwords(line, self.world());
+        let is_password = typed.iter().any(|password| password.text == MASK);
+        // Anywhere else, the asterisks are a mask only if the same word came before one earlier.
+        let is_recalled = mask_offsets(line).any(|start| {
+            recallable.iter().any(|earlier| {
+                let mut offsets = stand_ins(earlier).map(|(offset, _)| offset);
+                offsets.any(|offset| last_word(&earlier[..offset]) == last_word(&line[..start]))
+            })
+        });
+        if !is_password && !is_recalled {
+            *line = self.passwords.recall(line).into_owned();
+            return Masks::None;
+        }
+        let candidates = recallable.iter().flat_map(|earlier| stand_ins(earlier));
+        Masks::OneOf(candidates.map(|(_, it)| it.word.to_owned()).collect())
+    }
+
+    /// Notes the stand-ins in a recalled `line` that aren't where a password goes. Their characters
+    /// could change how the shell reads it.
+    pub(super) fn note_misplaced_stand_ins(&self, terminal: TerminalId, line: &str) {
+        let Some(session) = self.session(terminal) else {
+            return;
+        };
+        let typed = session.typed_passwords(line, self.world());
+        for (start, stand_in) in stand_ins(line) {
+            let range = start..start + stand_in.word.len();
+            if !typed.iter().any(|password| password.range == range) {
+                self.passwords.need(stand_in.word);
+            }
+        }
+    }
+}
+
+/// Returns the end of `text`, from its last word on. Every assignment ends alike.
+fn last_word(text: &str) -> &str {
+    let text = text.trim_end_matches([' ', '"', '\'']);
+    if text.ends_with('=') {
+        return "=";
+    }
+    text.rsplit(' ').next().unwrap_or_default()
+}
