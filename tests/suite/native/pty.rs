@@ -736,7 +736,7 @@ fn lesson_asks_its_questions_before_the_recap() {
         executable(),
         &["--lesson", "activate-linux", "--connect", "--seed", "1"],
     );
-    assert_contains(&wait_for(&mut terminal, INSTANCE_PROMPT), notice);
+    assert!(!wait_for(&mut terminal, INSTANCE_PROMPT).contains(notice));
     let activate = format!(
         "printf 'loginHSM PRECO admin password\\nchangePswd PRECO admin Own-Passw0rd\\ny\\nquit\\n' \
          | /opt/cloudhsm/bin/cloudhsm_mgmt_util {CMU_CONFIG_PATH}"

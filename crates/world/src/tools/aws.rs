@@ -195,7 +195,8 @@ fn read_settings(context: &ProgramContext, caller_variables: &[(String, String)]
                 .iter()
                 .find(|(name, _)| name == variable)
                 .map(|(_, value)| value.clone())
-        } else if holds_password(variable) {
+        } else if holds_password(variable) || variable == "AWS_ACCESS_KEY_ID" {
+            // A made-up ID often repeats the secret, and the simulator only checks that both are set.
             context.password_variable(variable)
         } else {
             context.variable(variable)

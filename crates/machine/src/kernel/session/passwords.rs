@@ -68,11 +68,13 @@ impl Session {
         self.passwords.reopen.is_some()
     }
 
-    /// Notes the passwords that a program had already been given when the session was saved.
+    /// Notes the passwords that a program had already been given when the session was saved. OpenSSL
+    /// notes its own, because it has often finished with them.
     pub fn note_passwords_in_use(&self, memory: &PasswordMemory) {
         for process in self.processes.leaves() {
             if let Program::Other(_, Some(state)) = &process.program
                 && !is_viewer(process.program.name())
+                && process.program.name() != "openssl"
             {
                 memory.need(&saved::write(&state.save(None)));
             }

@@ -381,11 +381,16 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Returns a job's output, waiting for the job if it hasn't run yet.
-    pub(super) fn job(&mut self, job: Job) -> Result<JobOutput, Stop> {
+    pub(super) fn job(&mut self, mut job: Job) -> Result<JobOutput, Stop> {
         loop {
             match (self.jobs).take(|(finished, output)| (*finished == job).then(|| output.clone()))
             {
-                None => return Err(Stop::Waiting(Need::Job(job))),
+                None => {
+                    if let Some(passphrase) = job.passphrase_mut() {
+                        self.context.need(passphrase);
+                    }
+                    return Err(Stop::Waiting(Need::Job(job)));
+                }
                 Some(JobOutput::Failed(JobError::PassphraseNotSaved)) => {
                     self.ask_for_forgotten_passphrase()?;
                 }

@@ -62,8 +62,8 @@ impl Call<'_, '_> {
         Err(self.fail(&format!("{error}\nError getting {noun}")))
     }
 
-    /// Asks for a passphrase that was entered before a reload. The lab asks sooner, so only a lab or
-    /// a recording from version 0.2.0 gets here.
+    /// Asks for a passphrase that was entered before a reload. The lab asks sooner, unless it was
+    /// saved while the job was running or is replaying a recording from version 0.2.0.
     pub(super) fn ask_for_forgotten_passphrase(&mut self) -> Result<(), Stop> {
         self.notice("Passwords aren't saved, so enter this command's passphrase again.");
         match self.read_line(Need::Passphrase("Passphrase:".to_owned()))? {
