@@ -204,8 +204,12 @@
         message?.append(make('pre', error));
         explain();
     });
+    let typedAt = 0;
+    document.addEventListener('input', () => { typedAt = Date.now(); });
     const warnIfLate = () => {
         if (check()) return;
+        // The warning would hide what the learner is typing, and its button would discard it.
+        if (Date.now() - typedAt < 30000) return void setTimeout(warnIfLate, 6000);
         tell("Part of the app hasn't loaded yet. Either your connection is slow or the server isn't responding.");
         if (isStarted) explain();
         // A style sheet that is on its way keeps the browser from drawing anything, unless it is for another medium.

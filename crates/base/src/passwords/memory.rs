@@ -33,6 +33,7 @@ struct Remembered {
     /// The stand-ins whose text a command has lacked, in order.
     needed: Vec<String>,
     has_examined: bool,
+    has_picky_viewer: bool,
     joined: JoinedPasswords,
 }
 
@@ -110,7 +111,9 @@ impl PasswordMemory {
     pub fn find(&self, text: &str) -> Vec<(Range<usize>, String)> {
         self.find_where(text, &|range| {
             let (before, after) = (&text[..range.start], &text[range.end..]);
-            range.len() >= SUBSTRING_BYTES_MIN
+            // A password such as `cloudhsm` can also be a directory in `PATH`.
+            let is_directory = before.ends_with('/') && after.starts_with('/');
+            (range.len() >= SUBSTRING_BYTES_MIN && !is_directory)
                 || ((before.is_empty() || before.ends_with([':', '\n']))
                     && (after.is_empty() || after.starts_with('\n')))
         })
@@ -221,6 +224,17 @@ impl PasswordMemory {
             self.0.borrow_mut().has_examined = true;
             self.need(text);
         }
+    }
+
+    /// Records whether the current command has run a program that usually only shows lines, with
+    /// arguments that make it look at their characters.
+    pub fn set_picky_viewer(&self, has_one: bool) {
+        self.0.borrow_mut().has_picky_viewer = has_one;
+    }
+
+    /// Returns what [`Self::set_picky_viewer`] recorded.
+    pub fn has_picky_viewer(&self) -> bool {
+        self.0.borrow().has_picky_viewer
     }
 
     /// Returns the stand-ins that have been needed or examined since the previous call.

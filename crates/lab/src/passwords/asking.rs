@@ -14,7 +14,7 @@ use dojo_base::{
     text::Text,
 };
 
-use super::masks::{Masks, fill_masks};
+use super::masks::{Masks, fill_masks, first_mask_context};
 use crate::{Input, Lab, State, TerminalId, terminals::first_line};
 
 const ASK: &str = "This command needs a password that you entered earlier. Passwords aren't saved, \
@@ -40,6 +40,7 @@ pub(crate) struct Asking {
     held: BTreeMap<TerminalId, Held>,
     /// The commands that the Up arrow key may recall with masks, with stand-ins instead.
     pub(super) recallable: Vec<String>,
+    pub(super) is_restored: bool,
     is_impossible: bool,
 }
 
@@ -59,6 +60,7 @@ impl Asking {
         let lines = history.filter(|(_, line)| has_stand_in(line));
         Self {
             recallable: lines.map(|(_, line)| line.to_owned()).collect(),
+            is_restored: true,
             ..Self::default()
         }
     }
@@ -151,7 +153,7 @@ impl Lab {
             text: Text::default(),
             newline: true,
         });
-        let matches = self.matching_stand_ins(first_line(answer), &held.wanted);
+        let matches = self.matching_stand_ins(first_line(answer), &held);
         if matches.is_empty() {
             console.notice(WRONG);
             return self.hold(terminal, held);
@@ -166,11 +168,11 @@ impl Lab {
 
     /// Remembers and returns the stand-ins in `wanted` that are for `answer`, or else for parts of it.
     /// Quotes and variables can divide a password, and the learner may add a PIN's username.
-    fn matching_stand_ins(&self, answer: &str, wanted: &[String]) -> Vec<String> {
+    fn matching_stand_ins(&self, answer: &str, held: &Held) -> Vec<String> {
         let salt = &self.world().salt;
         let mut matches = Vec::new();
         for (start, _) in answer.char_indices() {
-            for (_, stand_in) in wanted.iter().flat_map(|word| stand_ins(word)) {
+            for (_, stand_in) in held.wanted.iter().flat_map(|word| stand_ins(word)) {
                 if let Some(part) = answer.get(start..start + stand_in.bytes)
                     && salt.stand_in(part) == stand_in.word
                 {
@@ -182,6 +184,13 @@ impl Lab {
             }
         }
         matches.dedup();
+        // Nothing else in the answer would reach the command, so it can't be part of the password.
+        let rest =
+            (matches.iter()).fold(answer.to_owned(), |rest, part| rest.replacen(part, "", 1));
+        let rest = rest.rsplit(':').next().unwrap_or_default();
+        if held.fills_mask && !rest.chars().all(|it| "'\"\\^`".contains(it)) {
+            return Vec::new();
+        }
         matches.into_iter().map(|part| salt.conceal(part)).collect()
     }
 
@@ -228,6 +237,13 @@ impl Lab {
             return ControlFlow::Continue(Prepared::without_line(Input::Interrupt));
         }
         console.notice(ASK);
+        if let Some(words) = input
+            .line()
+            .filter(|_| fills_mask)
+            .and_then(first_mask_context)
+        {
+            console.notice(format!("Start with the one after \"{words}\"."));
+        }
         let held = Held {
             input,
             wanted,

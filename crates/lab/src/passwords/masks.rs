@@ -2,7 +2,7 @@
 
 use dojo_base::{
     passwords::{self, stand_ins},
-    text::MASK,
+    text::{MASK, Meaning},
 };
 use dojo_machine::LineUse;
 
@@ -48,7 +48,14 @@ impl Lab {
             session.line_use(line, self.world()),
             LineUse::Command { .. }
         ) {
-            return Masks::None;
+            // A restored screen shows a tool's password as a mask, which the learner could copy.
+            let mut spans = self.echo(terminal, line).0.into_iter();
+            let is_mask = spans.any(|it| it.meaning == Meaning::Secret && it.text == MASK);
+            let is_visible = self.prompt(terminal).is_some_and(|it| it.echoes());
+            return match is_mask && is_visible && self.asking.is_restored {
+                true => Masks::OneOf(Vec::new()),
+                false => Masks::None,
+            };
         }
 
         let recallable = &self.asking.recallable;
@@ -101,8 +108,23 @@ impl Lab {
 /// Returns the end of `text`, from its last word on. Every assignment ends alike.
 fn last_word(text: &str) -> &str {
     let text = text.trim_end_matches([' ', '"', '\'']);
-    if text.ends_with('=') {
-        return "=";
+    let word = text.rsplit(' ').next().unwrap_or_default();
+    let is_name = |name: &str| {
+        name.chars()
+            .all(|it| it.is_ascii_alphanumeric() || "_$:".contains(it))
+    };
+    match word.strip_suffix('=') {
+        Some(name) if is_name(name) => "=",
+        _ => word,
     }
-    text.rsplit(' ').next().unwrap_or_default()
+}
+
+/// Returns the word before the first mask in `line`, if it has several.
+pub(super) fn first_mask_context(line: &str) -> Option<&str> {
+    let mut offsets = mask_offsets(line);
+    let (first, _) = offsets.next().zip(offsets.next())?;
+    let words = line[..first].split_whitespace().map(str::len);
+    let length = words.rev().take(2).sum::<usize>() + 1;
+    let before = line[..first].trim_end();
+    before.get(before.len().saturating_sub(length)..)
 }

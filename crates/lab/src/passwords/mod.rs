@@ -59,6 +59,7 @@ impl Lab {
             (Input::Line(line) | Input::Show(line), _) => return first_line(line).to_owned(),
             _ => return String::new(),
         };
+        self.passwords.set_picky_viewer(false);
         if self.prompt(terminal).is_some_and(|it| !it.echoes()) {
             self.passwords.insert_answer(line);
         }

@@ -16,6 +16,15 @@ pub(super) fn is_viewer(program: &str) -> bool {
     VIEWERS.contains(&program)
 }
 
+/// Returns `true` for a viewer's argument that counts characters, matches a pattern, or asks for
+/// only a verdict.
+fn is_picky(argument: &str) -> bool {
+    match argument.strip_prefix('-') {
+        Some(option) => option.contains(['b', 'c', 'o', 'q', 'w', 'x']),
+        None => argument.contains(['[', '{', '*', '+', '$', '\\']),
+    }
+}
+
 impl ProgramContext<'_> {
     /// Notes that the result can depend on the characters of `text`.
     pub(crate) fn examine(&self, text: &str) {
@@ -38,6 +47,12 @@ impl ProgramContext<'_> {
     /// Examines a command's words, unless it only displays them or takes them as passwords.
     pub(crate) fn examine_command(&self, name: &str, arguments: &[String]) {
         self.examine(name);
+        if let Some(passwords) = self.world.passwords()
+            && is_viewer(name)
+            && arguments.iter().any(|argument| is_picky(argument))
+        {
+            passwords.set_picky_viewer(true);
+        }
         if !arguments.iter().any(|argument| has_stand_in(argument)) {
             return;
         }
@@ -63,7 +78,8 @@ impl ProgramContext<'_> {
             Sink::Pipe(pipe) => self.pipes.is_pipeline(pipe),
             _ => self.writes_to_screen(),
         };
-        if !(passes_on && is_viewer(self.program)) {
+        let is_picky = (self.world.passwords()).is_some_and(|it| it.has_picky_viewer());
+        if is_picky || !(passes_on && is_viewer(self.program)) {
             self.examine_bytes(bytes);
         }
     }

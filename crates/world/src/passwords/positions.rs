@@ -8,6 +8,8 @@ use crate::tools::{aws, pkcs11_tool};
 /// The options of OpenSSL's commands that take a source, such as `pass:TEXT` or `file:PATH`.
 const OPENSSL_OPTIONS: [&str; 4] = ["pass", "passin", "passout", "password"];
 
+const SWITCHES: [&str; 8] = ["0", "1", "false", "true", "no", "yes", "off", "on"];
+
 /// Like [`password_arguments`], and adds the passwords for OpenSSL and in the environment. Each
 /// password is the end of one of `words`.
 pub(super) fn shell_passwords(words: &[String]) -> Vec<&str> {
@@ -17,7 +19,9 @@ pub(super) fn shell_passwords(words: &[String]) -> Vec<&str> {
     let sources = option_values(words, is_openssl_option);
     let mut passwords = password_arguments(words);
     passwords.extend(sources.filter_map(|source| source.strip_prefix("pass:")));
-    passwords.extend(variable_values(words, is_password_variable));
+    // A variable such as `ASK_PASSWORD` is a switch.
+    let is_switch = |value: &str| SWITCHES.iter().any(|it| it.eq_ignore_ascii_case(value));
+    passwords.extend(variable_values(words, is_password_variable).filter(|it| !is_switch(it)));
     let pins = variable_values(words, is_pin_variable);
     passwords.extend(pins.map(|pin| pin.split_once(':').map_or(pin, |(_, password)| password)));
     passwords

@@ -123,6 +123,53 @@ fn a_mask_is_never_a_password_but_other_asterisks_are_ordinary() {
 }
 
 #[test]
+fn an_answer_that_only_contains_the_password_is_wrong() {
+    let mut learner = activated();
+    learner.reload();
+    learner.send(Input::Line(format!("export CLOUDHSM_PIN=other:{MASK}")));
+    learner.send(Input::Line("Own-Passw0rd-2".to_owned()));
+    assert!(is_asking(&learner));
+    learner.send(Input::Line("other:Own-Passw0rd".to_owned()));
+    assert!(!is_asking(&learner));
+}
+
+#[test]
+fn only_a_command_that_depends_on_the_characters_asks() {
+    let mut learner = connected(LINUX);
+    run(
+        &mut learner,
+        &[
+            "PATH=$PATH:/opt/cloudhsm/bin; export DB_PASSWORD=cloudhsm USE_PASSWORD=1; i=1",
+            "CLI cluster activate --password Own-Passw0rd",
+        ],
+    );
+    learner.reload();
+    for (line, asks) in [
+        ("env | grep -qE '^DB_PASSWORD=[a-z]{8}$'", true),
+        ("env | grep DB_ | head -c 20", true),
+        ("env | grep DB_ | head -n 1", false),
+        ("echo a=b | sed 's/=.*/=********/' > redacted", false),
+        ("echo $((i + 1)) > two; type cloudhsm-cli > found", false),
+    ] {
+        learner.send(Input::Line(line.to_owned()));
+        assert_eq!(is_asking(&learner), asks, "{line}");
+        learner.send(Input::Interrupt);
+    }
+    assert_eq!(file(&learner, "redacted").unwrap(), b"a=********\n");
+    assert_eq!(file(&learner, "two").unwrap(), b"2\n");
+    assert_ne!(file(&learner, "found").unwrap(), b"");
+
+    run(&mut learner, &["CLI interactive"]);
+    run(
+        &mut learner,
+        &["login --username admin --role admin --password Own-Passw0rd"],
+    );
+    let create = format!("user create --username a --role admin --password {MASK}");
+    learner.send(Input::Line(create));
+    assert!(!learner.lab.world().cluster.current().has_user("a"));
+}
+
+#[test]
 fn logging_in_and_displaying_ask_for_nothing() {
     let mut learner = activated();
     run(&mut learner, &["read -s P", "Other-Passw0rd"]);

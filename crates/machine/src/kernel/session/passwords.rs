@@ -17,9 +17,9 @@ pub(super) struct Passwords {
     pub memory: Option<PasswordMemory>,
     /// Whether the lab is prompting for a password in place of the session's own prompt.
     pub is_asking: bool,
-    /// Set while a restored session may have stand-ins. It's a pointer so that the code to restore
-    /// a session stays out of a new lab's download.
-    reopen: Option<fn(&Value, &Extension) -> Option<Session>>,
+    /// Set while a restored session may have stand-ins. It's a pointer so that the code to save and
+    /// restore a session stays out of a new lab's download.
+    recall: Option<fn(&mut Session, &PasswordMemory, &Extension)>,
 }
 
 impl PartialEq for Passwords {
@@ -31,10 +31,7 @@ impl PartialEq for Passwords {
 impl Passwords {
     pub(super) fn restored() -> Self {
         Self {
-            reopen: Some(|tree, extension| {
-                let saved: SavedSession = saved::from_value(tree).ok()?;
-                saved.open(extension).ok()
-            }),
+            recall: Some(Session::recall_passwords),
             ..Self::default()
         }
     }
@@ -44,28 +41,35 @@ impl Session {
     /// Makes the session leave the passwords in `memory` out whenever it's saved, and gives it the
     /// text of any that it was saved without.
     pub fn use_passwords(&mut self, memory: &PasswordMemory, extension: &Extension) {
-        if let Some(reopen) = self.passwords.reopen {
-            self.passwords.memory = None;
-            let mut tree = saved::to_value(self);
-            let (mut has_changed, mut has_forgotten) = (false, false);
-            for_each_string(&mut tree, &mut |text| {
-                if has_stand_in(text) {
-                    let recalled = memory.recall(text).into_owned();
-                    has_forgotten |= has_stand_in(&recalled);
-                    has_changed |= std::mem::replace(text, recalled) != *text;
-                }
-            });
-            if has_changed && let Some(session) = reopen(&tree, extension) {
-                *self = session;
-            }
-            self.passwords.reopen = has_forgotten.then_some(reopen);
+        if let Some(recall) = self.passwords.recall {
+            recall(self, memory, extension);
         }
         self.passwords.memory = Some(memory.clone());
     }
 
+    fn recall_passwords(&mut self, memory: &PasswordMemory, extension: &Extension) {
+        self.passwords.memory = None;
+        let mut tree = saved::to_value(self);
+        let (mut has_changed, mut has_forgotten) = (false, false);
+        for_each_string(&mut tree, &mut |text| {
+            if has_stand_in(text) {
+                let recalled = memory.recall(text).into_owned();
+                has_forgotten |= has_stand_in(&recalled);
+                has_changed |= std::mem::replace(text, recalled) != *text;
+            }
+        });
+        if has_changed
+            && let Ok(saved) = saved::from_value::<SavedSession>(&tree)
+            && let Ok(session) = saved.open(extension)
+        {
+            *self = session;
+        }
+        self.passwords.recall = has_forgotten.then_some(Self::recall_passwords);
+    }
+
     /// Returns `true` if [`Self::use_passwords`] has left any stand-ins.
     pub fn has_forgotten_passwords(&self) -> bool {
-        self.passwords.reopen.is_some()
+        self.passwords.recall.is_some()
     }
 
     /// Notes the passwords that a program had already been given when the session was saved. OpenSSL
