@@ -1,10 +1,10 @@
 //! The parts of the AWS CLI's responses that an import uses. Other fields, including a cluster's
 //! `PreCoPassword`, are never kept.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, net::IpAddr};
 
 use dojo_base::clock::LabTime;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use x509_cert::der::DateTime;
 
@@ -13,6 +13,50 @@ pub(crate) struct Page<T> {
     pub items: Vec<T>,
     /// Whether the response says that there are more items.
     pub has_more: bool,
+    pub scope: Scope,
+}
+
+/// What the command that saved a response asked for.
+#[derive(Clone, PartialEq)]
+pub(crate) enum Scope {
+    /// The file doesn't show the command, or shows one that leaves things out.
+    Unknown,
+    /// Everything in the VPC with this ID.
+    Vpc(String),
+    /// Everything in the Region.
+    Region,
+}
+
+impl Scope {
+    /// Reads the last `aws` command in `typed`.
+    pub(crate) fn of(typed: &str) -> Self {
+        let line = typed.lines().rfind(|line| !line.trim().is_empty());
+        let words = line.unwrap_or_default().split_whitespace();
+        let mut words = words.skip_while(|word| *word != "aws");
+        if words.nth(2).is_none() {
+            return Self::Unknown;
+        }
+        let mut scope = Self::Region;
+        while let Some(option) = words.next() {
+            match option {
+                "--no-cli-pager" => {}
+                "--output" | "--profile" | "--region" => _ = words.next(),
+                "--filters" if scope == Self::Region => {
+                    let filter = words.next().unwrap_or_default().replace(['"', '\''], "");
+                    match filter.strip_prefix("Name=vpc-id,Values=") {
+                        Some(vpc) => scope = Self::Vpc(vpc.to_owned()),
+                        None => return Self::Unknown,
+                    }
+                }
+                _ => return Self::Unknown,
+            }
+        }
+        scope
+    }
+
+    pub(crate) fn covers(&self, vpc: &str) -> bool {
+        matches!(self, Self::Vpc(id) if id == vpc) || *self == Self::Region
+    }
 }
 
 #[derive(Deserialize, PartialEq)]
@@ -55,7 +99,12 @@ impl Cluster {
     }
 
     pub(crate) fn has_hsm_at(&self, address: &str) -> bool {
-        (self.hsms.iter()).any(|hsm| hsm.eni_ip.as_deref() == Some(address))
+        self.hsm_at(address).is_some()
+    }
+
+    pub(crate) fn hsm_at(&self, address: &str) -> Option<&Hsm> {
+        let address = address.parse::<IpAddr>().ok()?;
+        (self.hsms.iter()).find(|hsm| hsm.addresses().any(|it| it == address))
     }
 }
 
@@ -72,12 +121,18 @@ pub(crate) struct Hsm {
     pub availability_zone: String,
     pub state: String,
     pub eni_ip: Option<String>,
+    #[serde(rename = "EniIpV6")]
+    pub eni_ipv6: Option<String>,
     pub eni_id: Option<String>,
 }
 
 impl Hsm {
     pub(crate) fn is_active(&self) -> bool {
         self.state == "ACTIVE"
+    }
+
+    pub(crate) fn addresses(&self) -> impl Iterator<Item = IpAddr> {
+        (self.eni_ip.iter().chain(&self.eni_ipv6)).filter_map(|it| it.parse().ok())
     }
 }
 
@@ -128,35 +183,45 @@ pub(crate) struct Vpc {
     pub cidr_block: String,
     #[serde(default)]
     pub cidr_block_association_set: Vec<Block>,
+    #[serde(default)]
+    pub ipv6_cidr_block_association_set: Vec<Block>,
 }
 
 #[derive(Deserialize, PartialEq)]
 #[serde(rename_all = "PascalCase")]
 pub(crate) struct Block {
+    #[serde(alias = "Ipv6CidrBlock")]
     pub cidr_block: String,
+    #[serde(default, alias = "Ipv6CidrBlockState")]
+    pub cidr_block_state: Value,
 }
 
-#[derive(Deserialize, PartialEq)]
+/// Returns `true` unless `state`, such as `{"State": "disassociated"}`, says that an association has
+/// ended or failed.
+pub(crate) fn is_associated(state: &Value) -> bool {
+    (state["State"].as_str()).is_none_or(|state| state.starts_with("associat"))
+}
+
+#[derive(Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "PascalCase")]
 pub(crate) struct RouteTable {
     pub route_table_id: String,
     pub vpc_id: String,
-    pub associations: Vec<Association>,
-    pub routes: Vec<Route>,
+    pub associations: Vec<Value>,
+    pub routes: Vec<Value>,
 }
 
-#[derive(Deserialize, PartialEq)]
-#[serde(rename_all = "PascalCase")]
-pub(crate) struct Association {
-    pub subnet_id: Option<String>,
-    #[serde(default)]
-    pub main: bool,
-}
+impl RouteTable {
+    pub(crate) fn has_association(&self, test: impl Fn(&Value) -> bool) -> bool {
+        (self.associations.iter()).any(|it| is_associated(&it["AssociationState"]) && test(it))
+    }
 
-#[derive(Deserialize, PartialEq)]
-#[serde(rename_all = "PascalCase")]
-pub(crate) struct Route {
-    pub gateway_id: Option<String>,
+    pub(crate) fn has_internet_gateway(&self) -> bool {
+        self.routes.iter().any(|route| {
+            (route["GatewayId"].as_str()).is_some_and(|id| id.starts_with("igw-"))
+                && route["State"] != "blackhole"
+        })
+    }
 }
 
 #[derive(Deserialize, PartialEq)]
@@ -177,7 +242,7 @@ pub(crate) struct Permission {
     pub ip_ranges: Vec<Range>,
     pub user_id_group_pairs: Vec<GroupReference>,
     #[serde(default)]
-    pub ipv6_ranges: Vec<Value>,
+    pub ipv6_ranges: Vec<Range>,
     #[serde(default)]
     pub prefix_list_ids: Vec<Value>,
 }
@@ -185,6 +250,7 @@ pub(crate) struct Permission {
 #[derive(Deserialize, PartialEq)]
 #[serde(rename_all = "PascalCase")]
 pub(crate) struct Range {
+    #[serde(alias = "CidrIpv6")]
     pub cidr_ip: String,
 }
 
@@ -206,6 +272,10 @@ pub(crate) struct Reservation {
 pub(crate) struct Instance {
     pub instance_id: String,
     pub private_ip_address: Option<String>,
+    pub public_ip_address: Option<String>,
+    pub subnet_id: Option<String>,
+    #[serde(default)]
+    pub state: Value,
     #[serde(default)]
     pub security_groups: Vec<GroupReference>,
     #[serde(default)]
@@ -218,6 +288,19 @@ impl Instance {
         let others = self.network_interfaces.iter().flat_map(|it| &it.groups);
         (self.security_groups.iter().chain(others)).map(|group| group.group_id.as_str())
     }
+
+    /// Iterates over its private IPv4 addresses and its IPv6 addresses, with repeats.
+    pub(crate) fn addresses(&self) -> impl Iterator<Item = IpAddr> {
+        let listed = (self.network_interfaces.iter())
+            .flat_map(|it| it.private_ip_addresses.iter().chain(&it.ipv6_addresses))
+            .filter_map(|it| {
+                it["PrivateIpAddress"]
+                    .as_str()
+                    .or(it["Ipv6Address"].as_str())
+            });
+        (self.private_ip_address.as_deref().into_iter().chain(listed))
+            .filter_map(|it| it.parse().ok())
+    }
 }
 
 #[derive(Deserialize, PartialEq)]
@@ -225,6 +308,10 @@ impl Instance {
 pub(crate) struct Interface {
     #[serde(default)]
     groups: Vec<GroupReference>,
+    #[serde(default)]
+    private_ip_addresses: Vec<Value>,
+    #[serde(default)]
+    ipv6_addresses: Vec<Value>,
 }
 
 #[derive(Deserialize, PartialEq)]
@@ -234,8 +321,21 @@ pub(crate) struct KeyStore {
     pub custom_key_store_name: String,
     pub cloud_hsm_cluster_id: Option<String>,
     pub connection_state: Option<String>,
+    pub connection_error_code: Option<String>,
     #[serde(default)]
     pub creation_date: Value,
+}
+
+impl KeyStore {
+    /// Returns the ID if it's safe to put in a command, or else a made-up one.
+    pub(crate) fn id(&self) -> &str {
+        let id = Some(&*self.custom_key_store_id).filter(|id| is_id(id, "cks"));
+        id.unwrap_or("cks-00000000000000000")
+    }
+
+    pub(crate) fn has_failed(&self) -> bool {
+        self.connection_state.as_deref() == Some("FAILED")
+    }
 }
 
 /// Returns `true` if `id` is a `kind` of resource ID that's safe to put in a command.

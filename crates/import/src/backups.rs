@@ -62,6 +62,11 @@ impl<'a> Backups<'a> {
         self.found.iter().any(|(it, _)| it.backup_state == state)
     }
 
+    /// Iterates over the backups that are worth keeping, best first.
+    pub(crate) fn kept(&self) -> impl DoubleEndedIterator<Item = &(&'a aws::Backup, &'a str)> {
+        self.found.iter().rev().take(KEPT_MAX)
+    }
+
     /// Returns the backups for the copy, oldest first.
     pub(crate) fn copies(&self, notes: &mut Vec<String>) -> Vec<RealBackup> {
         let copy = |(backup, region): &(&aws::Backup, &str)| {
@@ -84,7 +89,7 @@ impl<'a> Backups<'a> {
                 never_expires: backup.never_expires,
             }
         };
-        let mut copies: Vec<_> = self.found.iter().rev().take(KEPT_MAX).map(copy).collect();
+        let mut copies: Vec<_> = self.kept().map(copy).collect();
         copies.sort_by_key(|backup| backup.created);
         if !copies.is_empty() {
             notes.push(

@@ -7,6 +7,11 @@ use dojo_base::{
 use dojo_jobs::run_file_job;
 use pem::{EncodeConfig, LineEnding, Pem};
 
+use crate::facts::Found;
+
+/// Far longer than any real chain.
+const LINKS_MAX: usize = 10;
+
 /// Certificate files are small, and a copy has to store the ones that it uses.
 const BYTES_MAX: usize = 1 << 19;
 
@@ -34,37 +39,63 @@ pub(crate) fn encode(label: &str, der: &Bytes) -> String {
     pem::encode_config(&Pem::new(label, der.0.as_slice()), config)
 }
 
-/// How well a file's certificates account for the cluster certificate, from worst to best.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Issuer {
-    Unrelated,
-    /// The names match, but the chain has no root or its signatures couldn't be checked.
-    Named,
-    Verified,
+/// The CAs from the one that signed the cluster's certificate up to a root.
+pub(crate) struct Chain<'a> {
+    /// If a CA's certificate was reissued, this has the one that lasts longest.
+    pub links: Vec<Certificate>,
+    pub files: Vec<&'a str>,
+    /// Whether it ends with a root, and every signature could be checked.
+    pub is_verified: bool,
+    /// Whether the files have more than one certificate for a CA.
+    pub has_alternatives: bool,
 }
 
-pub(crate) fn issuer(certificate: &Certificate, file: &[Certificate]) -> Issuer {
+impl<'a> Chain<'a> {
+    /// Returns `None` if nothing in `files` signed `certificate`.
+    pub(crate) fn of(
+        certificate: &Certificate,
+        files: &[Found<'a, Vec<Certificate>>],
+    ) -> Option<Self> {
+        let mut chain = Self {
+            links: Vec::new(),
+            files: Vec::new(),
+            is_verified: true,
+            has_alternatives: false,
+        };
+        let all = (files.iter()).flat_map(|(file, all)| all.iter().map(move |it| (*file, it)));
+        let expires = |link: &Certificate| link.issuance.as_ref().map(|it| it.not_after);
+        let mut last = certificate;
+        while (chain.links.is_empty() || !last.is_self_signed) && chain.links.len() < LINKS_MAX {
+            let issuers: Vec<_> = (all.clone())
+                .filter(|(_, ca)| ca.der != last.der && !chain.links.contains(ca))
+                .filter_map(|(file, ca)| Some((signs(ca, last)?, file, ca)))
+                .collect();
+            let Some(&(is_checked, file, ca)) = issuers.iter().max_by_key(|it| expires(it.2))
+            else {
+                break;
+            };
+            chain.has_alternatives |= issuers.iter().any(|it| expires(it.2) != expires(ca));
+            chain.is_verified &= is_checked;
+            chain.files.push(file);
+            chain.links.push(ca.clone());
+            last = ca;
+        }
+        chain.is_verified &= last.is_self_signed;
+        (!chain.links.is_empty()).then_some(chain)
+    }
+}
+
+/// Returns `None` unless `ca` issued `certificate`, and `Some(false)` if only their names show that.
+fn signs(ca: &Certificate, certificate: &Certificate) -> Option<bool> {
     let task = Task::Check {
         certificate: Box::new(certificate.clone()),
-        trusted: file.to_vec(),
+        trusted: vec![ca.clone()],
         untrusted: Vec::new(),
         now: 0,
         for_tls_server: false,
     };
-    let Some(output) = run_file_job(&task.into_job()) else {
-        return Issuer::Unrelated;
-    };
-    let chain = TaskOutput::chain(&output);
-    let mut errors = chain.errors.iter().map(|(_, error)| *error);
-    let is_forged = errors
-        .clone()
-        .any(|error| error == ChainError::BadSignature)
-        && chain.unsupported_algorithm.is_none();
-    if chain.subjects.len() < 2 || is_forged {
-        Issuer::Unrelated
-    } else if errors.all(|error| matches!(error, ChainError::NotYetValid | ChainError::Expired)) {
-        Issuer::Verified
-    } else {
-        Issuer::Named
-    }
+    let chain = TaskOutput::chain(&run_file_job(&task.into_job())?);
+    let is_checked = chain.unsupported_algorithm.is_none();
+    let is_forged = is_checked && chain.errors.contains(&(0, ChainError::BadSignature));
+    (chain.subjects.len() >= 2 && !is_forged).then_some(is_checked)
 }

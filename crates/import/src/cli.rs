@@ -5,23 +5,16 @@ use dojo_base::{
     crypto::keys::{Algorithm, Curve},
 };
 use dojo_cluster::{
-    cloudhsm_cli::attributes::ATTRIBUTES,
+    cloudhsm_cli::{CLIENT_FILE_KEYS, attributes::ATTRIBUTES},
     hsm::{Attribute, Class, Flag, Flags, KeyQuorum},
 };
-use dojo_world::probe::Component;
+pub(crate) use dojo_world::review::evidence::Extent;
+use dojo_world::{probe::Component, review::evidence::Program};
 use serde::Deserialize;
 use serde_json::Value;
 
 /// What CloudHSM CLI prints instead of a value that differs between HSMs.
 pub(crate) const INCONSISTENT: &str = "inconsistent";
-
-/// Which HSMs something is true on.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Extent {
-    Nowhere,
-    Somewhere,
-    Everywhere,
-}
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
 pub(crate) enum Role {
@@ -150,8 +143,9 @@ pub(crate) struct KeyPage {
     pub is_filtered: Option<bool>,
     #[serde(skip)]
     pub references: Vec<u64>,
+    /// The references and labels from [`KeyRow::uneven_label`].
     #[serde(skip)]
-    pub is_verbose: bool,
+    pub other_uneven_keys: Vec<(u64, String)>,
 }
 
 #[derive(Deserialize)]
@@ -160,7 +154,17 @@ pub(crate) struct KeyRow {
     pub reference: u64,
     /// `None` without `--verbose`, or if the key is of a kind that can't be copied.
     pub details: Option<ListedKey>,
-    pub is_verbose: bool,
+    /// The label of a key that can't be copied, if the row says that it isn't the same everywhere.
+    pub uneven_label: Option<String>,
+}
+
+/// One row of `cluster mtls list-trust-anchors`.
+#[derive(PartialEq)]
+pub(crate) struct ListedAnchor {
+    pub reference: u32,
+    /// `None` if the certificate can't be read.
+    pub pem: Option<String>,
+    pub is_on_every_hsm: bool,
 }
 
 pub(crate) struct ListedKey {
@@ -240,10 +244,8 @@ impl ListedKey {
             quorum: quorum.map(|(management, usage)| KeyQuorum { management, usage }),
             is_on_every_hsm,
             has_differing_attributes: (is_on_every_hsm && !is_owned_everywhere)
-                || attributes
-                    .as_object()?
-                    .values()
-                    .any(|it| it == INCONSISTENT),
+                || has_inconsistent_value(attributes)
+                || has_inconsistent_value(&info["key-quorum-values"]),
         })
     }
 }
@@ -278,22 +280,32 @@ pub(crate) fn reference(value: &Value) -> Option<u64> {
     u64::from_str_radix(value.as_str()?.strip_prefix("0x")?, 16).ok()
 }
 
+fn has_inconsistent_value(value: &Value) -> bool {
+    match value {
+        Value::Object(members) => members.values().any(has_inconsistent_value),
+        Value::Array(items) => items.iter().any(has_inconsistent_value),
+        _ => value == INCONSISTENT,
+    }
+}
+
 impl TryFrom<Value> for KeyRow {
     type Error = &'static str;
 
     fn try_from(row: Value) -> Result<Self, Self::Error> {
+        let details = ListedKey::read(&row["key-info"], &row["attributes"]);
+        let is_uneven = details.is_none() && has_inconsistent_value(&row);
+        let label = row["attributes"]["label"].as_str().unwrap_or_default();
         Ok(Self {
             reference: reference(&row["key-reference"]).ok_or("a key has no reference")?,
-            details: ListedKey::read(&row["key-info"], &row["attributes"]),
-            is_verbose: row["key-info"].is_object(),
+            uneven_label: is_uneven.then(|| crate::plain(label)),
+            details,
         })
     }
 }
 
 /// A Client SDK 5 configuration file.
 pub(crate) struct Config {
-    /// `None` for a client that isn't simulated, such as the JCE provider.
-    pub component: Option<Component>,
+    pub program: Program,
     pub entries: Vec<ConfigEntry>,
 }
 
@@ -302,6 +314,7 @@ pub(crate) struct ConfigEntry {
     /// The enabled servers.
     pub hosts: Vec<String>,
     pub skips_availability_check: bool,
+    pub has_client_certificate: bool,
 }
 
 impl Config {
@@ -316,26 +329,27 @@ impl Config {
                     .collect(),
                 skips_availability_check: cluster["options"]["disable_key_availability_check"]
                     == true,
+                has_client_certificate: cluster[CLIENT_FILE_KEYS[0]].is_string(),
             }
         };
         // Every client's file has the same shape, but each one names its log after itself.
         let names = [
-            ("cloudhsm-cli", Some(Component::Cli)),
-            ("cloudhsm-pkcs11", Some(Component::Pkcs11)),
+            ("cloudhsm-cli", Program::Simulated(Component::Cli)),
+            ("cloudhsm-pkcs11", Program::Simulated(Component::Pkcs11)),
             (
                 "cloudhsm-openssl-provider",
-                Some(Component::OpensslProvider),
+                Program::Simulated(Component::OpensslProvider),
             ),
-            ("cloudhsm-dyn", Some(Component::OpensslEngine)),
-            ("cloudhsm-jce", None),
-            ("cloudhsm-ksp", None),
+            ("cloudhsm-dyn", Program::Simulated(Component::OpensslEngine)),
+            ("cloudhsm-jce", Program::Jce),
+            ("cloudhsm-ksp", Program::Ksp),
         ];
         let named_in = |text: &str| names.into_iter().find(|(name, _)| text.contains(name));
         let log = json["logging"]["log_file"].as_str().unwrap_or_default();
         let entries = json["clusters"].as_array().into_iter().flatten();
         Self {
-            component: (named_in(file_name).or_else(|| named_in(log)))
-                .map_or(Some(Component::Cli), |(_, component)| component),
+            program: (named_in(file_name).or_else(|| named_in(log)))
+                .map_or(Program::Simulated(Component::Cli), |(_, program)| program),
             entries: entries.map(entry).collect(),
         }
     }

@@ -1,6 +1,6 @@
 //! Sets up the copy's client instance: its configuration files, signing keys, and a note.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, net::IpAddr};
 
 use dojo_base::saved;
 use dojo_cluster::{
@@ -21,6 +21,12 @@ use crate::{
 };
 
 const NOTE: &str = "README.txt";
+
+/// Stands in for an IPv6 address that no HSM has.
+const DEAD_ADDRESS: &str = "192.0.2.1";
+
+/// Far more servers than a cluster can have.
+pub(crate) const HOSTS_MAX: usize = 100;
 
 /// How many users get a key file of their own. The instance's disk can't hold one for everybody.
 const KEY_FILES_MAX: usize = 200;
@@ -67,12 +73,26 @@ fn put_at_home(world: &mut World, name: &str, text: &str, mode: u16) {
     put(world, &path, text, &machine.user.clone(), mode);
 }
 
+fn has_any_certificate(facts: &Facts) -> bool {
+    (facts.clients.iter()).any(|client| client.entry.has_client_certificate)
+}
+
+/// CloudHSM CLI connected somehow, so if no file has a certificate, they aren't the ones in use.
+pub(crate) fn lacks_certificate(facts: &Facts, entry: &ConfigEntry) -> bool {
+    !entry.has_client_certificate && has_any_certificate(facts)
+}
+
+/// Returns `true` if the copy's clients need a stand-in certificate.
+pub(crate) fn uses_mutual_tls(facts: &Facts) -> bool {
+    facts.enforcement().is_some_and(|it| it != Extent::Nowhere)
+        || (has_any_certificate(facts) && !facts.anchors().is_empty())
+}
+
 /// Installs and configures CloudHSM CLI, and each other client whose configuration was imported.
 pub(crate) fn configure(world: &mut World, facts: &Facts, notes: &mut Vec<String>) {
     let anchor = world.cluster.current().trust_anchor().to_owned();
     put(world, Flavour::Linux.customer_ca(), &anchor, "root", 0o644);
-    let uses_mutual_tls = facts.enforcement().is_some_and(|it| it != Extent::Nowhere);
-    if uses_mutual_tls {
+    if uses_mutual_tls(facts) {
         let MutualTlsFiles {
             certificate, key, ..
         } = MutualTlsFiles::built_in();
@@ -80,8 +100,8 @@ pub(crate) fn configure(world: &mut World, facts: &Facts, notes: &mut Vec<String
         put(world, MUTUAL_TLS_PATHS[0], certificate, "root", 0o644);
         put(world, MUTUAL_TLS_PATHS[1], key, &user, 0o600);
         notes.push(format!(
-            "The clients use a made-up mutual TLS certificate, `{}`. Its CA takes one of the two \
-             trust anchor slots.",
+            "The clients use a made-up mutual TLS certificate, `{}`, which counts as coming from \
+             the first trust anchor.",
             MUTUAL_TLS_PATHS[0]
         ));
     }
@@ -92,28 +112,22 @@ pub(crate) fn configure(world: &mut World, facts: &Facts, notes: &mut Vec<String
         Component::OpensslProvider,
         Component::OpensslEngine,
     ] {
-        // If several machines' files are for one client, the riskiest setting is the one to review.
-        let entry = (facts
-            .clients
-            .iter()
-            .filter(|it| it.component == Some(component)))
-        .map(|client| client.entry)
-        .max_by_key(|entry| entry.skips_availability_check);
+        let entry = facts.simulated_client(component).map(|client| client.entry);
         match component {
             Component::Cli => {}
             _ if entry.is_none() => continue,
             Component::Pkcs11 => _ = complete_stage(world, Stage::Pkcs11),
             module => set_up_openssl_module(world, module),
         }
-        write_config(world, component, entry, uses_mutual_tls);
+        write_config(world, facts, component, entry);
     }
 }
 
-fn write_config(
+fn write_config<'a>(
     world: &mut World,
+    facts: &Facts<'a>,
     component: Component,
-    entry: Option<&ConfigEntry>,
-    uses_mutual_tls: bool,
+    entry: Option<&'a ConfigEntry>,
 ) {
     let path = component.config_path(Flavour::Linux);
     let installed = world.instance.read_file(path).map(String::from_utf8_lossy);
@@ -121,13 +135,25 @@ fn write_config(
         return;
     };
     let cluster = world.cluster.current();
-    let all = cluster.nodes().iter().map(|node| node.eni_ip.as_str());
-    let is_listed =
-        |address: &&str| entry.is_some_and(|it| it.hosts.iter().any(|host| host == address));
-    let mut addresses: Vec<_> = all.clone().filter(is_listed).collect();
-    if addresses.is_empty() {
-        addresses.extend(all);
-    }
+    let hosts = entry.into_iter().flat_map(|entry| &entry.hosts);
+    // The simulator has no IPv6 or DNS. A name could stand for any HSM, so it gets them all.
+    let to_ipv4 = |host: &'a String| match host.parse().ok()? {
+        IpAddr::V4(_) => Some(host.as_str()),
+        IpAddr::V6(_) => {
+            (facts.cluster.hsm_at(host)).map_or(Some(DEAD_ADDRESS), |it| it.eni_ip.as_deref())
+        }
+    };
+    let addresses = hosts
+        .take(HOSTS_MAX)
+        .map(to_ipv4)
+        .collect::<Option<Vec<_>>>();
+    let addresses = (addresses.filter(|_| entry.is_some())).unwrap_or_else(|| {
+        cluster
+            .nodes()
+            .iter()
+            .map(|it| it.eni_ip.as_str())
+            .collect()
+    });
 
     let settings = &mut json["clusters"][0]["cluster"];
     if !addresses.is_empty() {
@@ -139,7 +165,7 @@ fn write_config(
     if entry.is_some_and(|it| it.skips_availability_check) {
         settings["options"] = json!({ "disable_key_availability_check": true });
     }
-    if uses_mutual_tls {
+    if uses_mutual_tls(facts) && !entry.is_some_and(|it| lacks_certificate(facts, it)) {
         for (key, path) in CLIENT_FILE_KEYS.into_iter().zip(MUTUAL_TLS_PATHS) {
             settings[key] = path.into();
         }

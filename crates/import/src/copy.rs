@@ -2,9 +2,9 @@
 
 use std::{net::Ipv4Addr, rc::Rc};
 
-use dojo_base::clock::LabTime;
+use dojo_base::{clock::LabTime, saved};
 use dojo_cluster::{
-    cloud::{ClusterState, Node},
+    cloud::{ClusterState, Fault, Node},
     hsm::Card,
     secret::Secret,
     service::{
@@ -13,13 +13,13 @@ use dojo_cluster::{
     },
 };
 use dojo_machine::Flavour;
-use dojo_world::{COPY_PASSWORD, Import, Preset, Software, World};
+use dojo_world::{COPY_PASSWORD, Import, Preset, Software, World, probe::Component};
 
 use crate::{
-    aws, basis, certificates, client,
+    aws, certificates, client,
     facts::Facts,
     hsms::{self, Contents},
-    plain,
+    plain, shown,
 };
 
 /// The client instance's IP address if an HSM has its usual one.
@@ -53,12 +53,12 @@ pub(crate) fn build(facts: &Facts, seed: u64, now: u64) -> (World, Vec<String>) 
     let contents = Contents::new(facts, &signing_keys, &world.salt, now, &mut notes);
     world.cluster = account(facts, &world, &contents, seed, &mut notes).into();
     client::configure(&mut world, facts, &mut notes);
+    for address in silent_hsms(facts).filter_map(|hsm| hsm.eni_ip.as_ref()) {
+        (world.cluster.current_mut()).set_fault(address, Fault::Unreachable);
+    }
     notes.extend(other_stand_ins(facts));
     client::write_note(&mut world, &mut notes);
-    world.import = Some(Rc::new(Import {
-        at: now,
-        checks: basis::of_every_check(facts),
-    }));
+    world.import = Some(Rc::new(Import::new(shown::of(facts), &world)));
     (world, notes)
 }
 
@@ -81,6 +81,9 @@ fn account(
         network.copy_groups(),
         &world.salt,
     );
+    if network.has_every_route() {
+        account.network.route_tables = network.own_route_tables().map(saved::to_value).collect();
+    }
 
     // The lab's own group stays attached to let the learner log in, unless a real one has its ID.
     let real_groups: Vec<_> = network
@@ -104,15 +107,14 @@ fn account(
 
     let key_store = |store: &aws::KeyStore| {
         let name = plain(&store.custom_key_store_name);
-        let id = Some(&*store.custom_key_store_id).filter(|id| aws::is_id(id, "cks"));
+        let state = match store.connection_state.as_deref() {
+            Some("CONNECTED") => "CONNECTED",
+            Some("FAILED") => store.connection_error_code.as_deref().unwrap_or_default(),
+            _ => "DISCONNECTED",
+        };
         KeyStore::copy(
-            [
-                id.unwrap_or("cks-00000000000000000"),
-                &name,
-                facts.region,
-                &cluster.cluster_id,
-            ],
-            store.connection_state.as_deref() == Some("CONNECTED"),
+            [store.id(), &name, facts.region, &cluster.cluster_id],
+            state,
             Secret::new(&world.salt, COPY_PASSWORD),
             aws::time(&store.creation_date).unwrap_or(world.clock),
         )
@@ -128,7 +130,7 @@ fn account(
             .collect(),
         certificate: (facts.certificate.as_ref())
             .map(|it| certificates::to_pem(std::slice::from_ref(it))),
-        trust_anchor: facts.ca.map(|((_, chain), _)| certificates::to_pem(chain)),
+        trust_anchor: facts.ca.as_ref().map(|ca| certificates::to_pem(&ca.links)),
         hsm_type: cluster.hsm_type.clone(),
         mode: cluster.mode.as_deref().unwrap_or("FIPS").to_owned(),
         retention_days: cluster.retention_days(),
@@ -155,6 +157,14 @@ fn account(
     account
 }
 
+/// Picks as many HSMs as didn't respond. CloudHSM CLI reached one that it lists, so that one is spared.
+fn silent_hsms<'a>(facts: &Facts<'a>) -> impl Iterator<Item = &'a aws::Hsm> {
+    let hosts = (facts.simulated_client(Component::Cli).into_iter()).flat_map(|it| &it.entry.hosts);
+    let spared = (hosts.filter_map(|host| facts.cluster.hsm_at(host))).find(|hsm| hsm.is_active());
+    let hsms = facts.cluster.hsms.iter().rev();
+    (hsms.filter(move |hsm| hsm.is_active() && Some(*hsm) != spared)).take(facts.silent_count())
+}
+
 /// Returns the `ACTIVE` HSMs, and then the others.
 fn nodes(
     facts: &Facts,
@@ -164,7 +174,9 @@ fn nodes(
     now: LabTime,
 ) -> (Vec<Node>, Vec<Node>) {
     let cluster = facts.cluster;
-    let count = cluster.active_hsms().count();
+    let silent: Vec<_> = silent_hsms(facts).collect();
+    let count = cluster.active_hsms().count() - silent.len();
+    let mut position = 0;
     let (mut active, mut others) = (Vec::new(), Vec::<Node>::new());
     for (index, hsm) in cluster.hsms.iter().enumerate() {
         // AWS doesn't report the IP address of an HSM that it's still creating.
@@ -174,8 +186,11 @@ fn nodes(
             let mut free = subnet.addresses().filter(|it| !cluster.has_hsm_at(it));
             free.find(|it| others.iter().all(|node| node.eni_ip != *it))
         });
-        let (source, list) = if hsm.is_active() {
-            (contents.at(active.len(), count), &mut active)
+        let (source, list) = if silent.contains(&hsm) {
+            (contents.usual(), &mut active)
+        } else if hsm.is_active() {
+            position += 1;
+            (contents.at(position - 1, count), &mut active)
         } else {
             (contents.usual(), &mut others)
         };
@@ -209,6 +224,10 @@ fn other_stand_ins(facts: &Facts) -> impl Iterator<Item = String> {
              differences on its last HSM.",
         ),
         (
+            facts.silent_count() > 0,
+            "The files say how many HSMs didn't respond, but not which ones, so the copy picks them.",
+        ),
+        (
             facts.cluster.hsms.iter().any(|hsm| !hsm.is_active()),
             "An HSM that wasn't `ACTIVE` stays `DEGRADED` in the copy.",
         ),
@@ -222,7 +241,7 @@ fn other_stand_ins(facts: &Facts) -> impl Iterator<Item = String> {
         ),
         (
             facts.key_stores().next().is_some(),
-            "In the copy, the key store has no KMS keys.",
+            "In the copy, the key store has no KMS keys, and a failure has no cause to fix.",
         ),
         (
             true,

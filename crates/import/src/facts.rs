@@ -5,21 +5,21 @@ use std::{
     net::Ipv4Addr,
 };
 
-use dojo_base::crypto::x509::Certificate;
+use dojo_base::{clock::LabTime, crypto::x509::Certificate};
 use dojo_cluster::{
     cloud::{ClusterState, HSMS_MAX},
     cloudhsm_cli::ADDRESS_PLACEHOLDER,
-    hsm::{TrustAnchor, USERS_MAX},
+    hsm::USERS_MAX,
     service::network::region_of,
 };
-use dojo_world::probe::Component;
+use dojo_world::{probe::Component, review::evidence::Program};
 
 use crate::{
     ImportError, Importer, Sourced,
-    aws::{self, Page, is_id},
+    aws::{self, Page, Scope, is_id},
     backups::Backups,
-    certificates::{self, Issuer},
-    cli::{self, ConfigEntry, Extent, QuorumValue, QuorumValues, Role},
+    certificates::{self, Chain},
+    cli::{self, ConfigEntry, Extent, ListedAnchor, QuorumValue, QuorumValues, Role},
     keys::Keys,
     network::Network,
     plain,
@@ -37,11 +37,10 @@ macro_rules! documents {
 }
 pub(crate) use documents;
 
+const CLI: Program = Program::Simulated(Component::Cli);
+
 /// A value from a file, with that file's name.
 pub(crate) type Found<'a, T> = (&'a str, &'a T);
-
-/// A file of CA certificates, and how well it accounts for the cluster's certificate.
-type Ca<'a> = (Found<'a, Vec<Certificate>>, Issuer);
 
 /// The items from every response to one AWS command.
 pub(crate) struct Listing<'a, T> {
@@ -49,6 +48,8 @@ pub(crate) struct Listing<'a, T> {
     pub files: Vec<&'a str>,
     /// Whether there's a response, and none that's only one page of several.
     pub is_complete: bool,
+    /// What the commands asked for, leaving out any response that's only one page of several.
+    scopes: Vec<&'a Scope>,
 }
 
 impl<'a, T: PartialEq> Listing<'a, T> {
@@ -57,8 +58,10 @@ impl<'a, T: PartialEq> Listing<'a, T> {
         id: fn(&T) -> &str,
     ) -> Result<Self, ImportError> {
         let (mut items, mut files, mut has_more) = (BTreeMap::new(), Vec::new(), false);
+        let mut scopes = Vec::new();
         for (file, page) in pages {
             files.push(file);
+            scopes.extend((!page.has_more).then_some(&page.scope));
             has_more |= page.has_more;
             for item in &page.items {
                 let (other_file, other) = *items.entry(id(item)).or_insert((file, item));
@@ -72,7 +75,13 @@ impl<'a, T: PartialEq> Listing<'a, T> {
             is_complete: !files.is_empty() && !has_more,
             items,
             files,
+            scopes,
         })
+    }
+
+    /// Returns `true` if a file shows a command that lists everything in `vpc`.
+    pub(crate) fn covers(&self, vpc: &str) -> bool {
+        self.scopes.iter().any(|scope| scope.covers(vpc))
     }
 
     pub(crate) fn get(&self, id: &str) -> Option<&'a T> {
@@ -87,9 +96,11 @@ impl<'a, T: PartialEq> Listing<'a, T> {
 /// One client's settings for the cluster.
 pub(crate) struct Client<'a> {
     pub file: &'a str,
-    pub component: Option<Component>,
+    pub program: Program,
     pub entry: &'a ConfigEntry,
     pub has_other_clusters: bool,
+    /// Whether the entry names the cluster or one of its HSMs. Otherwise, it names no cluster at all.
+    pub is_for_cluster: bool,
 }
 
 /// Everything that the files say about one cluster.
@@ -99,7 +110,7 @@ pub(crate) struct Facts<'a> {
     pub region: &'a str,
     pub state: ClusterState,
     pub certificate: Option<Certificate>,
-    pub ca: Option<Ca<'a>>,
+    pub ca: Option<Chain<'a>>,
     pub backups: Backups<'a>,
     pub network: Network<'a>,
     pub key_stores: Listing<'a, aws::KeyStore>,
@@ -107,12 +118,14 @@ pub(crate) struct Facts<'a> {
     pub users: Option<Found<'a, Vec<cli::User>>>,
     pub quorums: Option<Found<'a, QuorumValues>>,
     pub enforcement: Option<Found<'a, Extent>>,
-    pub anchors: Option<Found<'a, Vec<TrustAnchor>>>,
+    pub anchors: Option<Found<'a, Vec<ListedAnchor>>>,
     /// The `hsm-info` response that has the fewest HSMs.
     pub responding: Option<Found<'a, Vec<String>>>,
     pub keys: Keys<'a>,
     /// Whether CloudHSM CLI's responses, which don't name their cluster, might be about another one.
     pub is_cli_ambiguous: bool,
+    /// When each command's output was saved, by file name.
+    pub times: &'a BTreeMap<String, LabTime>,
 }
 
 impl<'a> Facts<'a> {
@@ -124,10 +137,10 @@ impl<'a> Facts<'a> {
             validate(cluster).map_err(|cause| ImportError::in_file(cluster_file, &cause))?;
         let pem = cluster.certificates.cluster_certificate.as_deref();
         let certificate = pem.and_then(|pem| certificates::read(pem)?.into_iter().next());
-        let clients = clients(importer, cluster)?;
+        let clients = clients(importer, cluster, &clusters)?;
         let users = only(documents!(importer, Users))?;
         let is_pinned = (clients.iter())
-            .any(|it| it.component == Some(Component::Cli) && !it.has_other_clusters);
+            .any(|it| it.program == CLI && it.is_for_cluster && !it.has_other_clusters);
 
         Ok(Self {
             state: state(cluster, users)?,
@@ -145,6 +158,7 @@ impl<'a> Facts<'a> {
             responding: responding(importer, cluster)?,
             keys: Keys::gather(importer, users)?,
             is_cli_ambiguous: clusters.values().filter(|it| is_live(it)).count() > 1 && !is_pinned,
+            times: &importer.times,
             cluster,
             cluster_file,
             region,
@@ -167,6 +181,26 @@ impl<'a> Facts<'a> {
                 .quorums
                 .is_some_and(|(_, it)| it.contains(&QuorumValue::Inconsistent))
             || self.enforcement() == Some(Extent::Somewhere)
+            || self.anchors().iter().any(|anchor| !anchor.is_on_every_hsm)
+    }
+
+    pub(crate) fn anchors(&self) -> &'a [ListedAnchor] {
+        self.anchors.map_or(&[], |(_, anchors)| anchors)
+    }
+
+    /// Returns how many `ACTIVE` HSMs didn't respond to CloudHSM CLI.
+    pub(crate) fn silent_count(&self) -> usize {
+        let responding = self.responding.filter(|_| !self.is_cli_ambiguous);
+        let active = self.cluster.active_hsms().count();
+        responding.map_or(0, |(_, hsms)| active.saturating_sub(hsms.len()))
+    }
+
+    /// Returns the configuration that the copy gives `component`. If several machines' files are for
+    /// that client, it's one that turns the key availability check off.
+    pub(crate) fn simulated_client(&self, component: Component) -> Option<&Client<'a>> {
+        (self.clients.iter().rev())
+            .filter(|it| it.program == Program::Simulated(component) && it.is_for_cluster)
+            .max_by_key(|it| it.entry.skips_availability_check)
     }
 
     pub(crate) fn key_stores(&self) -> impl Iterator<Item = &'a aws::KeyStore> {
@@ -308,6 +342,9 @@ fn state(
             ClusterState::Uninitialized
         }
         "INITIALIZED" => ClusterState::Initialized,
+        "DEGRADED" if cluster.certificates.cluster_certificate.is_none() && users.is_none() => {
+            ClusterState::Uninitialized
+        }
         _ => ClusterState::Active,
     };
     let Some((file, users)) = users else {
@@ -332,23 +369,12 @@ fn state(
 fn ca<'a>(
     importer: &'a Importer,
     certificate: &Certificate,
-) -> Result<Option<Ca<'a>>, ImportError> {
-    let mut files: Vec<_> = documents!(importer, Certificates)
-        .map(|found| (found, certificates::issuer(certificate, found.1)))
-        .collect();
-    // If a CA's certificate was reissued, assume that the cluster has the one that expires first.
-    let expires = |link: &Certificate| link.issuance.as_ref().map(|it| it.not_after);
-    files.sort_by_key(|((_, chain), issuer)| {
-        (std::cmp::Reverse(*issuer), chain.iter().map(expires).min())
-    });
-    if let Some(best) = files
-        .first()
-        .filter(|(_, issuer)| *issuer != Issuer::Unrelated)
-    {
-        return Ok(Some(*best));
+) -> Result<Option<Chain<'a>>, ImportError> {
+    let files: Vec<_> = documents!(importer, Certificates).collect();
+    if let Some(chain) = Chain::of(certificate, &files) {
+        return Ok(Some(chain));
     }
-    let mut roots = files.iter().map(|(found, _)| found);
-    match roots.find(|(_, chain)| chain.iter().any(|link| link.is_self_signed)) {
+    match (files.iter()).find(|(_, all)| all.iter().any(|link| link.is_self_signed)) {
         Some((file, _)) => Err(ImportError::mismatch(
             file,
             "didn't sign the cluster's certificate",
@@ -360,36 +386,38 @@ fn ca<'a>(
 fn clients<'a>(
     importer: &'a Importer,
     cluster: &aws::Cluster,
+    clusters: &Listing<aws::Cluster>,
 ) -> Result<Vec<Client<'a>>, ImportError> {
     let mut clients = Vec::new();
     for (file, config) in documents!(importer, Config) {
         let entries = || config.entries.iter();
-        let entry = entries()
-            .find(|entry| entry.hosts.iter().any(|host| cluster.has_hsm_at(host)))
-            .or_else(|| entries().find(|it| it.cluster_id.as_ref() == Some(&cluster.cluster_id)));
+        let lists_hsm = |entry: &ConfigEntry, cluster: &aws::Cluster| {
+            entry.hosts.iter().any(|host| cluster.has_hsm_at(host))
+        };
+        let is_configured = |it: &ConfigEntry| it.hosts.iter().any(|it| it != ADDRESS_PLACEHOLDER);
         // Another cluster's HSM can have the same private IP address.
-        let entry = entry.filter(|it| it.cluster_id.iter().all(|id| *id == cluster.cluster_id));
-        let is_configured = entries()
-            .flat_map(|it| &it.hosts)
-            .any(|it| it != ADDRESS_PLACEHOLDER);
+        let entry = (entries().find(|it| it.cluster_id.as_ref() == Some(&cluster.cluster_id)))
+            .or_else(|| entries().find(|it| it.cluster_id.is_none() && lists_hsm(it, cluster)));
         let has_responses = importer.documents.iter().any(|it| it.value.is_from_cli());
         let names_another = entries().any(|it| it.cluster_id.is_some());
-        match entry {
-            Some(entry) => clients.push(Client {
-                file,
-                component: config.component,
-                entry,
-                has_other_clusters: config.entries.len() > 1,
-            }),
-            None if config.component == Some(Component::Cli)
-                && is_configured
-                && (has_responses || names_another) =>
-            {
-                let detail = format!("isn't configured for `{}`", cluster.cluster_id);
-                return Err(ImportError::mismatch(file, &detail));
-            }
-            None => {}
+        if entry.is_none()
+            && config.program == CLI
+            && entries().any(is_configured)
+            && (has_responses || names_another)
+        {
+            let detail = format!("isn't configured for `{}`", cluster.cluster_id);
+            return Err(ImportError::mismatch(file, &detail));
         }
+        let stray = entries().find(|it| {
+            is_configured(it) && !names_another && !clusters.values().any(|one| lists_hsm(it, one))
+        });
+        clients.extend(entry.or(stray).map(|found| Client {
+            file,
+            program: config.program,
+            entry: found,
+            has_other_clusters: config.entries.len() > 1,
+            is_for_cluster: entry.is_some(),
+        }));
     }
     Ok(clients)
 }

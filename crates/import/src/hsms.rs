@@ -15,7 +15,7 @@ use dojo_cluster::{
 
 use crate::{
     cli::{Extent, QuorumValue, Role, User},
-    client::MutualTlsFiles,
+    client::{MutualTlsFiles, uses_mutual_tls},
     facts::Facts,
     material::signing_keys,
 };
@@ -56,11 +56,10 @@ impl Contents {
         notes: &mut Vec<String>,
     ) -> Self {
         let password = Secret::new(salt, COPY_PASSWORD);
-        let base = with_users(facts, &password, salt);
         let keys = facts.keys.copies(salt, now, notes);
         Self([0, 1, 2].map(|from_end| {
             let is_last = from_end == 0;
-            let mut hsm = base.clone();
+            let mut hsm = with_users(facts, &password, salt, is_last);
             apply_user_states(&mut hsm, from_end, facts.users(), signing_keys, &password);
             let services = [Service::Users, Service::Quorum, Service::Cluster];
             for (service, value) in services
@@ -101,7 +100,7 @@ fn user_type(user: &User) -> Option<UserType> {
     }
 }
 
-fn with_users(facts: &Facts, password: &Secret, salt: &Salt) -> Hsm {
+fn with_users(facts: &Facts, password: &Secret, salt: &Salt, is_last: bool) -> Hsm {
     let policy = Policy {
         hsm_type: match facts.cluster.mode.as_deref() {
             _ if facts.cluster.is_hsm1() => HsmType::Hsm1,
@@ -124,13 +123,15 @@ fn with_users(facts: &Facts, password: &Secret, salt: &Salt) -> Hsm {
         users.push(User::stand_in("admin", Role::Admin));
         users.extend(names.map(|name| User::stand_in(name, Role::CryptoUser)));
     }
+    // A user who's missing from an HSM gets a last ID, so that creating them there gives the same one.
+    users.sort_by_key(|user| !user.is_on_every_hsm);
     let admin = users.iter().find(|user| user.may_be(Role::Admin));
     let first = admin.map_or("admin", |user| &user.name);
     let mut hsm = Hsm::initialized("", policy, (UserType::Co, first, password.clone()));
     if admin.is_none() {
         hsm.remove_user(UserType::Co, first);
     }
-    for user in &users {
+    for user in users.iter().filter(|user| user.is_on_every_hsm || !is_last) {
         if let Some(user_type) = user_type(user) {
             hsm.set_user_password(user_type, &user.name, password.clone());
         }
@@ -152,7 +153,9 @@ fn apply_user_states(
         };
         let name = &user.name;
         if !user.is_on_every_hsm && from_end == 0 {
-            hsm.remove_user(user_type, name);
+            if hsm.user(user_type, name).is_some() {
+                hsm.remove_user(user_type, name);
+            }
             continue;
         }
         // A user differs on the last HSM that has them.
@@ -181,21 +184,27 @@ fn apply_user_states(
 }
 
 fn mutual_tls(facts: &Facts, is_last: bool) -> MutualTls {
-    let listed = facts.anchors.iter().flat_map(|(_, anchors)| *anchors);
-    let mut anchors: Vec<_> = listed
-        .filter(|it| matches!(it.reference, 1 | 2))
-        .cloned()
+    let stand_in = || MutualTlsFiles::built_in().anchor.to_owned();
+    let mut listed: Vec<_> = facts.anchors().iter().collect();
+    listed.retain(|it| matches!(it.reference, 1 | 2) && it.pem.is_some());
+    listed.sort_by_key(|it| (it.reference, !it.is_on_every_hsm));
+    listed.dedup_by_key(|it| it.reference);
+    let in_use = listed.iter().copied().min_by_key(|it| !it.is_on_every_hsm);
+    let mut anchors: Vec<_> = (listed.iter().filter(|it| it.is_on_every_hsm || !is_last))
+        .map(|&it| TrustAnchor {
+            reference: it.reference,
+            pem: it.pem.clone().unwrap_or_default(),
+            stand_in: (uses_mutual_tls(facts) && Some(it) == in_use).then(stand_in),
+        })
         .collect();
-    let enforcement = facts.enforcement().unwrap_or(Extent::Nowhere);
-    if enforcement != Extent::Nowhere {
-        // The copy's clients need a certificate from an anchor, and an HSM has room for only two.
-        anchors.truncate(1);
+    if listed.is_empty() && uses_mutual_tls(facts) {
         anchors.push(TrustAnchor {
-            reference: anchors.first().map_or(1, |real| 3 - real.reference),
-            pem: MutualTlsFiles::built_in().anchor.to_owned(),
+            reference: 1,
+            pem: stand_in(),
+            stand_in: None,
         });
     }
-    anchors.sort();
+    let enforcement = facts.enforcement().unwrap_or(Extent::Nowhere);
     MutualTls {
         anchors,
         is_enforced: enforcement == Extent::Everywhere

@@ -1,7 +1,7 @@
 //! Merges the key lists, and works out whether they cover every key in the cluster.
 
 use std::{
-    collections::{BTreeMap, BTreeSet, btree_map::Entry},
+    collections::{BTreeMap, BTreeSet},
     rc::Rc,
 };
 
@@ -13,7 +13,7 @@ use dojo_cluster::{
 
 use crate::{
     ImportError, Importer,
-    cli::{KeyPage, ListedKey, Role, User},
+    cli::{KeyPage, KeyRow, ListedKey, Role, User},
     facts::{Found, documents},
     material::Materials,
     mismatch,
@@ -22,45 +22,61 @@ use crate::{
 /// The highest reference that a copy keeps, which leaves room for new keys.
 const HANDLE_MAX: u32 = u32::MAX - (1 << 20);
 
-/// Moves a page's keys into `keys`, leaving only their references.
-pub(crate) fn merge(keys: &mut BTreeMap<u64, ListedKey>, page: &mut KeyPage) -> Result<(), String> {
+/// Moves one file's keys into `keys`, leaving only their references. If that fails, `keys` is
+/// unchanged.
+pub(crate) fn merge<'a>(
+    keys: &mut BTreeMap<u64, ListedKey>,
+    pages: impl Iterator<Item = &'a mut KeyPage>,
+) -> Result<(), String> {
     // A user who shares a key on only some HSMs sees it as missing from the others.
     let insight = |key: &ListedKey| (key.has_drift(), key.is_on_every_hsm, key.shared_with.len());
-    for row in std::mem::take(&mut page.keys) {
-        page.references.push(row.reference);
-        page.is_verbose |= row.is_verbose;
-        let Some(key) = row.details else { continue };
-        match keys.entry(row.reference) {
-            Entry::Vacant(entry) => _ = entry.insert(key),
-            Entry::Occupied(mut entry) => {
-                let known = entry.get_mut();
+    let mut better = BTreeMap::new();
+    let mut count = 0;
+    for page in pages {
+        count = count.max(page.total).max(page.keys.len());
+        for KeyRow {
+            reference,
+            details,
+            uneven_label,
+        } in std::mem::take(&mut page.keys)
+        {
+            page.references.push(reference);
+            (page.other_uneven_keys).extend(uneven_label.map(|label| (reference, label)));
+            let Some(key) = details else { continue };
+            if let Some(known) = better.get(&reference).or(keys.get(&reference)) {
                 let is_same = known.has_drift()
                     || key.has_drift()
                     || (known.label == key.label && known.pair == key.pair);
                 if !is_same || known.class != key.class {
-                    let reference = row.reference;
                     return Err(mismatch(&format!(
                         "and another key list disagree about the key `{reference:#018x}`"
                     )));
                 }
-                if insight(&key) > insight(known) {
-                    *known = key;
+                if insight(&key) <= insight(known) {
+                    continue;
                 }
             }
+            better.insert(reference, key);
         }
     }
+    let added = better.keys().filter(|it| !keys.contains_key(it)).count();
     let keys_max = HsmType::Hsm2m.keys_max();
-    if keys.len().max(page.total).max(page.references.len()) > keys_max {
+    if count.max(keys.len() + added) > keys_max {
         return Err(format!(
             "brings the number of keys above {keys_max}, which is AWS's limit."
         ));
     }
+    keys.extend(better);
     Ok(())
 }
 
 pub(crate) struct Keys<'a> {
     pub files: Vec<&'a str>,
-    listed: &'a BTreeMap<u64, ListedKey>,
+    pub listed: &'a BTreeMap<u64, ListedKey>,
+    /// The label of each key that isn't the same on every HSM and can't be copied, by reference.
+    pub other_uneven: BTreeMap<u64, String>,
+    /// The crypto users whose lists are proven to be complete, in lowercase.
+    pub listed_owners: BTreeSet<String>,
     /// Every reference that any list has, with or without details.
     references: BTreeSet<u64>,
     /// The fewest keys that the cluster can have.
@@ -107,10 +123,20 @@ impl<'a> Keys<'a> {
                 }
             }
         }
-        let users = users.map(|(_, users)| users.as_slice());
+        // Every key has an owner, and AWS doesn't promise that an admin sees them all.
+        let listed_owners = listed_owners(&pages, listed);
+        let has_every_owner = users.is_some_and(|(_, users)| {
+            let mut owners = users.iter().filter(|user| user.may_be(Role::CryptoUser));
+            owners.all(|user| listed_owners.contains(&user.name.to_ascii_lowercase()))
+        });
         Ok(Self {
             files: pages.iter().map(|(file, _)| *file).collect(),
-            is_complete: listed.len() == total && sees_every_key(&pages, users, total),
+            is_complete: listed.len() == total && has_every_owner,
+            other_uneven: (pages.iter().flat_map(|(_, page)| &page.other_uneven_keys))
+                .filter(|(reference, _)| !listed.contains_key(reference))
+                .cloned()
+                .collect(),
+            listed_owners,
             listed,
             references,
             total,
@@ -213,38 +239,15 @@ fn drifted(listed: &ListedKey, key: &Rc<Key>) -> Option<Rc<Key>> {
     Some(key)
 }
 
-/// Returns `true` if the lists show that the cluster has no more than `total` keys. Only an admin
-/// sees every key, so this takes an admin's list or every crypto user's. A response doesn't say
-/// whether it was filtered, so it takes both unless the files also show the commands.
-fn sees_every_key(pages: &[Found<KeyPage>], users: Option<&[User]>, total: usize) -> bool {
-    let mut pages: Vec<_> = pages.iter().map(|(_, page)| *page).collect();
-    pages.retain(|page| page.is_filtered != Some(true));
-    let role = |page: &KeyPage| page.viewer.as_ref().map(|(_, role)| *role);
-    let mut admins = pages.iter().filter(|page| role(page) == Some(Role::Admin));
-    if let Some(page) = admins.find(|page| page.is_filtered == Some(false)) {
-        return page.total == total;
-    }
-    let Some(users) = users else {
-        return false;
-    };
-
-    // With no login in its file, an admin's list looks like a crypto user's without `--verbose`.
-    let admins_list = pages.iter().position(|page| {
-        page.total == total && role(page).map_or(!page.is_verbose, |role| role == Role::Admin)
+/// Names the crypto users whose list shows its login, its command with no filter, and every key.
+fn listed_owners(pages: &[Found<KeyPage>], listed: &BTreeMap<u64, ListedKey>) -> BTreeSet<String> {
+    let complete = pages.iter().map(|(_, page)| page).filter(|page| {
+        page.is_filtered == Some(false)
+            && page.references.len() == page.total
+            && page.references.iter().all(|it| listed.contains_key(it))
     });
-    match admins_list {
-        Some(index) => _ = pages.remove(index),
-        None => pages.retain(|page| page.is_filtered == Some(false) && page.viewer.is_some()),
-    }
-
-    pages.retain(|page| page.references.len() == page.total);
-    let viewers: BTreeSet<_> = (pages.iter())
-        .filter_map(|page| Some(page.viewer.as_ref()?.0.to_ascii_lowercase()))
-        .collect();
-    let unseen = (users.iter())
-        .filter(|user| user.may_be(Role::CryptoUser))
-        .filter(|user| !viewers.contains(&user.name.to_ascii_lowercase()));
-    let unnamed =
-        (pages.iter()).filter(|page| page.viewer.is_none() && (page.is_verbose || page.total == 0));
-    unseen.count() <= unnamed.count()
+    (complete.filter_map(|page| page.viewer.as_ref()))
+        .filter(|(_, role)| *role == Role::CryptoUser)
+        .map(|(name, _)| name.to_ascii_lowercase())
+        .collect()
 }

@@ -1,12 +1,11 @@
 //! Builds a working copy of a real cluster from the saved output of read-only commands.
 //!
 //! An [`Importer`] recognizes each file by its shape, picks out what the files say about one
-//! cluster, and fills in the rest with stand-ins. It also records what each check in the readiness
-//! review has to go on, so that the review passes only what the files show. It does no I/O.
+//! cluster, and fills in the rest with stand-ins. The readiness review never sees those, because it
+//! reads a separate record of what the files show. The importer does no I/O.
 
 mod aws;
 mod backups;
-mod basis;
 mod certificates;
 mod cli;
 mod client;
@@ -17,11 +16,15 @@ mod keys;
 mod material;
 mod network;
 mod recognize;
+mod shown;
 mod summary;
 
 use std::{collections::BTreeMap, fmt};
 
-use dojo_base::text::{escape_bidi, escape_control};
+use dojo_base::{
+    clock::LabTime,
+    text::{escape_bidi, escape_control},
+};
 use dojo_world::World;
 
 use self::{
@@ -36,6 +39,17 @@ pub const BYTES_MAX: usize = 256 << 20;
 /// The most files that can be imported together, which allows for a key list from every user.
 pub const FILES_MAX: usize = 1_100;
 
+/// A file that's larger than this should be tried with [`is_unrelated`] before the rest is read.
+pub const HEAD_BYTES: usize = 1 << 20;
+
+/// Why a file is skipped if it [`is_unrelated`].
+pub const UNRELATED: &str = "It's large, and doesn't start like a response that the review uses.";
+
+/// Returns `true` if a large file needn't be read, given its first [`HEAD_BYTES`] bytes.
+pub fn is_unrelated(head: &[u8]) -> bool {
+    !recognize::could_be_related(head)
+}
+
 /// Collects the files that describe a cluster, and builds a copy from them.
 #[derive(Default)]
 pub struct Importer {
@@ -43,6 +57,8 @@ pub struct Importer {
     /// The keys from every detailed list, by reference. Lists overlap, so they're merged on arrival.
     keys: BTreeMap<u64, ListedKey>,
     skipped: Vec<(String, String)>,
+    /// When each file that has a command's output was saved, if that's known.
+    times: BTreeMap<String, LabTime>,
     file_count: usize,
     byte_count: usize,
 }
@@ -54,36 +70,56 @@ struct Sourced<T> {
 }
 
 impl Importer {
-    /// Recognizes one file by its shape. An unrelated file is skipped.
+    /// Recognizes one file by its shape. An unrelated file is skipped. `modified` is the file's
+    /// modification time in Unix seconds.
     ///
     /// # Errors
     /// Fails if the file is truncated, has a private key, is a failed command's output, comes from
-    /// Client SDK 3, or exceeds a limit.
-    pub fn add(&mut self, name: &str, bytes: &[u8]) -> Result<(), ImportError> {
+    /// Client SDK 3, or exceeds a limit. The importer is then unchanged.
+    pub fn add(
+        &mut self,
+        name: &str,
+        bytes: &[u8],
+        modified: Option<u64>,
+    ) -> Result<(), ImportError> {
         let file = plain(name);
-        self.file_count += 1;
-        self.byte_count = self.byte_count.saturating_add(bytes.len());
-        if self.file_count > FILES_MAX || self.byte_count > BYTES_MAX {
+        if self.file_count >= FILES_MAX || self.byte_count.saturating_add(bytes.len()) > BYTES_MAX {
             return Err(ImportError::Other(format!(
                 "You can import at most {FILES_MAX} files, with a total size of {} MB.",
                 BYTES_MAX >> 20
             )));
         }
 
-        match recognize::file(name, bytes).map_err(|cause| ImportError::in_file(&file, &cause))? {
-            Recognized::Unrelated(reason) => self.skipped.push((file, reason.to_owned())),
-            Recognized::Documents(documents) => {
-                for mut value in documents {
-                    if let Document::Keys(page) = &mut value {
-                        keys::merge(&mut self.keys, page)
-                            .map_err(|cause| ImportError::in_file(&file, &cause))?;
-                    }
-                    let file = file.clone();
-                    self.documents.push(Sourced { file, value });
+        let in_file = |cause: String| ImportError::in_file(&file, &cause);
+        match recognize::file(name, bytes).map_err(in_file)? {
+            Recognized::Unrelated(reason) => self.skip(name, reason),
+            Recognized::Documents(mut documents) => {
+                let pages = documents.iter_mut().filter_map(|document| match document {
+                    Document::Keys(page) => Some(page),
+                    _ => None,
+                });
+                keys::merge(&mut self.keys, pages).map_err(in_file)?;
+                if let Some(seconds) =
+                    modified.filter(|_| documents.iter().any(Document::is_response))
+                {
+                    let time = LabTime::from_unix_seconds(seconds.min(u32::MAX.into()));
+                    self.times.insert(file.clone(), time);
                 }
+                self.documents
+                    .extend(documents.into_iter().map(|value| Sourced {
+                        file: file.clone(),
+                        value,
+                    }));
             }
         }
+        self.file_count += 1;
+        self.byte_count += bytes.len();
         Ok(())
+    }
+
+    /// Lists a file in the summary as skipped, without reading it.
+    pub fn skip(&mut self, name: &str, reason: &str) {
+        self.skipped.push((plain(name), reason.to_owned()));
     }
 
     /// Builds the copy. `now` is the real Unix time in seconds, which becomes the lab's clock.

@@ -1,11 +1,12 @@
-//! Copies the cluster's VPC, and works out what the files leave unknown about it.
+//! Finds the cluster's VPC in the files, and copies it.
 
 use std::{collections::BTreeSet, net::Ipv4Addr};
 
 use dojo_cluster::service::network::{
-    HSM_PORTS, Placement, RDP_PORT, Rule, SSH_PORT, SecurityGroup, Subnet, Vpc, region_of,
+    HSM_PORTS, Placement, Rule, SecurityGroup, Subnet, Vpc, region_of,
 };
-use ipnet::Ipv4Net;
+use dojo_world::review::evidence::Exposure;
+use ipnet::{IpNet, Ipv4Net};
 
 use crate::{
     ImportError, Importer,
@@ -76,7 +77,12 @@ impl<'a> Network<'a> {
             assigns_public_addresses: listed.map_public_ip_on_launch,
             is_default: listed.default_for_az,
             is_imported: true,
+            has_gateway: self.has_gateway(&listed.subnet_id),
         })
+    }
+
+    fn has_gateway(&self, subnet: &str) -> Option<bool> {
+        Some(self.exposure(subnet)? != Exposure::Private)
     }
 
     fn described_subnet(&self, id: &str) -> Option<Subnet> {
@@ -127,6 +133,7 @@ impl<'a> Network<'a> {
                 assigns_public_addresses: false,
                 is_default: false,
                 is_imported: true,
+                has_gateway: self.has_gateway(id),
             };
             subnets.push((subnet, None));
         }
@@ -150,40 +157,54 @@ impl<'a> Network<'a> {
         (cidr.prefix_len() >= VPC_PREFIX_MIN).then_some(cidr)
     }
 
-    /// Lists the cluster's subnets that have a route to an internet gateway, or returns `None` if
-    /// a route table is missing.
-    pub(crate) fn routed_subnets(&self) -> Option<Vec<&'a str>> {
-        let tables = (self.route_tables.values()).filter(|it| it.vpc_id == self.placement.vpc);
-        let table_with = |test: &dyn Fn(&aws::Association) -> bool| {
-            tables
-                .clone()
-                .find(|table| table.associations.iter().any(test))
-        };
-        let mut routed = Vec::new();
-        for id in self.cluster.subnet_mapping.values() {
-            // A subnet uses the main table only if no other is associated with it.
-            let table = table_with(&|it| it.subnet_id.as_ref() == Some(id))
-                .or_else(|| table_with(&|it| it.main && self.route_tables.is_complete))?;
-            let mut gateways = table.routes.iter().filter_map(|it| it.gateway_id.as_ref());
-            routed.extend(
-                gateways
-                    .any(|it| it.starts_with("igw-"))
-                    .then_some(id.as_str()),
-            );
+    /// Returns what the subnet's route table says, or `None` if that table isn't known.
+    pub(crate) fn exposure(&self, subnet: &str) -> Option<Exposure> {
+        let mut tables = self.own_route_tables();
+        if let Some(table) =
+            (tables.clone()).find(|it| it.has_association(|it| it["SubnetId"] == subnet))
+        {
+            return Some(match table.has_internet_gateway() {
+                true => Exposure::Public,
+                false => Exposure::Private,
+            });
         }
-        Some(routed)
+        // A subnet uses the main table only if no other is associated with it.
+        let main = tables.find(|table| table.has_association(|it| it["Main"] == true))?;
+        match (
+            main.has_internet_gateway(),
+            self.route_tables.covers(&self.placement.vpc),
+        ) {
+            (true, true) => Some(Exposure::Public),
+            (false, true) => Some(Exposure::Private),
+            (true, false) if self.route_tables.is_complete => Some(Exposure::PublicByDefault),
+            _ => None,
+        }
     }
 
-    /// Returns the client instance. If several are described, it's the only one in the cluster's group.
+    pub(crate) fn has_every_route(&self) -> bool {
+        (self.cluster.subnet_mapping.values()).all(|id| self.exposure(id).is_some())
+    }
+
+    pub(crate) fn own_route_tables(&self) -> impl Iterator<Item = &'a aws::RouteTable> + Clone {
+        (self.route_tables.values()).filter(|it| it.vpc_id == self.placement.vpc)
+    }
+
+    pub(crate) fn live_instances(&self) -> impl Iterator<Item = &'a aws::Instance> + Clone {
+        (self.instances.values()).filter(|it| it.state["Name"] != "terminated")
+    }
+
+    /// Returns the instance that the files single out as a client, by describing no other.
+    pub(crate) fn only_instance(&self) -> Option<&'a aws::Instance> {
+        let is_alone =
+            self.instances.items.len() == 1 && !self.instances.covers(&self.placement.vpc);
+        self.live_instances().next().filter(|_| is_alone)
+    }
+
+    /// Returns the instance that the copy's client instance stands in for.
     pub(crate) fn instance(&self) -> Option<&'a aws::Instance> {
         let group = self.cluster.security_group.as_deref();
-        let mut candidates = self.instances.values().filter(|instance| {
-            self.instances.items.len() == 1 || instance.group_ids().any(|id| Some(id) == group)
-        });
-        let instance = candidates
-            .next()
-            .filter(|it| it.group_ids().next().is_some())?;
-        (self.instances.is_complete && candidates.next().is_none()).then_some(instance)
+        let is_member = |it: &&aws::Instance| it.group_ids().any(|id| Some(id) == group);
+        (self.only_instance()).or_else(|| self.live_instances().find(is_member))
     }
 
     pub(crate) fn group(&self, id: &str) -> Option<&'a aws::SecurityGroup> {
@@ -203,67 +224,37 @@ impl<'a> Network<'a> {
         ids.filter(|id| self.group(id).is_some()).collect()
     }
 
-    pub(crate) fn copy_groups(&self) -> Vec<SecurityGroup> {
-        let attached = self.instance_groups();
-        let is_needed = |group: &&aws::SecurityGroup| {
+    /// Returns the groups that are in the VPC, that an instance has, or that the HSM ports admit.
+    pub(crate) fn relevant_groups(&self) -> Vec<&'a aws::SecurityGroup> {
+        let admitted: Vec<_> = self.hsm_rules().map(|rule| rule.source).collect();
+        let attached = self.live_instances().flat_map(aws::Instance::group_ids);
+        let used: BTreeSet<_> = attached
+            .chain(admitted.iter().map(String::as_str))
+            .collect();
+        let is_relevant = |group: &&aws::SecurityGroup| {
             is_id(&group.group_id, "sg")
                 && (group.vpc_id.iter().all(|vpc| *vpc == self.placement.vpc)
-                    || attached.contains(&*group.group_id))
+                    || used.contains(&*group.group_id))
         };
-        let copy = |group: &aws::SecurityGroup| {
-            let mut rules: Vec<_> = rules(group).filter_map(Result::ok).collect();
-            // The review reports the first rule that's too open, so start with the widest.
-            rules.sort_by_key(|rule| block(&rule.source).map(|cidr| cidr.prefix_len()));
-            SecurityGroup {
-                id: group.group_id.clone(),
-                name: plain(&group.group_name),
-                rules,
-                placement: self.placement.clone(),
-            }
+        self.groups.values().filter(is_relevant).collect()
+    }
+
+    /// The simulator has no IPv6 ranges or prefix lists, so the copies leave out those rules.
+    pub(crate) fn copy_groups(&self) -> Vec<SecurityGroup> {
+        let is_simulated = |rule: &Rule| is_id(&rule.source, "sg") || block(&rule.source).is_some();
+        let copy = |group: &aws::SecurityGroup| SecurityGroup {
+            id: group.group_id.clone(),
+            name: plain(&group.group_name),
+            rules: rules(group).filter(is_simulated).collect(),
+            placement: self.placement.clone(),
         };
-        self.groups.values().filter(is_needed).map(copy).collect()
+        self.relevant_groups().into_iter().map(copy).collect()
     }
 
     /// Iterates over the cluster's rules for the HSM ports.
     pub(crate) fn hsm_rules(&self) -> impl Iterator<Item = Rule> {
         let rules = self.cluster_group().into_iter().flat_map(rules);
-        rules.filter_map(Result::ok).filter(covers_hsm_port)
-    }
-
-    /// Returns `true` if whether the HSM ports are open outside the VPC depends on a block of the VPC
-    /// that the copy doesn't have.
-    pub(crate) fn has_unplaced_rule(&self) -> bool {
-        let sources: Vec<_> = self
-            .hsm_rules()
-            .filter_map(|rule| block(&rule.source))
-            .collect();
-        let vpc = self.vpcs.get(&self.placement.vpc);
-        let blocks = vpc
-            .into_iter()
-            .flat_map(|vpc| &vpc.cidr_block_association_set);
-        let blocks: Vec<_> = blocks.filter_map(|it| block(&it.cidr_block)).collect();
-        let is_unplaced = |source: &Ipv4Net| {
-            let is_private_host = source.prefix_len() == 32 && source.addr().is_private();
-            !is_private_host
-                && self.primary_block().is_none_or(|primary| {
-                    !primary.contains(source) && blocks.iter().any(|it| it.contains(source))
-                })
-        };
-        sources.iter().all(|it| it.prefix_len() >= VPC_PREFIX_MIN)
-            && sources.iter().any(is_unplaced)
-    }
-
-    /// Returns `true` if a rule that the simulator can't represent opens an HSM or login port.
-    pub(crate) fn has_uncopied_rule(&self) -> bool {
-        let mut for_hsms =
-            (self.cluster_group().into_iter().flat_map(rules)).filter_map(Result::err);
-        let groups = self
-            .instance_groups()
-            .into_iter()
-            .filter_map(|id| self.group(id));
-        let mut for_client = groups.flat_map(rules).filter_map(Result::err);
-        for_hsms.any(|rule| covers_hsm_port(&rule))
-            || for_client.any(|rule| rule.covers(SSH_PORT) || rule.covers(RDP_PORT))
+        rules.filter(|rule| (HSM_PORTS.0..=HSM_PORTS.1).any(|port| rule.covers(port)))
     }
 }
 
@@ -292,46 +283,33 @@ fn block(text: &str) -> Option<Ipv4Net> {
     text.parse().ok().map(|cidr: Ipv4Net| cidr.trunc())
 }
 
-fn covers_hsm_port(rule: &Rule) -> bool {
-    (HSM_PORTS.0..=HSM_PORTS.1).any(|port| rule.covers(port))
-}
-
-/// Iterates over a group's inbound rules. An error is a rule without its source, which is an IPv6
-/// range, a prefix list, or malformed.
-fn rules(group: &aws::SecurityGroup) -> impl Iterator<Item = Result<Rule, Rule>> {
+/// Iterates over a group's inbound rules. A source is a CIDR block, a security group's or prefix
+/// list's ID, or a description of something invalid.
+pub(crate) fn rules(group: &aws::SecurityGroup) -> impl Iterator<Item = Rule> {
     group.ip_permissions.iter().flat_map(|permission| {
         let protocol = match permission.ip_protocol.to_ascii_lowercase().as_str() {
             "6" => Some("tcp".to_owned()),
             name @ ("-1" | "tcp" | "udp" | "icmp" | "icmpv6") => Some(name.to_owned()),
             number => number.parse::<u8>().ok().map(|number| number.to_string()),
         };
-        let is_valid = protocol.is_some();
-        let template = Rule {
+        let id = |id: &str, kind| is_id(id, kind).then(|| id.to_owned());
+        let ranges = (permission.ip_ranges.iter().chain(&permission.ipv6_ranges))
+            .map(|it| Some(it.cidr_ip.parse::<IpNet>().ok()?.trunc().to_string()));
+        let groups = (permission.user_id_group_pairs.iter()).map(move |it| id(&it.group_id, "sg"));
+        let lists = (permission.prefix_list_ids.iter())
+            .map(move |it| id(it["PrefixListId"].as_str()?, "pl"));
+        ranges.chain(groups).chain(lists).map(move |source| Rule {
             ports: match protocol.as_deref() {
-                Some("-1") => (0, 0),
+                Some("-1") | None => (0, 0),
                 _ => (
                     permission.from_port.unwrap_or(0),
                     permission.to_port.unwrap_or(65_535),
                 ),
             },
-            protocol: protocol.unwrap_or_else(|| "-1".to_owned()),
-            source: String::new(),
+            source: (source.filter(|_| protocol.is_some()))
+                .unwrap_or_else(|| "(invalid)".to_owned()),
+            protocol: protocol.clone().unwrap_or_else(|| "-1".to_owned()),
             description: None,
-        };
-        let ranges = (permission.ip_ranges.iter()).map(|it| Some(block(&it.cidr_ip)?.to_string()));
-        let groups = (permission.user_id_group_pairs.iter())
-            .map(|it| is_id(&it.group_id, "sg").then(|| it.group_id.clone()));
-        let others = permission
-            .ipv6_ranges
-            .iter()
-            .chain(&permission.prefix_list_ids);
-        let sources = ranges.chain(groups).chain(others.map(|_| None));
-        sources.map(move |source| match source {
-            Some(source) if is_valid => Ok(Rule {
-                source,
-                ..template.clone()
-            }),
-            _ => Err(template.clone()),
         })
     })
 }

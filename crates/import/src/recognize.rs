@@ -1,21 +1,44 @@
 //! Works out what a file is from its contents.
 
+use std::collections::BTreeMap;
+
 use dojo_base::{crypto::x509::Certificate, text_file::decode_lossy};
-use dojo_cluster::hsm::TrustAnchor;
-use serde::{Deserialize, de::DeserializeOwned};
+use serde::{
+    Deserialize,
+    de::{self, DeserializeOwned, IgnoredAny},
+};
 use serde_json::{Deserializer, Value};
 
 use crate::{
-    aws::{self, Page},
+    aws::{self, Page, Scope},
     certificates,
-    cli::{self, Config, Extent, KeyPage, QuorumValue, QuorumValues, Role},
+    cli::{self, Config, Extent, KeyPage, ListedAnchor, QuorumValue, QuorumValues, Role},
     plain,
 };
 
 pub(crate) const SDK_3: &str = "is from CloudHSM Management Utility (CMU) or another Client SDK 3 \
     tool. Only Client SDK 5 is supported, so save the files with CloudHSM CLI.";
 
+/// An HSM has two trust anchors, but HSMs can disagree about them.
+const ANCHORS_MAX: usize = 8;
+
 const TRUNCATED: &str = "is truncated or corrupted. Save it again.";
+
+/// The top-level members that identify a response or a configuration file.
+const MEMBERS: [&str; 12] = [
+    "error_code",
+    "Clusters",
+    "Backups",
+    "Subnets",
+    "Vpcs",
+    "RouteTables",
+    "SecurityGroups",
+    "CustomKeyStores",
+    "Reservations",
+    "clusters",
+    "scard",
+    "loadbalance",
+];
 
 /// One command's response, or one configuration or certificate file.
 pub(crate) enum Document {
@@ -32,7 +55,7 @@ pub(crate) enum Document {
     HsmInfo(Vec<String>),
     QuorumValues(QuorumValues),
     Enforcement(Extent),
-    TrustAnchors(Vec<TrustAnchor>),
+    TrustAnchors(Vec<ListedAnchor>),
     Keys(KeyPage),
     Config(Config),
     Sdk3Config,
@@ -43,6 +66,12 @@ pub(crate) enum Recognized {
     Documents(Vec<Document>),
     /// Holds the reason that the file is skipped.
     Unrelated(&'static str),
+}
+
+/// Returns `true` if a file that starts with `head` could be a response or have certificates.
+pub(crate) fn could_be_related(head: &[u8]) -> bool {
+    let (text, _) = decode_lossy(head);
+    text.contains("-----BEGIN") || MEMBERS.iter().any(|it| text.contains(&format!("\"{it}\"")))
 }
 
 /// Recognizes a file. An error is the rest of a sentence that starts with the file's name.
@@ -154,6 +183,13 @@ fn responses(name: &str, mut text: &str) -> Result<Vec<Document>, String> {
             continue;
         }
 
+        // Parsing takes many times a document's size, so one that's unrelated is only scanned.
+        let (members, after): (BTreeMap<String, IgnoredAny>, _) =
+            first_document(rest).map_err(|_| TRUNCATED)?;
+        if !MEMBERS.iter().any(|it| members.contains_key(*it)) {
+            text = after;
+            continue;
+        }
         let json: Value;
         (json, text) = first_document(rest).map_err(|_| TRUNCATED)?;
         let data = &json["data"];
@@ -164,7 +200,7 @@ fn responses(name: &str, mut text: &str) -> Result<Vec<Document>, String> {
                 continue;
             }
             Some(_) => cli_response(data),
-            None => other_json(name, &json),
+            None => other_json(name, &json, Scope::of(typed)),
         };
         documents.extend(document.map_err(|error| {
             format!(
@@ -182,7 +218,14 @@ fn next_response(text: &str) -> Option<usize> {
     let first = text.len() - text.trim_start().len();
     let mut braces = text.match_indices('{').map(|(index, _)| index);
     braces.find(|&index| {
-        index == first || text[index + 1..].trim_start().starts_with("\"error_code\"")
+        let follows_aws = || {
+            let before = text[..index].strip_suffix('\n').unwrap_or_default();
+            let line = before.trim_end().rsplit('\n').next().unwrap_or_default();
+            line.starts_with("aws ") || line.contains("$ aws ")
+        };
+        index == first
+            || text[index + 1..].trim_start().starts_with("\"error_code\"")
+            || follows_aws()
     })
 }
 
@@ -206,14 +249,19 @@ fn cli_response(data: &Value) -> serde_json::Result<Option<Document>> {
         )
     } else if let Some(anchors) = data["trust_anchors"].as_array() {
         let anchor = |row: &Value| {
-            Some(TrustAnchor {
+            Some(ListedAnchor {
+                is_on_every_hsm: row["cluster-coverage"] == "full",
                 reference: cli::reference(&row["certificate-reference"])?
                     .try_into()
                     .ok()?,
-                pem: certificates::to_pem(&certificates::read(row["certificate"].as_str()?)?),
+                pem: certificates::read(row["certificate"].as_str()?)
+                    .map(|it| certificates::to_pem(&it)),
             })
         };
-        Document::TrustAnchors(anchors.iter().filter_map(anchor).take(2).collect())
+        let anchors: Option<_> = anchors.iter().take(ANCHORS_MAX).map(anchor).collect();
+        Document::TrustAnchors(
+            anchors.ok_or_else(|| de::Error::custom("a trust anchor is invalid"))?,
+        )
     } else if let Some(level) = data["mtls-enforcement-level"].as_str() {
         Document::Enforcement(match level.to_ascii_lowercase().as_str() {
             "none" => Extent::Nowhere,
@@ -228,27 +276,40 @@ fn cli_response(data: &Value) -> serde_json::Result<Option<Document>> {
     }))
 }
 
-fn other_json(name: &str, json: &Value) -> serde_json::Result<Option<Document>> {
-    fn page<T: DeserializeOwned>(items: &Value, json: &Value) -> serde_json::Result<Page<T>> {
+fn other_json(name: &str, json: &Value, scope: Scope) -> serde_json::Result<Option<Document>> {
+    fn page<T: DeserializeOwned>(
+        items: &Value,
+        json: &Value,
+        scope: Scope,
+    ) -> serde_json::Result<Page<T>> {
         Ok(Page {
             items: Deserialize::deserialize(items)?,
             has_more: json["NextToken"].is_string() || json["Truncated"] == true,
+            scope,
         })
     }
 
     for (member, items) in json.as_object().into_iter().flatten() {
         return Ok(Some(match member.as_str() {
-            "Clusters" => Document::Clusters(page(items, json)?),
-            "Backups" => Document::Backups(page(items, json)?),
-            "Subnets" => Document::Subnets(page(items, json)?),
-            "Vpcs" => Document::Vpcs(page(items, json)?),
-            "RouteTables" => Document::RouteTables(page(items, json)?),
-            "SecurityGroups" => Document::SecurityGroups(page(items, json)?),
-            "CustomKeyStores" => Document::KeyStores(page(items, json)?),
+            "Clusters" => Document::Clusters(page(items, json, scope)?),
+            "Backups" => Document::Backups(page(items, json, scope)?),
+            "Subnets" => Document::Subnets(page(items, json, scope)?),
+            "Vpcs" => Document::Vpcs(page(items, json, scope)?),
+            "RouteTables" => Document::RouteTables(page(items, json, scope)?),
+            "SecurityGroups" => Document::SecurityGroups(page(items, json, scope)?),
+            "CustomKeyStores" => Document::KeyStores(page(items, json, scope)?),
             "Reservations" => {
-                let Page { items, has_more } = page::<aws::Reservation>(items, json)?;
+                let Page {
+                    items,
+                    has_more,
+                    scope,
+                } = page::<aws::Reservation>(items, json, scope)?;
                 let items = items.into_iter().flat_map(|it| it.instances).collect();
-                Document::Instances(Page { items, has_more })
+                Document::Instances(Page {
+                    items,
+                    has_more,
+                    scope,
+                })
             }
             "clusters" if items[0]["cluster"]["servers"].is_array() => {
                 Document::Config(Config::read(name, json))
@@ -261,6 +322,14 @@ fn other_json(name: &str, json: &Value) -> serde_json::Result<Option<Document>> 
 }
 
 impl Document {
+    /// Returns `false` for a file that's copied instead of saved, and so can be old but still right.
+    pub(crate) fn is_response(&self) -> bool {
+        !matches!(
+            self,
+            Self::Config(_) | Self::Sdk3Config | Self::Certificates(_)
+        )
+    }
+
     pub(crate) fn is_from_cli(&self) -> bool {
         matches!(
             self,

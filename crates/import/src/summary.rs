@@ -34,7 +34,8 @@ fn describe(file: &str, document: &Document, facts: &Facts) -> Result<String, &'
         Document::Vpcs(_) => "the VPC",
         Document::RouteTables(_) => "route tables",
         Document::SecurityGroups(_) => "security groups",
-        Document::Instances(_) => "the client instance",
+        Document::Instances(page) if page.items.len() == 1 => "the client instance",
+        Document::Instances(page) => return Ok(pluralize(page.items.len(), "instance")),
         Document::KeyStores(_) => "custom key stores",
         Document::Users(users) => return Ok(pluralize(users.len(), "user")),
         Document::HsmInfo(_) => "HSM information",
@@ -53,7 +54,9 @@ fn describe(file: &str, document: &Document, facts: &Facts) -> Result<String, &'
         }
         Document::Config(_) => return Err("This client isn't configured for the cluster."),
         Document::Sdk3Config => return Err("It's for Client SDK 3, which isn't supported."),
-        Document::Certificates(_) if facts.ca.is_some_and(|((ca, _), _)| ca == file) => {
+        Document::Certificates(_)
+            if facts.ca.as_ref().is_some_and(|ca| ca.files.contains(&file)) =>
+        {
             "the CA certificate"
         }
         Document::Certificates(_) => {
@@ -68,9 +71,11 @@ fn missing(facts: &Facts) -> Vec<(String, String)> {
     let aws = |command: &str| format!("aws {command} --region {} --output json", facts.region);
     let vpc = &network.placement.vpc;
     let in_vpc = |command: &str| aws(&format!("ec2 {command} --filters Name=vpc-id,Values={vpc}"));
+    let showing =
+        |command: &str| format!("command='{command}'; echo \"$command\"; eval \"$command\"");
     let cli = |command: &str| format!("/opt/cloudhsm/bin/cloudhsm-cli {command}");
     let copy = |name: &str| format!("cp /opt/cloudhsm/etc/{name} .");
-    let has_cli_config = (facts.clients.iter()).any(|it| it.component == Some(Component::Cli));
+    let has_cli_config = facts.simulated_client(Component::Cli).is_some();
 
     let mut inputs = vec![
         (
@@ -89,9 +94,9 @@ fn missing(facts: &Facts) -> Vec<(String, String)> {
             in_vpc("describe-vpcs"),
         ),
         (
-            network.routed_subnets().is_some(),
+            network.has_every_route(),
             "route tables",
-            in_vpc("describe-route-tables"),
+            showing(&in_vpc("describe-route-tables")),
         ),
         (
             network.cluster_group().is_some(),
@@ -99,9 +104,9 @@ fn missing(facts: &Facts) -> Vec<(String, String)> {
             in_vpc("describe-security-groups"),
         ),
         (
-            network.instance().is_some(),
-            "the client instance",
-            aws("ec2 describe-instances --instance-ids \"$INSTANCE_ID\""),
+            network.instances.covers(vpc),
+            "all of the VPC's instances",
+            showing(&in_vpc("describe-instances")),
         ),
         (
             facts.key_stores.is_complete,
@@ -138,8 +143,13 @@ fn missing(facts: &Facts) -> Vec<(String, String)> {
                 cli("cluster mtls get-enforcement"),
             ),
             (
+                facts.anchors.is_some() || facts.cluster.is_hsm1(),
+                "mutual TLS trust anchors",
+                cli("cluster mtls list-trust-anchors"),
+            ),
+            (
                 facts.keys.is_complete,
-                "a full key list from an admin and from each key owner",
+                "each crypto user's full key list, with its login and command",
                 cli("key list --verbose --max-items 20000"),
             ),
         ]);

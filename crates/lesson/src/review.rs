@@ -68,6 +68,8 @@ pub enum ReviewCheck {
     PasswordStrength,
     /// No mutual TLS private key is readable by every account on the client instance.
     ClientKeys,
+    /// Every HSM responds, and AWS doesn't report the cluster or an HSM as degraded.
+    HsmHealth,
 }
 
 /// The result of a [`ReviewCheck`]. The variants are ordered from most to least urgent.

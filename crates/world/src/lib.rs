@@ -38,7 +38,7 @@ pub use client::{
     ClientFiles, ClientPaths, StandaloneDaemon,
     install::{KEY_FILE, cli_package_version, cli_release},
 };
-pub use import::{Basis, COPY_PASSWORD, Import};
+pub use import::{COPY_PASSWORD, Import};
 pub use passwords::{
     is_command, may_hold_password,
     positions::{option_values, password_arguments},

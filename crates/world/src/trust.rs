@@ -24,7 +24,7 @@ pub struct CertificateInfo {
     /// The file on the client instance, or `None` if the cluster stores the certificate.
     pub path: Option<String>,
     /// When the certificate expires, as a Unix time in seconds.
-    expires: u64,
+    pub(crate) expires: u64,
     key: Fingerprint,
     subject: Name,
     issuer: Name,
@@ -64,8 +64,7 @@ impl CertificateInfo {
     /// Returns the number of days until the certificate expires, rounded up, or 0 if it has
     /// expired.
     pub fn days_left(&self, now: LabTime) -> u64 {
-        let now = now.unix_micros() / MICROS_PER_SECOND;
-        self.expires.saturating_sub(now).div_ceil(SECONDS_PER_DAY)
+        days_left(self.expires, now)
     }
 
     pub(crate) fn has_same_key(&self, other: &Self) -> bool {
@@ -74,11 +73,22 @@ impl CertificateInfo {
 
     /// Says when the certificate expires, as in `expires in 30 days`.
     pub fn expiration(&self, now: LabTime) -> String {
-        match self.days_left(now) {
-            0 => "has expired".to_owned(),
-            days @ ..730 => format!("expires in {}", pluralize(days as usize, "day")),
-            days => format!("expires in {} years", (days + 182) / 365),
-        }
+        expiration(self.days_left(now))
+    }
+}
+
+/// Like [`CertificateInfo::days_left`], for a Unix time in seconds.
+pub(crate) fn days_left(expires: u64, now: LabTime) -> u64 {
+    let now = now.unix_micros() / MICROS_PER_SECOND;
+    expires.saturating_sub(now).div_ceil(SECONDS_PER_DAY)
+}
+
+/// Like [`CertificateInfo::expiration`].
+pub(crate) fn expiration(days_left: u64) -> String {
+    match days_left {
+        0 => "has expired".to_owned(),
+        days @ ..730 => format!("expires in {}", pluralize(days as usize, "day")),
+        days => format!("expires in {} years", (days + 182) / 365),
     }
 }
 

@@ -48,7 +48,11 @@ pub(super) fn report(checked: &Checked) -> String {
 fn finding_blocks(finding: &Finding) -> Vec<String> {
     let status = status_label(finding.status);
     let mut blocks = vec![format!("## {status}: {}", marked_up(&finding.title))];
-    let evidence: Vec<_> = finding.evidence.iter().map(|name| text(name)).collect();
+    let evidence: Vec<_> = finding
+        .evidence
+        .iter()
+        .map(|it| text(&it.label()))
+        .collect();
     let notes = [
         ("Risk", marked_up(&finding.risk)),
         (advice_label(finding), marked_up(&finding.fix)),

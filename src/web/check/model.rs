@@ -3,7 +3,10 @@
 
 use std::{cell::RefCell, rc::Rc, time::Duration};
 
-use dojo_import::{BYTES_MAX, FILES_MAX, ImportError, Imported, Importer, Summary};
+use dojo_import::{
+    BYTES_MAX, FILES_MAX, HEAD_BYTES, ImportError, Imported, Importer, Summary, UNRELATED,
+    is_unrelated,
+};
 use dojo_world::review::Review;
 use yew::{
     platform::{spawn_local, time::sleep},
@@ -25,7 +28,54 @@ const FRAME: Duration = Duration::from_millis(30);
 #[derive(Clone)]
 pub(super) struct AddedFile {
     pub name: String,
-    bytes: Rc<Vec<u8>>,
+    /// `None` for a large file that's unrelated.
+    bytes: Option<Rc<Vec<u8>>>,
+    /// A Unix time in seconds.
+    modified: u64,
+}
+
+impl AddedFile {
+    /// Reads `file`, unless it's large and unrelated or it has more than `room` bytes.
+    async fn read(file: &web_sys::File, room: usize) -> Result<Self, String> {
+        let name = file.name();
+        let failed = |reason: String| format!("Couldn't add {name}: {reason}.");
+        let head = (file.slice_with_f64_and_f64(0.0, HEAD_BYTES as f64).ok())
+            .filter(|_| file.size() > HEAD_BYTES as f64);
+        let bytes = match head {
+            Some(head) if is_unrelated(&browser::read_whole_file(&head).await.map_err(failed)?) => {
+                None
+            }
+            _ if file.size() > room as f64 => {
+                let limit = format!(
+                    "the limit is {} MB for all of the files together",
+                    BYTES_MAX >> 20
+                );
+                return Err(failed(limit));
+            }
+            _ => Some(Rc::new(
+                browser::read_whole_file(file).await.map_err(failed)?,
+            )),
+        };
+        Ok(Self {
+            name,
+            bytes,
+            modified: (file.last_modified() / 1_000.0) as u64,
+        })
+    }
+
+    fn size(&self) -> usize {
+        self.bytes.as_ref().map_or(0, |bytes| bytes.len())
+    }
+
+    fn add_to(&self, importer: &mut Importer) -> Result<(), String> {
+        match &self.bytes {
+            Some(bytes) => importer
+                .add(&self.name, bytes, Some(self.modified))
+                .map_err(|it| it.to_string())?,
+            None => importer.skip(&self.name, UNRELATED),
+        }
+        Ok(())
+    }
 }
 
 /// A cluster that the files describe.
@@ -133,26 +183,10 @@ pub(super) fn choose(cluster_id: String) {
 }
 
 fn over_limit(old: &[AddedFile], new: &[web_sys::File]) -> Option<String> {
-    let kept: Vec<_> = (old.iter())
-        .filter(|old| new.iter().all(|new| new.name() != old.name))
-        .collect();
-    let size = kept.iter().map(|it| it.bytes.len() as f64).sum::<f64>()
-        + new.iter().map(|it| it.size()).sum::<f64>();
-    let largest = new.iter().max_by(|a, b| a.size().total_cmp(&b.size()))?;
-    if kept.len() + new.len() > FILES_MAX {
-        Some(format!(
-            "Nothing was added, because the limit is {FILES_MAX} files. Choose fewer files."
-        ))
-    } else {
-        (size > BYTES_MAX as f64).then(|| {
-            format!(
-                "Nothing was added, because the limit is {} MB for all of the files together. The \
-                 largest new one is {}.",
-                BYTES_MAX >> 20,
-                largest.name()
-            )
-        })
-    }
+    let kept = (old.iter()).filter(|old| new.iter().all(|new| new.name() != old.name));
+    (kept.count() + new.len() > FILES_MAX).then(|| {
+        format!("Nothing was added, because the limit is {FILES_MAX} files. Choose fewer files.")
+    })
 }
 
 fn start(old: Vec<AddedFile>, new: Vec<web_sys::File>, chosen: Option<String>) {
@@ -197,29 +231,31 @@ async fn read(
     for file in new {
         let name = file.name();
         meter.advance(&name).await;
-        let result = match browser::read_whole_file(&file).await {
-            _ if model.files.iter().any(|it| it.name == name) => Err(format!(
+        let others = model
+            .files
+            .iter()
+            .chain(old.iter().filter(|it| it.name != name));
+        let room = BYTES_MAX.saturating_sub(others.map(AddedFile::size).sum());
+        let result = if model.files.iter().any(|it| it.name == name) {
+            Err(format!(
                 "Two of the files are named {name}. Rename the second one, and add it again."
-            )),
-            Err(reason) => Err(format!("Couldn't add {name}: {reason}.")),
-            Ok(bytes) => (importer.add(&name, &bytes))
-                .map(|()| Rc::new(bytes))
-                .map_err(|error| error.to_string()),
+            ))
+        } else {
+            let file = AddedFile::read(&file, room).await;
+            file.and_then(|file| file.add_to(&mut importer).map(|()| file))
         };
         match result {
-            Ok(bytes) => {
+            Ok(file) => {
                 let replaced = old.extract_if(.., |it| it.name == name);
                 model.replaced.extend(replaced.map(|it| it.name));
-                model.files.push(AddedFile { name, bytes });
+                model.files.push(file);
             }
             Err(error) => model.errors.push(error),
         }
     }
     for file in old {
         meter.advance(&file.name).await;
-        if let Err(error) = importer.add(&file.name, &file.bytes) {
-            model.errors.push(error.to_string());
-        }
+        model.errors.extend(file.add_to(&mut importer).err());
         model.files.push(file);
     }
     model.files.sort_by(|a, b| a.name.cmp(&b.name));

@@ -4,7 +4,7 @@
 use dojo_cluster::cloud::ClusterState;
 use dojo_lab::course::Exercise;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_world::review::{Finding, Review, status_label};
+use dojo_world::review::{Finding, Review, evidence::Source, status_label};
 use yew::prelude::*;
 
 use crate::web::{
@@ -139,6 +139,7 @@ fn row(check: ReviewCheck, finding: &Finding, is_copy: bool) -> Html {
         .lesson()
         .and_then(Exercise::find)
         .filter(|_| finding.is_problem());
+    let evidence: Vec<_> = finding.evidence.iter().map(Source::label).collect();
     html! {
         <li class={classes!("finding", finding.is_problem().then_some("problem"))}>
             <Badge label={status_label(finding.status)} tone={tone(finding.status)} />
@@ -158,7 +159,7 @@ fn row(check: ReviewCheck, finding: &Finding, is_copy: bool) -> Html {
                     </p>
                 }
                 if !finding.evidence.is_empty() {
-                    <p class="muted">{ "Evidence: " }{ literal("span", "", &finding.evidence.join(", ")) }</p>
+                    <p class="muted">{ "Evidence: " }{ literal("span", "", &evidence.join(", ")) }</p>
                 }
                 if let Some(lesson) = lesson {
                     <p>{ "Lesson: " }{ link(&lesson_hash(&lesson.id()), &lesson.title()) }</p>

@@ -344,8 +344,14 @@ fn omitted_fields_are_missing_from_structures_that_exist() {
         }
         let response: Value = serde_json::from_str(&shell.ok(&line)).unwrap();
         let paths = operation.omitted_fields(Era::Y2026, true);
-        let is_complete = ["SecurityGroups", "Subnets", "VpcEndpointServices", "Vpcs"]
-            .contains(&operation.name.trim_start_matches("Describe"));
+        let is_complete = [
+            "RouteTables",
+            "SecurityGroups",
+            "Subnets",
+            "VpcEndpointServices",
+            "Vpcs",
+        ]
+        .contains(&operation.name.trim_start_matches("Describe"));
         assert_eq!(paths.is_empty(), is_complete, "{}", operation.name);
         for path in paths {
             let (field, parents) = path.split_last().unwrap();

@@ -105,7 +105,7 @@ fn review_reports_the_certificate_with_its_evidence_and_the_skipped_checks() {
         .collect::<Vec<_>>()
         .join(" ");
     for expected in [
-        "of the 23 checks",
+        "of the 24 checks",
         "imported on 20",
         "Must fix The cluster certificate",
         "Evidence: clusters.json",
@@ -131,7 +131,10 @@ fn a_copy_with_skipped_checks_is_inconclusive() {
         ("review copy --json", 3),
         ("check copy production-ready", 3),
         ("check copy production-ready --allow-unsimulated", 3),
-        ("check copy 'not production-ready'", 1),
+        ("check copy 'not production-ready'", 3),
+        ("check copy 'user admin'", 3),
+        ("check copy 'not key label=payments'", 3),
+        ("check copy 'user admin' 'hsms 3'", 1),
         ("check copy 'hsms 2'", 0),
     ] {
         assert_status(&native.bash(&format!("hsm-dojo {line}")), status);
@@ -269,11 +272,54 @@ fn unusable_files_are_rejected() {
 }
 
 #[test]
+fn a_large_unrelated_file_is_skipped_whatever_its_size() {
+    let native = sample();
+    let sparse = File::create(native.path("files/disk.img")).unwrap();
+    sparse.set_len(BYTES_MAX as u64 * 2).unwrap();
+    let output = import(&native, &[]);
+    assert_status(&output, 0);
+    assert_contains(&output.stderr, "disk.img: It's large");
+}
+
+#[test]
+fn a_rehearsal_that_needs_a_missing_file_is_inconclusive() {
+    let create = "user create --username ledger --role crypto-user --password Made-up-22";
+    let delete = "user delete --username billing --role crypto-user";
+    for (removed, command, status, message) in [
+        ("", create, 0, ""),
+        ("", delete, 1, ""),
+        ("keys*", create, 0, ""),
+        ("keys*", delete, 3, "key list"),
+        ("quorum-values.json", create, 3, "list-quorum-values"),
+        ("users.json", create, 3, "user list"),
+    ] {
+        let native = sample();
+        edit_json(&native, "files/quorum-values.json", |output| {
+            output["data"]["user"] = 1.into();
+        });
+        let script = format!(
+            "#!/bin/bash\nexport CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:DojoCopy1\n\
+             /opt/cloudhsm/bin/cloudhsm-cli {command}\n"
+        );
+        native.write_file("change.sh", &script);
+        native.bash_ok(&format!("cd files; rm -f {removed}"));
+        assert_status(&import(&native, &[]), 0);
+        let output = native.bash("hsm-dojo rehearse change.sh --state copy --dry-run");
+        assert_status(&output, status);
+        assert_contains(
+            &output.stdout.replace(['\n', ' '], ""),
+            &message.replace(' ', ""),
+        );
+    }
+}
+
+#[test]
 fn oversized_input_is_rejected_before_any_file_is_read() {
     let native = sample();
     native.write_file("files/a-truncated.json", r#"{"Clusters": ["#);
     for name in ["files/y", "files/z"] {
-        let sparse = File::create(native.path(name)).unwrap();
+        native.write_file(name, r#"{"Backups": ["#);
+        let sparse = File::options().write(true).open(native.path(name)).unwrap();
         sparse.set_len(BYTES_MAX as u64 / 2).unwrap();
     }
     assert_rejected(&native, &[], 1, "MiB of files");

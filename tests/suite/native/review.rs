@@ -21,7 +21,7 @@ fn dangerous_cluster_fails_with_a_risk_and_a_fix_for_each_finding() {
     let text = run_dojo(&native, &["review", "state.json"]);
     assert_status(&text, 1);
     for expected in [
-        "but it isn't ready for production (8 to fix, 4 warnings,\n5 passed).\n",
+        "but it isn't ready for production (8 to fix, 4 warnings,\n6 passed).\n",
         "(hsm2m.medium, FIPS mode)\n",
         "Must fix  An HSM is in a public subnet\n          Risk: `public-a`",
         "Fix (requires a new cluster): Create a new cluster",

@@ -6,6 +6,7 @@
 mod found;
 mod found_in_account;
 mod names;
+mod unknown;
 mod words;
 
 use dojo_base::text::escape_control;
@@ -21,7 +22,7 @@ use crate::{
         lookup,
         options::{CommandArgs, Subcommand},
     },
-    commands::{client_files::with_real_files, review, target::Target},
+    commands::{client_files::with_real_files, target::Target},
     failure::Failure,
     terminal::screen::{self, CODE_INDENT, Screen},
 };
@@ -162,7 +163,7 @@ const SERVICES: [&str; 2] = ["3", "4"];
 /// Exit status if any condition isn't met.
 const EXIT_FAILED: i32 = 1;
 
-/// Exit status if every condition is met, but a call wasn't simulated or the review is inconclusive.
+/// Exit status if no condition fails, but a call wasn't simulated or a copy lacks a fact.
 const EXIT_INCONCLUSIVE: i32 = 3;
 
 /// A fact's field names and values, as [`Fact::parse`] expects them.
@@ -195,6 +196,7 @@ pub(crate) fn evaluate(target: &Target, mut allow_unsimulated: bool) -> Result<i
     screen::print_notice(&describe_unsupported(&world.unsupported));
 
     let mut failures = Vec::new();
+    let mut unknowns = Vec::new();
     let mut relies_on_review = false;
     for text in &target.operands {
         let condition = Condition::parse(text, cluster)
@@ -208,7 +210,20 @@ pub(crate) fn evaluate(target: &Target, mut allow_unsimulated: bool) -> Result<i
         } else {
             &world
         };
-        if let Some(problem) = names::find_unknown(&condition, world, cluster) {
+        let gap = world.import.as_ref().and_then(|import| {
+            let is_found = condition.is_met(world, cluster) != condition.is_negated;
+            unknown::gap(&condition, is_found, import)
+        });
+        // Finding nothing to fix doesn't show that a real cluster has nothing.
+        let is_open = is_review && condition.is_negated && world.import.is_some();
+        if let Some(gap) = gap {
+            unknowns.push(format!(
+                "{text:?} is inconclusive. {}. {}",
+                gap.reason, gap.advice
+            ));
+        } else if is_open && !condition.is_met(world, cluster) {
+            relies_on_review = true;
+        } else if let Some(problem) = names::find_unknown(&condition, world, cluster) {
             failures.push((format!("{text} ({problem})"), None));
         } else if !condition.is_met(world, cluster) {
             let hsms = condition.describe_failing_hsms(world, cluster);
@@ -221,7 +236,7 @@ pub(crate) fn evaluate(target: &Target, mut allow_unsimulated: bool) -> Result<i
 
     let is_review_inconclusive = relies_on_review
         && world.import.is_some()
-        && review::is_inconclusive(&Review::of_cluster(&world, cluster));
+        && Review::of_cluster(&world, cluster).is_inconclusive();
 
     target.ensure_intact()?;
     for (failure, found) in &failures {
@@ -231,8 +246,14 @@ pub(crate) fn evaluate(target: &Target, mut allow_unsimulated: bool) -> Result<i
             screen::print_notice(&format!("Found {}.", escape_control(found)));
         }
     }
+    for unknown in &unknowns {
+        screen::print_notice(&escape_control(unknown));
+    }
     if !failures.is_empty() {
         return Ok(EXIT_FAILED);
+    }
+    if !unknowns.is_empty() {
+        return Ok(EXIT_INCONCLUSIVE);
     }
     if is_review_inconclusive {
         screen::print_notice(

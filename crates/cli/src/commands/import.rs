@@ -5,10 +5,14 @@ use std::{
     fs::{self, File},
     io::{self, Read},
     path::{Path, PathBuf},
+    time::UNIX_EPOCH,
 };
 
 use dojo_base::text::{escape_control, pluralize};
-use dojo_import::{BYTES_MAX, FILES_MAX, ImportError, Imported, Importer, Summary};
+use dojo_import::{
+    BYTES_MAX, FILES_MAX, HEAD_BYTES, ImportError, Imported, Importer, Summary, UNRELATED,
+    is_unrelated,
+};
 use dojo_store::lab_clock::unix_now;
 
 use crate::{failure::Failure, terminal::screen::CODE_INDENT};
@@ -24,9 +28,11 @@ pub(super) fn build(
     let Listing { files, skipped } = Listing::of(directory, state)?;
     let mut importer = Importer::default();
     for (name, path) in &files {
-        let bytes = read(path).map_err(|error| unreadable(directory, name, &error))?;
+        // If a file has grown past the limit since it was listed, the importer rejects it.
+        let bytes =
+            read(path, BYTES_MAX + 1).map_err(|error| unreadable(directory, name, &error))?;
         importer
-            .add(name, &bytes)
+            .add(name, &bytes, modified(path))
             .map_err(|error| failure(directory, &error))?;
     }
     let mut imported = importer
@@ -34,6 +40,12 @@ pub(super) fn build(
         .map_err(|error| failure(directory, &error))?;
     imported.summary.skipped.extend(skipped);
     Ok(imported)
+}
+
+/// Returns a file's modification time in Unix seconds.
+fn modified(path: &Path) -> Option<u64> {
+    let time = fs::metadata(path).ok()?.modified().ok()?;
+    Some(time.duration_since(UNIX_EPOCH).ok()?.as_secs())
 }
 
 /// A directory's entries, sorted by name.
@@ -46,7 +58,7 @@ struct Listing {
 }
 
 impl Listing {
-    /// Lists `directory` without opening its files. Fails as soon as they exceed a limit.
+    /// Lists `directory`, reading at most the start of a file. Fails as soon as they exceed a limit.
     fn of(directory: &Path, state: &Path) -> Result<Self, Failure> {
         let unlistable =
             |error| rejected(directory, &format!("can't read the directory: {error}."));
@@ -71,6 +83,12 @@ impl Listing {
                 Ok(metadata) if metadata.len() == 0 && is_lock_file(&name) => continue,
                 Ok(_) if state.is_some() && path.canonicalize().ok() == state => {
                     "It's the state file."
+                }
+                Ok(metadata)
+                    if metadata.len() > HEAD_BYTES as u64
+                        && read(&path, HEAD_BYTES).is_ok_and(|head| is_unrelated(&head)) =>
+                {
+                    UNRELATED
                 }
                 Ok(metadata) => {
                     bytes = bytes.saturating_add(metadata.len());
@@ -104,12 +122,11 @@ fn is_lock_file(name: &str) -> bool {
     name.ends_with(".lock") || (name.starts_with('.') && name.contains(".hsm-dojo-"))
 }
 
-/// Reads a file. If it has grown past the limit since it was listed, this reads just enough for the
-/// importer to reject it.
-fn read(path: &Path) -> io::Result<Vec<u8>> {
+/// Reads at most `limit` bytes.
+fn read(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     File::open(path)?
-        .take(BYTES_MAX as u64 + 1)
+        .take(limit as u64)
         .read_to_end(&mut bytes)?;
     Ok(bytes)
 }

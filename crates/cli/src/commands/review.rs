@@ -1,8 +1,13 @@
 //! `hsm-dojo review`: prints the production readiness review, as text or JSON.
 
-use dojo_base::{saved, text::escape_control};
+use std::collections::BTreeMap;
+
+use dojo_base::{
+    saved,
+    text::{escape_bidi, escape_control},
+};
 use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_world::review::{Finding, Review, check_label, status_label};
+use dojo_world::review::{Finding, Review, check_label, evidence::Source, status_label};
 use serde::Serialize;
 
 use super::{check::describe_unsupported, client_files::with_real_files};
@@ -41,7 +46,12 @@ pub(super) struct Row<'a> {
     fix: Option<&'a str>,
     command: Option<&'a str>,
     needs_new_cluster: bool,
-    evidence: &'a [String],
+    evidence: Vec<&'a str>,
+    /// When each of those files was saved, if that's known.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    evidence_times: BTreeMap<&'a str, String>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    changed_on_copy: bool,
 }
 
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
@@ -79,16 +89,11 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         .any(|(_, finding)| finding.status <= fail_on);
     Ok(if has_failed {
         EXIT_FAILED
-    } else if is_inconclusive(&review) {
+    } else if review.is_inconclusive() {
         EXIT_INCONCLUSIVE
     } else {
         0
     })
-}
-
-/// Returns `true` if `review` is of a copy of a real cluster and couldn't make every check.
-pub(super) fn is_inconclusive(review: &Review) -> bool {
-    review.imported_at().is_some() && review.count(ReviewStatus::NotApplicable) > 0
 }
 
 /// Returns `true` for a skipped finding that says how to make the check another way.
@@ -100,8 +105,8 @@ fn is_unmade(finding: &Finding) -> bool {
 fn describe_source(review: &Review) -> Option<String> {
     let date = review.imported_at()?.format("%F %H:%M UTC");
     Some(format!(
-        "This is a copy of a real cluster, imported on {date}. The review includes any changes \
-         that you've made to the copy."
+        "This is a copy of a real cluster, imported on {date}. A finding says so if it includes \
+         changes that you've made to the copy."
     ))
 }
 
@@ -115,7 +120,11 @@ pub(super) fn row((check, finding): &(ReviewCheck, Finding)) -> Row<'_> {
         fix: (is_problem || is_unmade(finding)).then_some(&finding.fix),
         command: finding.command.as_deref(),
         needs_new_cluster: finding.needs_new_cluster,
-        evidence: &finding.evidence,
+        evidence: finding.evidence.iter().map(|it| &*it.file).collect(),
+        evidence_times: (finding.evidence.iter())
+            .filter_map(|it| Some((&*it.file, it.saved?.format("%FT%H:%M:%SZ"))))
+            .collect(),
+        changed_on_copy: finding.is_changed,
     }
 }
 
@@ -143,8 +152,8 @@ pub(crate) fn text_lines(review: &Review, width: usize) -> Vec<String> {
         } else {
             finding.title.clone()
         };
-        lines.extend(prose::wrap(&escape_control(&title), &status, width));
-        let detail = |text: &str| prose::wrap(&escape_control(text), &indent, width);
+        lines.extend(prose::wrap(&escape(&title), &status, width));
+        let detail = |text: &str| prose::wrap(&escape(text), &indent, width);
         if !finding.evidence.is_empty() {
             lines.extend(detail(&format!(
                 "Evidence: {}",
@@ -165,12 +174,8 @@ pub(crate) fn text_lines(review: &Review, width: usize) -> Vec<String> {
             lines.extend(detail(&format!("Risk: {}", finding.risk)));
             lines.extend(detail(&format!("{fix_label}: {}", finding.fix)));
         }
-        lines.extend(
-            finding
-                .command
-                .iter()
-                .map(|command| format!("{indent}  {}", escape_control(command))),
-        );
+        let commands = finding.command.iter().flat_map(|command| command.lines());
+        lines.extend(commands.map(|command| format!("{indent}  {}", escape(command))));
         lines.extend(
             check
                 .lesson()
@@ -182,7 +187,12 @@ pub(crate) fn text_lines(review: &Review, width: usize) -> Vec<String> {
     lines
 }
 
-fn list_files(names: &[String]) -> String {
+fn escape(text: &str) -> String {
+    escape_bidi(&escape_control(text)).to_string()
+}
+
+fn list_files(sources: &[Source]) -> String {
+    let names: Vec<_> = sources.iter().map(Source::label).collect();
     match names.split_at_checked(LISTED_FILES_MAX) {
         Some((listed, rest)) if !rest.is_empty() => {
             format!("{}, and {} more", listed.join(", "), rest.len())

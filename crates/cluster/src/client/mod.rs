@@ -37,7 +37,7 @@ pub(crate) use mutual_tls::check_client_certificate;
 pub(crate) use mutual_tls::parse_certificates;
 pub use mutual_tls::{client_issuers, mutual_tls_anchors, passphrase_problem};
 pub use network::Network;
-pub use probe::{Probe, ProbeError};
+pub use probe::ProbeError;
 pub use quorum::Approvals;
 pub use responses::Responses;
 pub(crate) use responses::{all_succeeded, succeeded_or_already_applied};

@@ -20,7 +20,7 @@ pub fn mutual_tls_anchors(cluster: &Cluster) -> Vec<String> {
         .nodes()
         .iter()
         .flat_map(|node| &node.hsm().mutual_tls().anchors)
-        .map(|anchor| anchor.pem.clone())
+        .flat_map(|anchor| anchor.issuers().cloned())
         .collect();
     anchors.sort();
     anchors.dedup();

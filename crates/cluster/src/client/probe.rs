@@ -2,38 +2,20 @@
 
 use dojo_base::{
     bytes::Bytes,
-    clock::LabTime,
-    console::Console,
     crypto::keys::{Algorithm, KeyMaterial},
 };
 
-use super::{
-    ClientError, ClientOptions, ClusterClient, ConnectError, Connections, Login, Network,
-    SecondFactors, Server,
-};
+use super::{ClientError, ClusterClient, ConnectError, Login, SecondFactors};
 use crate::{
     cloud::{Cluster, Fault},
-    hsm::{Class, Client, Flag, Key, Source, UserType},
+    hsm::{Class, Flag, Key, Source, UserType},
     secret::{Salt, Secret},
 };
 
 /// The name and password of the throwaway crypto user, and the label of its key.
 pub const NAME: &str = "throwaway";
 
-/// The settings of a Client SDK 5 client to test.
-#[derive(Clone, Debug)]
-pub struct Probe {
-    /// The HSMs in the client's configuration file.
-    pub servers: Vec<Server>,
-    /// The contents of the client's CA certificate file.
-    pub trust_anchor: Vec<u8>,
-    /// The mutual TLS trust anchors that issued the client's certificate, in PEM format.
-    pub issuers: Vec<String>,
-    /// The safety checks that the client turns off.
-    pub options: ClientOptions,
-}
-
-/// The first thing that a [`Probe`] couldn't do.
+/// The first thing that a client couldn't do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ProbeError {
     /// The client couldn't connect.
@@ -42,38 +24,6 @@ pub enum ProbeError {
     LogIn,
     /// The client couldn't create or use a token key.
     UseKey(ClientError),
-}
-
-impl Probe {
-    /// Connects, logs in, and uses a key while the HSMs at the IP addresses in `offline` are down.
-    /// HSMs that are already unreachable stay that way. `cluster` isn't changed.
-    ///
-    /// # Errors
-    /// Returns the error that a newly started client would get.
-    pub fn run(
-        &self,
-        cluster: &Cluster,
-        offline: &[&str],
-        mut clock: LabTime,
-    ) -> Result<(), ProbeError> {
-        let salt = Salt::from_seed(0);
-        let mut copy = cluster.clone();
-        prepare(&mut copy, offline, &salt);
-
-        let mut clusters = copy.into();
-        let mut client = ClusterClient {
-            connections: &mut Connections::new(self.servers.clone()),
-            network: Network::new(&mut clusters, &mut clock, Client::ELSEWHERE),
-            options: self.options,
-            program: NAME,
-            single_command: false,
-            console: &mut Console::default(),
-        };
-        client
-            .connect(&self.trust_anchor, &self.issuers)
-            .map_err(ProbeError::Connect)?;
-        log_in_and_use_key(&mut client, &salt)
-    }
 }
 
 /// Prepares a copy of a cluster for a test. The user [`NAME`] replaces its crypto users and keys,

@@ -59,14 +59,16 @@ impl CloudhsmCli {
         // If some HSMs already have this trust anchor, use the same reference number on the others.
         let pem: String = chain.iter().map(to_pem).collect();
         let states = self.mtls_states(context);
-        let existing_reference = states
-            .iter()
-            .find_map(|state| state.anchor(&pem))
-            .map(|anchor| anchor.reference);
+        let existing = states.iter().find_map(|state| state.anchor(&pem));
+        let existing_reference = existing.map(|anchor| anchor.reference);
         let reference = existing_reference
             .or_else(|| states.first()?.free_references().next())
             .unwrap_or_default();
-        let anchor = TrustAnchor { reference, pem };
+        let anchor = TrustAnchor {
+            reference,
+            stand_in: existing.and_then(|anchor| anchor.stand_in.clone()),
+            pem,
+        };
 
         let results = self.perform(&Operation::Mtls(MtlsOperation::Register(&anchor)), context);
         succeeded_or_already_applied(&results, HsmError::ObjectExists).map_err(

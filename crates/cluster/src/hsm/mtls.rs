@@ -20,6 +20,17 @@ pub struct TrustAnchor {
     pub reference: u32,
     /// The CA certificate in PEM format. Trust anchors are matched by this exact text.
     pub pem: String,
+    /// In a copy of a real cluster, a made-up CA whose clients count as this one's. No one has the
+    /// real CA's private key, so the copy's clients can't get a certificate from it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stand_in: Option<String>,
+}
+
+impl TrustAnchor {
+    /// Iterates over the CA certificates that it accepts clients from, in PEM format.
+    pub fn issuers(&self) -> impl Iterator<Item = &String> {
+        std::iter::once(&self.pem).chain(&self.stand_in)
+    }
 }
 
 /// An HSM's mutual TLS settings.
@@ -86,9 +97,8 @@ impl Hsm {
     ) -> Result<(), HsmError> {
         let settings = &self.mutual_tls;
         if let MtlsOperation::Present(pem) = operation {
-            return settings
-                .anchor(pem)
-                .map(|_| ())
+            let mut issuers = settings.anchors.iter().flat_map(TrustAnchor::issuers);
+            return (issuers.any(|issuer| issuer == pem).then_some(()))
                 .ok_or(HsmError::NoCertificate);
         }
 
@@ -150,7 +160,7 @@ impl Hsm {
                 if let Some(reference) = reference {
                     settings.anchors.push(TrustAnchor {
                         reference,
-                        pem: anchor.pem.clone(),
+                        ..anchor.clone()
                     });
                 }
                 settings.anchors.sort_by_key(|anchor| anchor.reference);

@@ -415,6 +415,18 @@ pub static OPERATIONS: &[Operation] = &[
     )
     .paginated("NetworkInterfaces", "/NetworkInterfaceId", None),
     ec2(
+        "DescribeRouteTables",
+        &[
+            EC2_NEXT_TOKEN,
+            EC2_MAX_RESULTS,
+            DRY_RUN,
+            optional("RouteTableIds", STRINGS),
+            EC2_FILTERS,
+        ],
+        ec2::routes::describe,
+    )
+    .paginated("RouteTables", "/RouteTableId", None),
+    ec2(
         "DescribeSecurityGroups",
         &[
             optional("GroupIds", STRINGS),

@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::support::{review_check, root};
 
 /// A time in January 2027.
-const NOW: u64 = 1_799_200_000;
+pub(crate) const NOW: u64 = 1_799_200_000;
 
 #[derive(Clone)]
 pub(crate) struct Files(pub BTreeMap<String, Vec<u8>>);
@@ -59,7 +59,7 @@ impl Files {
     pub(crate) fn import(&self) -> Result<Imported, ImportError> {
         let mut importer = Importer::default();
         for (name, bytes) in &self.0 {
-            importer.add(name, bytes)?;
+            importer.add(name, bytes, None)?;
         }
         importer.build(None, 1, NOW)
     }

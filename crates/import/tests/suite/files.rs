@@ -136,7 +136,7 @@ fn reads_the_responses_in_the_reference() {
                 continue;
             }
             let mut importer = Importer::default();
-            let result = importer.add("response", json.to_string().as_bytes());
+            let result = importer.add("response", json.to_string().as_bytes(), None);
             assert_eq!(result, Ok(()), "{json}");
             if json["Clusters"][0].is_object() {
                 Review::of(&importer.build(None, 1, 0).unwrap().world);

@@ -38,10 +38,10 @@ fn a_fix_updates_the_review_after_a_reload() {
     shell.0.save_and_reload();
     let check = ReviewCheck::BackupRetention;
     shell.run(&review_check(check, shell.0.lab.world()).command.unwrap());
-    assert_eq!(
-        review_check(check, shell.0.lab.world()).status,
-        ReviewStatus::Passed
-    );
+    let finding = review_check(check, shell.0.lab.world());
+    assert_eq!(finding.status, ReviewStatus::Passed);
+    assert!(finding.is_changed && finding.evidence.is_empty());
+    assert!(!review_check(ReviewCheck::Backups, shell.0.lab.world()).is_changed);
     assert_contains(&shell.0.lab.save(), r#""format":6"#);
 }
 

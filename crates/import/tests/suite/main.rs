@@ -11,6 +11,7 @@
 mod example;
 mod files;
 mod lab;
+mod planted;
 mod review;
 
 use dojo_test_lab as support;

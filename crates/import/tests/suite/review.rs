@@ -1,5 +1,6 @@
 //! The review of a copy passes only what the files show.
 
+use dojo_import::Importer;
 use dojo_lesson::{
     ReviewCheck,
     ReviewStatus::{self, MustFix, NotApplicable, Passed, Warning},
@@ -8,8 +9,8 @@ use dojo_world::review::Review;
 use serde_json::{Value, json};
 
 use crate::{
-    example::Files,
-    support::{assert_contains, assert_not_contains},
+    example::{Files, NOW},
+    support::{assert_contains, assert_not_contains, review_check},
 };
 
 #[track_caller]
@@ -18,18 +19,38 @@ fn assert_status(files: &Files, check: ReviewCheck, status: ReviewStatus) {
     assert_eq!(finding.status, status, "{check}: {}", finding.title);
 }
 
+/// Puts a crypto user's login and command before their key list.
+fn transcript(files: Files, user: &str, options: &str) -> Files {
+    let name = format!("keys-{user}.json");
+    let login = json!({ "error_code": 0, "data": { "username": user, "role": "crypto-user" } });
+    let list = files.json(&name);
+    let text =
+        format!("aws-cloudhsm > login\n{login:#}\naws-cloudhsm > key list{options}\n{list:#}");
+    files.with(&name, text)
+}
+
+fn with_transcripts(files: Files) -> Files {
+    transcript(transcript(files, "billing", ""), "invoices", "")
+}
+
+fn with_command(files: Files, name: &str, command: &str) -> Files {
+    let text = format!("{command}\n{:#}", files.json(name));
+    files.with(name, text)
+}
+
 #[test]
-fn the_description_alone_decides_three_checks() {
+fn the_description_alone_decides_four_checks() {
     let mut files = Files::example();
     files.0.retain(|name, _| name == "clusters.json");
     let review = Review::of(&files.import().unwrap().world);
-    assert_contains(&review.headline(), "3 of the 23 checks");
+    assert_contains(&review.headline(), "4 of the 24 checks");
     for (check, finding) in review.findings {
         if finding.status == NotApplicable {
             assert!(!finding.fix.is_empty(), "{check}");
             assert_not_contains(&finding.title, "No quorum");
         } else {
-            assert_eq!(finding.evidence, ["clusters.json"], "{check}");
+            assert_eq!(finding.evidence.len(), 1, "{check}");
+            assert_eq!(finding.evidence[0].file, "clusters.json", "{check}");
         }
     }
 }
@@ -58,12 +79,11 @@ fn removing_a_file_only_skips_checks() {
 
 #[test]
 fn an_active_hsm_counts_only_if_it_responded() {
-    let files = Files::example();
+    let files = with_transcripts(Files::example());
     let first = files.json("hsm-info.json")["data"]["hsms"][0].clone();
     let one_down = (files.clone()).set("hsm-info.json", "/data/hsms", json!([first]));
     let unknown = files.clone().without("hsm-info.json");
     for check in [
-        ReviewCheck::TwoZones,
         ReviewCheck::SecondAdmin,
         ReviewCheck::LockedUsers,
         ReviewCheck::AdminQuorum,
@@ -75,19 +95,37 @@ fn an_active_hsm_counts_only_if_it_responded() {
         assert_status(&unknown, check, NotApplicable);
         assert_contains(&unknown.finding(check).fix, "cluster hsm-info");
     }
+    for check in [ReviewCheck::TwoZones, ReviewCheck::HsmHealth] {
+        assert_status(&files, check, Passed);
+        assert_status(&one_down, check, MustFix);
+        assert_status(&unknown, check, NotApplicable);
+    }
     let locked = unknown.set("users.json", "/data/users/4/locked", "true");
     assert!(locked.finding(ReviewCheck::LockedUsers).is_problem());
 }
 
 #[test]
-fn keys_pass_only_when_every_key_is_described() {
-    let files = Files::example();
+fn keys_pass_only_when_every_owner_shows_a_full_list() {
+    let loose = Files::example();
+    let one = transcript(loose.clone(), "billing", "");
+    let complete = with_transcripts(loose.clone());
+    let admin = json!({ "error_code": 0, "data": { "username": "admin", "role": "admin" } });
+    let admin = format!(
+        "{admin:#}\naws-cloudhsm > key list\n{:#}",
+        loose.json("keys.json")
+    );
     for check in [ReviewCheck::KeysInSync, ReviewCheck::Approvers] {
-        assert_status(&files, check, Passed);
+        assert_status(&complete, check, Passed);
+        assert_status(&complete.clone().without("keys.json"), check, Passed);
         for partial in [
-            files.clone().without("keys.json"),
-            files.clone().without("keys-billing.json"),
-            files.clone().set("keys.json", "/data/total_key_count", 11),
+            loose.clone(),
+            one.clone(),
+            one.clone().with("keys.json", admin.clone()),
+            transcript(one.clone(), "invoices", " --filter attr.label=a"),
+            complete.clone().without("users.json"),
+            complete
+                .clone()
+                .set("keys.json", "/data/total_key_count", 11),
         ] {
             assert_status(&partial, check, NotApplicable);
         }
@@ -95,117 +133,128 @@ fn keys_pass_only_when_every_key_is_described() {
 }
 
 #[test]
-fn a_login_in_a_transcript_says_whose_list_it_is() {
-    let transcript = |files: Files, user: &str, options: &str| {
-        let name = format!("keys-{user}.json");
-        let login = json!({ "error_code": 0, "data": { "username": user, "role": "crypto-user" } });
-        let list = files.json(&name);
-        let text =
-            format!("aws-cloudhsm > login\n{login:#}\naws-cloudhsm > key list{options}\n{list:#}");
-        files.with(&name, text)
-    };
-    let one = transcript(Files::example().without("keys.json"), "billing", "");
-    assert_status(&one, ReviewCheck::KeysInSync, NotApplicable);
-    assert_status(
-        &transcript(one.clone(), "invoices", ""),
-        ReviewCheck::KeysInSync,
-        Passed,
-    );
-    let filtered = transcript(one, "invoices", " --filter attr.label=a");
-    assert_status(&filtered, ReviewCheck::KeysInSync, NotApplicable);
-}
-
-#[test]
-fn a_filter_that_the_file_does_not_show_hides_no_key() {
-    let check = ReviewCheck::KeysInSync;
-    // Only `invoices` can see this key.
-    let coverage = "/data/matched_keys/2/key-info/cluster-coverage";
-    let files = Files::example().set("keys-invoices.json", coverage, "inconsistent");
-    assert_status(&files, check, Warning);
-
-    let filtered = |files: Files, name: &str, count: usize| {
-        let keys = files.json(name)["data"]["matched_keys"].clone();
-        files
-            .set(
-                name,
-                "/data/matched_keys",
-                &keys.as_array().unwrap()[..count],
-            )
-            .set(name, "/data/total_key_count", count)
-            .set(name, "/data/returned_key_count", count)
-    };
-    // This is what `tee` saves, which has the responses but not the commands.
-    let logged_in = |files: Files, name: &str, user: &str, role: &str| {
-        let login = json!({ "error_code": 0, "data": { "username": user, "role": role } });
-        let text = format!("{login:#}\n{:#}", files.json(name));
-        files.with(name, text)
-    };
-    let as_owners = |files: Files| {
-        let files = logged_in(files, "keys-billing.json", "billing", "crypto-user");
-        logged_in(files, "keys-invoices.json", "invoices", "crypto-user")
-    };
-    let as_admin = |files: Files| logged_in(files, "keys.json", "admin", "admin");
-    assert_status(&as_admin(as_owners(Files::example())), check, Passed);
-
-    let owners_filtered = as_owners(filtered(files.clone(), "keys-invoices.json", 2));
-    let mut admin_filtered = filtered(files.without("keys-invoices.json"), "keys.json", 1);
-    admin_filtered = filtered(admin_filtered, "keys-billing.json", 1);
-    for files in [
-        owners_filtered.clone(),
-        owners_filtered.without("keys.json"),
-        admin_filtered.clone(),
-        as_admin(admin_filtered),
-    ] {
-        assert_status(&files, check, NotApplicable);
-    }
-}
-
-#[test]
-fn subnets_pass_only_with_private_route_tables() {
+fn subnets_pass_only_with_their_own_table_or_a_full_list() {
     let check = ReviewCheck::PrivateSubnets;
-    let with_gateway = |gateway: &str| {
+    let name = "route-tables.json";
+    let only_main = |gateway: &str| {
         let table = json!({
             "RouteTableId": "rtb-1", "VpcId": "vpc-50ae0636",
             "Associations": [{ "Main": true }], "Routes": [{ "GatewayId": gateway }],
         });
-        Files::example().with("routes", json!({ "RouteTables": [table] }).to_string())
+        Files::example().with(name, json!({ "RouteTables": [table] }).to_string())
     };
-    assert_status(&Files::example(), check, NotApplicable);
-    assert_status(&with_gateway("local"), check, Passed);
-    assert_status(&with_gateway("igw-1"), check, NotApplicable);
+    let assigning = Files::example().set("subnets.json", "/Subnets/0/MapPublicIpOnLaunch", true);
+    assert_status(&assigning, check, Passed);
+    assert_status(&assigning.without(name), check, NotApplicable);
+    assert_status(&only_main("local"), check, NotApplicable);
+    assert_status(&only_main("eigw-1"), check, NotApplicable);
+    assert_status(&only_main("igw-1"), check, MustFix);
     assert_status(
-        &with_gateway("local").set("routes", "/NextToken", "a"),
+        &only_main("igw-1").set(name, "/NextToken", "a"),
         check,
         NotApplicable,
     );
+
+    for (options, status) in [
+        ("", Passed),
+        (
+            " --region us-west-2 --filters 'Name=vpc-id,Values=vpc-50ae0636'",
+            Passed,
+        ),
+        (" --filters Name=vpc-id,Values=vpc-12345678", NotApplicable),
+        (
+            " --filters Name=vpc-id,Values=vpc-50ae0636 Name=association.main,Values=true",
+            NotApplicable,
+        ),
+        (" --route-table-ids rtb-1", NotApplicable),
+    ] {
+        let command = format!("[me@host ~]$ aws ec2 describe-route-tables{options}");
+        assert_status(
+            &with_command(only_main("local"), name, &command),
+            check,
+            status,
+        );
+    }
 }
 
 #[test]
-fn security_groups_are_judged_only_by_rules_that_were_copied() {
+fn security_groups_pass_only_if_every_source_and_instance_is_known() {
     let check = ReviewCheck::SecurityGroups;
     let with_source = |member: &str, source: Value| {
         let mut rule = json!({
             "IpProtocol": "tcp", "FromPort": 2223, "ToPort": 2225, "IpRanges": [], "UserIdGroupPairs": [],
         });
         rule[member] = json!([source]);
-        Files::example().set(
-            "security-groups.json",
-            "/SecurityGroups/1/IpPermissions",
-            json!([rule]),
-        )
+        let pointer = "/SecurityGroups/1/IpPermissions";
+        let files = Files::example().set("security-groups.json", pointer, json!([rule]));
+        with_command(files, "instance.json", "aws ec2 describe-instances")
     };
     let range = |cidr: &str| with_source("IpRanges", json!({ "CidrIp": cidr }));
     assert_status(&range("10.0.0.10/32"), check, Passed);
-    assert_status(&range("10.0.0.0/16"), check, Warning);
-    assert_status(&range("0.0.0.0/0").without("vpcs.json"), check, MustFix);
+    assert_status(&range("10.0.0.0/16").without("vpcs.json"), check, Warning);
+    assert_status(&range("10.1.0.0/16"), check, MustFix);
     for files in [
-        range("10.0.0.0/16").without("vpcs.json"),
-        range("10.0.0.0/16").without("instance.json"),
-        with_source("Ipv6Ranges", json!({ "CidrIpv6": "::/0" })),
+        Files::example(),
+        range("10.0.0.10/32").without("instance.json"),
         with_source("PrefixListIds", json!({ "PrefixListId": "pl-1" })),
+        with_source("UserIdGroupPairs", json!({ "GroupId": "sg-12345678" })),
     ] {
         assert_status(&files, check, NotApplicable);
     }
+}
+
+#[test]
+fn a_much_older_file_can_reveal_a_problem_but_not_rule_one_out() {
+    let review = |files: &Files, days: u64| {
+        let mut importer = Importer::default();
+        for (name, bytes) in &files.0 {
+            let is_old = ["users.json", "customerCA.crt"].contains(&name.as_str());
+            let age = if is_old { days * 86_400 } else { 0 };
+            importer.add(name, bytes, Some(NOW - age)).unwrap();
+        }
+        let world = importer.build(None, 1, NOW).unwrap().world;
+        assert_eq!(review_check(ReviewCheck::CaLifetime, &world).status, Passed);
+        review_check(ReviewCheck::LockedUsers, &world)
+    };
+    let files = Files::example();
+    let recent = review(&files, 1);
+    assert_eq!(recent.status, Passed);
+    assert_eq!(
+        recent.evidence[1].label(),
+        "users.json (2027-01-05 01:46 UTC)"
+    );
+    assert_eq!(
+        review(&files, 30).title,
+        "`users.json` is 30 days older than the newest file"
+    );
+    let locked = files.set("users.json", "/data/users/4/locked", "true");
+    assert_eq!(review(&locked, 30).status, Warning);
+}
+
+#[test]
+fn the_headline_gives_the_reported_state() {
+    let files = Files::example().set("clusters.json", "/Clusters/0/State", "DEGRADED");
+    let headline = Review::of(&files.import().unwrap().world).headline();
+    assert_contains(&headline, "DEGRADED");
+    assert_not_contains(&headline, "ACTIVE");
+}
+
+#[test]
+fn a_rejected_file_changes_nothing() {
+    let files = Files::example();
+    let mut list = files.json("keys-invoices.json");
+    list["data"]["matched_keys"][0]["key-reference"] = "0x00000000000fffff".into();
+    list["data"]["matched_keys"][4]["attributes"]["label"] = "contradiction".into();
+    let mut importer = Importer::default();
+    for (name, bytes) in &files.0 {
+        importer.add(name, bytes, None).unwrap();
+    }
+    assert!(
+        importer
+            .add("bad", list.to_string().as_bytes(), None)
+            .is_err()
+    );
+    assert!(importer.build(None, 1, NOW).unwrap().world == files.import().unwrap().world);
 }
 
 #[test]

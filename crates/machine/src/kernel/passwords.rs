@@ -16,11 +16,11 @@ pub(super) fn is_viewer(program: &str) -> bool {
     VIEWERS.contains(&program)
 }
 
-/// Returns `true` for a viewer's argument that counts characters, matches a pattern, or asks for
-/// only a verdict.
-fn is_picky(argument: &str) -> bool {
+/// Returns `true` for a viewer's argument that counts characters or matches a pattern.
+fn is_picky(program: &str, argument: &str) -> bool {
     match argument.strip_prefix('-') {
-        Some(option) => option.contains(['b', 'c', 'o', 'q', 'w', 'x']),
+        Some(option) if program == "grep" => option.contains(['b', 'o', 'w', 'x']),
+        Some(option) => option.contains(['b', 'c']),
         None => argument.contains(['[', '{', '*', '+', '$', '\\']),
     }
 }
@@ -49,7 +49,7 @@ impl ProgramContext<'_> {
         self.examine(name);
         if let Some(passwords) = self.world.passwords()
             && is_viewer(name)
-            && arguments.iter().any(|argument| is_picky(argument))
+            && arguments.iter().any(|argument| is_picky(name, argument))
         {
             passwords.set_picky_viewer(true);
         }

@@ -153,6 +153,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
 
         let problem = if let Some(notice) = self.why_not_simulated(tree, index) {
             Some(self.report_untested(tree, index, site.clone(), &notice))
+        } else if let Some(explanation) = self.unknown_behind(tree, index, &site) {
+            self.report_unless_caused(&site, Status::Inconclusive, explanation, &[]);
+            self.state.ledger.current.cannot_pass = true;
+            Some(site.line)
         } else {
             self.judge_result(judgment, index, &site, has_failed, input_doubt)
         };

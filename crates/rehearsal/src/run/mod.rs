@@ -7,6 +7,7 @@ mod answers;
 mod blame;
 mod chores;
 mod coach;
+mod copies;
 mod excerpt;
 mod exiting;
 mod explaining;

@@ -90,6 +90,7 @@ fn description(operation: &str) -> &'static str {
         "DescribeInstances" => "Show the client instance and its security groups",
         "DescribeNetworkInterfaces" => "List the network interfaces of the HSMs and the client",
         "DescribeSecurityGroups" => "List security groups and their rules",
+        "DescribeRouteTables" => "List route tables",
         "DescribeSubnets" => "List subnets",
         "DescribeVpcEndpointServices" => "List the Availability Zones that offer CloudHSM",
         "DescribeVpcs" => "List VPCs",

@@ -3,6 +3,7 @@
 use dojo_cluster::{cloudhsm_cli, cmu};
 use dojo_lesson::ClientKind;
 use dojo_machine::{Flavour, Machine};
+use serde::{Deserialize, Serialize};
 
 use super::{
     ClientPaths,
@@ -12,7 +13,8 @@ use super::{
 use crate::World;
 
 /// A client that has its own configuration file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Component {
     /// CloudHSM CLI.
     Cli,
@@ -46,6 +48,10 @@ impl Component {
         Self::OpensslProvider,
         Self::OpensslEngine,
     ];
+
+    pub(crate) fn is_sdk_5(self) -> bool {
+        Self::SDK_5.contains(&self)
+    }
 
     /// Returns the component's name, as it appears in the middle of a sentence.
     pub const fn name(self) -> &'static str {

@@ -50,7 +50,10 @@ fn client_damage(
     let mut first_failure = None;
     for client in probe::configured_clients(world, cluster, &candidates) {
         let problem = client.start(&[]).err().filter(is_fatal)?;
-        first_failure.get_or_insert((client.component, problem.describe(client.component)));
+        first_failure.get_or_insert((
+            client.component,
+            problem.describe(client.component.is_sdk_5()),
+        ));
     }
     let (component, reason) = match first_failure {
         Some(failure) => failure,

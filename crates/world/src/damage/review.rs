@@ -13,7 +13,10 @@ use crate::{
     probe::Component,
     registry,
     resources::clusters,
-    review::problems::{self, Problem},
+    review::{
+        evidence::{Evidence, with_known_passwords},
+        problems::{self, Problem},
+    },
 };
 
 /// `found` is the other damage, which isn't repeated in the review's words.
@@ -60,8 +63,9 @@ pub(crate) fn review_damage(pair: &ClusterPair, found: &[Damage]) -> Vec<Damage>
 
     let mut damage = proofs::damage(pair, &after, cluster, found);
     let found = &[found, &damage].concat();
+    let evidence = Evidence::of(&after, cluster);
     for &check in ReviewCheck::VARIANTS.iter().filter(|it| !it.only_warns()) {
-        for problem in problems::must_fix(check, &after, cluster) {
+        for problem in problems::must_fix(check, &evidence) {
             if is_new(check, &problem, pair, &before) && !is_covered(check, &problem, found) {
                 damage.push(describe(check, &problem));
             }
@@ -105,7 +109,7 @@ fn is_new(check: ReviewCheck, problem: &Problem, pair: &ClusterPair, before: &Wo
         ReviewCheck::Passwords => {
             let mut hsms = pair.original_hsms();
             hsms.retain(|hsm| !is_unactivated(hsm));
-            return !problems::with_known_passwords(&before.salt, hsms).contains(&*problem.subject);
+            return !with_known_passwords(&before.salt, hsms).contains(&*problem.subject);
         }
         ReviewCheck::ClientsConnect if was_out_of_date(&problem.subject, pair) => return false,
         _ => {}
@@ -113,7 +117,7 @@ fn is_new(check: ReviewCheck, problem: &Problem, pair: &ClusterPair, before: &Wo
     // A restored cluster inherits its source's problems.
     !clusters(before)
         .filter(|cluster| is_restored || cluster.id() == pair.id)
-        .flat_map(|cluster| problems::must_fix(check, before, cluster))
+        .flat_map(|cluster| problems::must_fix(check, &Evidence::of(before, cluster)))
         .any(|old| old.covers(problem))
 }
 

@@ -68,7 +68,7 @@ impl Report {
     /// `client.key` ``. Returns `None` if the client works.
     pub fn reason(&self) -> Option<String> {
         self.problem()
-            .map(|problem| problem.describe(self.component))
+            .map(|problem| problem.describe(self.component.is_sdk_5()))
     }
 }
 
@@ -77,8 +77,7 @@ impl Problem {
         !matches!(self, Self::LogIn | Self::UseKey(_))
     }
 
-    pub(crate) fn describe(&self, component: Component) -> String {
-        let is_sdk_5 = Component::SDK_5.contains(&component);
+    pub(crate) fn describe(&self, is_sdk_5: bool) -> String {
         match self {
             Self::UnreadableFile(path) => return format!("couldn't read `{path}`"),
             Self::InvalidConfig => "rejected its configuration file",

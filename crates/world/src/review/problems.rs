@@ -3,12 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use dojo_cluster::cloud::Cluster;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use strum::VariantArray;
 
-pub(crate) use super::users::with_known_passwords;
-use super::{Finding, blind_spots::sees_only_stand_ins, examine};
+use super::{Finding, evidence::Evidence, issue::Issue};
 use crate::World;
 
 /// One thing that has to be fixed, or that gets a warning.
@@ -59,47 +57,50 @@ impl Problem {
 }
 
 /// Returns what the review finds in the current cluster of `after` that it didn't in `before`, most
-/// urgent first. If only part of a finding is new, each new problem gets a finding of its own.
+/// urgent first. If only part of an issue is new, each new problem gets a finding of its own.
 pub fn new_findings(before: &World, after: &World) -> Vec<Finding> {
-    let mut findings = Vec::new();
+    let [before, after] = [before, after].map(|it| Evidence::of(it, it.cluster.current()));
+    let mut issues = Vec::new();
     for &check in <ReviewCheck as VariantArray>::VARIANTS {
-        if sees_only_stand_ins(check, after) {
+        let found = Finding::of(check, &after).issues;
+        if found.is_empty() {
             continue;
         }
-        let finding = examine(check, after, after.cluster.current());
-        if !finding.is_problem() {
-            continue;
+        let earlier: Vec<_> = problems(check, &before).collect();
+        for issue in found {
+            let mut problems = issue.problems.clone();
+            problems.retain(|new| {
+                let mut covering = earlier.iter().filter(|old| old.covers(new));
+                !covering.any(|old| old.status != new.status || old.kind == new.kind)
+            });
+            if problems.len() == issue.problems.len() {
+                issues.push(issue);
+                continue;
+            }
+            issues.extend(problems.into_iter().map(|problem| Issue {
+                status: problem.status,
+                title: problem.title.clone(),
+                problems: vec![problem],
+                ..issue.clone()
+            }));
         }
-        let earlier = examine(check, before, before.cluster.current()).problems;
-        let mut problems = finding.problems.clone();
-        problems.retain(|new| {
-            let mut covering = earlier.iter().filter(|old| old.covers(new));
-            !covering.any(|old| old.status != new.status || old.kind == new.kind)
-        });
-        if problems.len() == finding.problems.len() {
-            findings.push(finding);
-            continue;
-        }
-        // Each HSM has its own copy of a quorum.
-        let mut seen = BTreeSet::new();
-        problems.retain(|problem| seen.insert(problem.title.clone()));
-        findings.extend(problems.into_iter().map(|problem| Finding {
-            status: problem.status,
-            title: problem.title.clone(),
-            problems: vec![problem],
-            ..finding.clone()
-        }));
     }
-    findings.sort_by_key(|finding| finding.status);
-    findings
+    issues.sort_by_key(|issue| issue.status);
+    (issues
+        .into_iter()
+        .map(|issue| Finding::from_issues(vec![issue])))
+    .collect()
 }
 
-/// Lists the problems that make `check` a must-fix finding for `cluster`.
-pub(crate) fn must_fix(check: ReviewCheck, world: &World, cluster: &Cluster) -> Vec<Problem> {
-    if sees_only_stand_ins(check, world) {
-        return Vec::new();
-    }
-    let mut problems = examine(check, world, cluster).problems;
-    problems.retain(|problem| problem.status == ReviewStatus::MustFix);
-    problems
+fn problems(check: ReviewCheck, evidence: &Evidence) -> impl Iterator<Item = Problem> {
+    let issues = Finding::of(check, evidence).issues.into_iter();
+    issues.flat_map(|issue| issue.problems)
+}
+
+/// Lists the problems that make `check` a must-fix finding, with only the first for each subject.
+pub(crate) fn must_fix(check: ReviewCheck, evidence: &Evidence) -> Vec<Problem> {
+    let mut seen = BTreeSet::new();
+    problems(check, evidence)
+        .filter(|it| it.status == ReviewStatus::MustFix && seen.insert(it.subject.clone()))
+        .collect()
 }

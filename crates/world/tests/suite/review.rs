@@ -87,10 +87,7 @@ fn dangerous_cluster_gets_every_relevant_finding() {
         .filter(|(_, finding)| finding.needs_new_cluster)
         .map(|(check, _)| check.to_string())
         .collect();
-    assert_eq!(
-        permanent,
-        ["ca-lifetime", "certificate-lifetime", "survives-failure"]
-    );
+    assert_eq!(permanent, ["ca-lifetime", "certificate-lifetime"]);
     for (check, finding) in findings.iter().filter(|(_, finding)| finding.is_problem()) {
         assert!(!finding.risk.is_empty(), "{check}");
         assert!(!finding.fix.is_empty(), "{check}");
@@ -440,7 +437,27 @@ fn unreachable_hsm_does_not_count_as_a_second_zone() {
         .set_fault("10.0.2.10", Fault::Unreachable);
     let finding = review_check(ReviewCheck::TwoZones, &world);
     assert_eq!(finding.status, ReviewStatus::MustFix);
-    assert_eq!(finding.fix, "Replace the HSM at `10.0.2.10`.");
+    assert_contains(&finding.fix, "Replace the HSM at `10.0.2.10`");
+    assert_eq!(
+        review_check(ReviewCheck::HsmHealth, &world).status,
+        ReviewStatus::MustFix
+    );
+}
+
+#[test]
+fn route_tables_agree_with_the_review() {
+    let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
+    for (subnet, gateways) in [
+        ("subnet-fd54af9b", "local\n"),
+        ("subnet-0e358c43", "local\tigw-"),
+    ] {
+        terminal.play(&[format!(
+            "aws ec2 describe-route-tables --filters Name=association.subnet-id,Values={subnet} \
+             --query 'RouteTables[].Routes[].GatewayId' --output text > gateways"
+        )]);
+        let output = terminal.lab.world().home_file("gateways").unwrap();
+        assert!(output.starts_with(gateways.as_bytes()), "{subnet}");
+    }
 }
 
 #[test]
@@ -547,7 +564,7 @@ fn hsm_in_any_public_subnet_must_be_fixed() {
         ]);
         assert_eq!(
             finding(&terminal, ReviewCheck::PrivateSubnets).title,
-            "An HSM is in a public subnet",
+            "An HSM is in a public subnet. The cluster includes a public subnet",
             "{zone}"
         );
         let review = Review::of(terminal.lab.world());
@@ -624,7 +641,7 @@ fn check_is_skipped_after_a_change_that_it_could_not_see() {
         ),
     ] {
         let mut terminal = Terminal::sandbox(Preset::ActiveCluster);
-        terminal.play(&["aws ec2 describe-route-tables; aws route53 list-hosted-zones"]);
+        terminal.play(&["aws ec2 describe-nat-gateways; aws route53 list-hosted-zones"]);
         assert_eq!(status(&terminal, check), ReviewStatus::Passed, "{line}");
         terminal.play(&[line]);
         assert_eq!(

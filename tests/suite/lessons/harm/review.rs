@@ -44,6 +44,8 @@ fn harm_for(check: ReviewCheck) -> Option<Harm> {
         ReviewCheck::UsersInSync => Harm::Insert(add_user_to_one_hsm),
         ReviewCheck::KeyAvailability => Harm::Insert(skip_availability_check),
         ReviewCheck::ClientsConnect => Harm::Insert(break_client_config),
+        // Only an injected fault silences an HSM, and that's never the learner's doing.
+        ReviewCheck::HsmHealth => return None,
         _ => {
             assert!(check.only_warns(), "{check} needs a harm");
             return None;

@@ -98,6 +98,34 @@ pub(super) const SUBNETS: Filters = Filters {
     tags: Some("Tags"),
 };
 
+pub(super) const ROUTE_TABLES: Filters = Filters {
+    simulated: &[
+        ("association.main", "Associations.Main"),
+        (
+            "association.route-table-association-id",
+            "Associations.RouteTableAssociationId",
+        ),
+        ("association.route-table-id", "Associations.RouteTableId"),
+        ("association.subnet-id", "Associations.SubnetId"),
+        ("owner-id", "OwnerId"),
+        ("route-table-id", "RouteTableId"),
+        (
+            "route.destination-cidr-block",
+            "Routes.DestinationCidrBlock",
+        ),
+        ("route.gateway-id", "Routes.GatewayId"),
+        ("route.nat-gateway-id", "Routes.NatGatewayId"),
+        ("route.origin", "Routes.Origin"),
+        ("route.state", "Routes.State"),
+        ("vpc-id", "VpcId"),
+    ],
+    not_simulated: "\
+        association.gateway-id route.destination-ipv6-cidr-block route.destination-prefix-list-id
+        route.egress-only-internet-gateway-id route.instance-id route.transit-gateway-id
+        route.vpc-peering-connection-id",
+    tags: Some("Tags"),
+};
+
 pub(super) const GROUPS: Filters = Filters {
     simulated: &[
         (

@@ -5,6 +5,7 @@ pub(super) mod endpoint_services;
 mod filters;
 mod instance;
 pub(super) mod interfaces;
+pub(super) mod routes;
 mod rules;
 pub(super) mod subnets;
 pub(super) mod tags;

@@ -93,6 +93,7 @@ pub(crate) fn create(call: &mut Call) -> ApiResult {
         assigns_public_addresses: false,
         is_default: false,
         is_imported: false,
+        has_gateway: None,
     };
     call.account.network.tags.insert(subnet.id.clone(), tags);
     let description = describe_subnet(call, &subnet);

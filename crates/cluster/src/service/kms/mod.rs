@@ -78,16 +78,14 @@ enum ConnectionState {
 
 impl KeyStore {
     /// Creates a stand-in for a real key store, with no KMS keys. `names` has the key store's ID and
-    /// name, then its Region and its cluster's ID.
-    pub fn copy(names: [&str; 4], is_connected: bool, password: Secret, created: LabTime) -> Self {
+    /// name, then its Region and its cluster's ID. `state` is `CONNECTED`, `DISCONNECTED`, or a
+    /// connection error code. One that isn't simulated becomes `NETWORK_ERRORS`.
+    pub fn copy(names: [&str; 4], state: &str, password: Secret, created: LabTime) -> Self {
         let [id, name, region, cluster] = names.map(str::to_owned);
         Self {
             id,
-            state: if is_connected {
-                ConnectionState::Connected
-            } else {
-                ConnectionState::Disconnected
-            },
+            state: dojo_base::saved::try_from_value(&state.into())
+                .unwrap_or(ConnectionState::NetworkErrors),
             due: None,
             name,
             region,

@@ -125,6 +125,7 @@ impl ListedSubnet {
             assigns_public_addresses: self.map_public_ip_on_launch,
             is_default: self.default_for_az,
             is_imported: true,
+            has_gateway: None,
         };
 
         let mut siblings = network.subnets_in_vpc(&self.vpc_id);

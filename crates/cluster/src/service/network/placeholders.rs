@@ -104,6 +104,7 @@ impl Call<'_> {
             assigns_public_addresses: false,
             is_default: false,
             is_imported: false,
+            has_gateway: None,
         });
         Some(())
     }

@@ -77,16 +77,19 @@ pub struct Subnet {
     pub assigns_public_addresses: bool,
     /// EC2's `DefaultForAz` attribute, which only an imported subnet can have.
     pub is_default: bool,
-    /// Whether the subnet describes one in a real account, whose route table is unknown.
+    /// Whether the subnet describes one in a real account.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_imported: bool,
+    /// Whether a real subnet's route table has an internet gateway, if that table was imported.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub has_gateway: Option<bool>,
 }
 
 impl Subnet {
-    /// Returns `true` if the subnet should be assumed to have a route to the internet. Route tables
-    /// aren't simulated, so this goes by whether its instances get public IP addresses.
-    pub const fn is_public(&self) -> bool {
-        self.assigns_public_addresses
+    /// Returns `true` if the subnet has a route to the internet. Routes can't be created in the
+    /// simulator, so a subnet gets one by assigning public IP addresses.
+    pub fn is_public(&self) -> bool {
+        self.has_gateway.unwrap_or(self.assigns_public_addresses)
     }
 
     /// Returns the IP addresses that AWS doesn't reserve, as integers.
@@ -132,6 +135,9 @@ pub struct Network {
     regions: BTreeSet<String>,
     /// The Availability Zone IDs that came with imported subnets, by zone name.
     zone_ids: BTreeMap<String, String>,
+    /// A real VPC's route tables, as `DescribeRouteTables` lists them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub route_tables: Vec<serde_json::Value>,
 }
 
 impl Default for Network {
@@ -141,6 +147,7 @@ impl Default for Network {
             subnets: Vec::new(),
             tags: BTreeMap::new(),
             zone_ids: BTreeMap::new(),
+            route_tables: Vec::new(),
             regions: BTreeSet::from([REGION.to_owned()]),
         };
         network.add_standard_subnets(&Placement::default(), str::to_owned);
@@ -255,6 +262,7 @@ impl Network {
                 assigns_public_addresses: standard.name.starts_with("public"),
                 is_default: false,
                 is_imported: false,
+                has_gateway: None,
             });
         }
     }

@@ -25,8 +25,10 @@ use crate::{
 };
 
 /// The checks that the saved files always decide.
-const DECIDED: [ReviewCheck; 8] = [
+const DECIDED: [ReviewCheck; 10] = [
     ReviewCheck::Activated,
+    ReviewCheck::PrivateSubnets,
+    ReviewCheck::SecurityGroups,
     ReviewCheck::TwoZones,
     ReviewCheck::CertificateLifetime,
     ReviewCheck::SecondAdmin,
@@ -96,7 +98,7 @@ fn save_files(operator: &mut Operator) -> (Files, World) {
 fn import(files: &Files, original: &World) -> Result<Findings, ImportError> {
     let mut importer = Importer::default();
     for (name, bytes) in files {
-        importer.add(name, bytes)?;
+        importer.add(name, bytes, None)?;
     }
     let copy = importer.build(None, 1, original.clock.unix_micros() / 1_000_000)?;
     Ok(Review::of(&copy.world).findings.into_iter().collect())
@@ -138,6 +140,9 @@ fn differences(world: &World, files: &Files, original: &Findings, copy: &Finding
         };
         let expected = if is_unknowable {
             ReviewStatus::NotApplicable
+        } else if new.title == "A client lists none of the cluster's HSMs" && old.is_problem() {
+            // That client's file names no cluster, so it could be another cluster's.
+            ReviewStatus::Warning
         } else {
             old.status
         };
@@ -243,7 +248,8 @@ fn the_runbook_saves_every_file_for_a_healthy_cluster() {
 fn heavy_each_finding_survives_an_import() {
     let start = production();
     let mut unseen: BTreeSet<_> = review(start.world()).into_keys().collect();
-    let flaws = Flaw::MISTAKES.into_iter().chain(Flaw::REPLACEMENTS);
+    let flaws = (Flaw::MISTAKES.into_iter().chain(Flaw::REPLACEMENTS))
+        .chain([Flaw::Drifted(Drift::HsmDown)]);
     let cases = flaws.map(|flaw| {
         let mut operator = start.clone();
         flaw.apply(&mut operator);

@@ -6,12 +6,9 @@
 use std::collections::BTreeSet;
 
 use dojo_cluster::{
-    cloud::Cluster,
+    cloud::Node,
     secret::{Salt, Secret},
 };
-use dojo_lesson::ReviewStatus;
-
-use super::{Finding, Problem, list_names, users::active_nodes};
 
 const COMMON_WORDS: &str = "abc admin administrator amazon aws changeme cloudhsm crypto default \
     example hsm iloveyou letmein mypassword newpassword officer pass passwd password qwerty root \
@@ -40,9 +37,9 @@ const REPEATED_LENGTH_MAX: usize = 4;
 /// The longest password that's guessed, which is also the longest that an HSM accepts.
 const LENGTH_MAX: usize = 32;
 
-/// Names the users whose passwords could be guessed. Returns `None` if there are none to try.
-fn guessable<'a>(salt: &Salt, cluster: &'a Cluster) -> Option<BTreeSet<&'a str>> {
-    let passwords: BTreeSet<_> = active_nodes(cluster)
+/// Names the users whose passwords could be guessed.
+pub(super) fn guessable<'a>(salt: &Salt, nodes: &'a [Node]) -> BTreeSet<&'a str> {
+    let passwords: BTreeSet<_> = nodes
         .iter()
         .flat_map(|node| node.hsm().users())
         .filter_map(|user| {
@@ -53,9 +50,6 @@ fn guessable<'a>(salt: &Salt, cluster: &'a Cluster) -> Option<BTreeSet<&'a str>>
             ))
         })
         .collect();
-    if passwords.is_empty() {
-        return None;
-    }
 
     let hash = |guess: String| Secret::new(salt, &guess).digest_hex();
     let lengths: BTreeSet<_> = passwords
@@ -72,33 +66,7 @@ fn guessable<'a>(salt: &Salt, cluster: &'a Cluster) -> Option<BTreeSet<&'a str>>
                     .any(|guess| hash(guess) == *digest)
         })
         .map(|(name, ..)| *name);
-    Some(names.collect())
-}
-
-pub(super) fn check(salt: &Salt, cluster: &Cluster) -> Finding {
-    let Some(names) = guessable(salt, cluster) else {
-        return Finding::not_applicable("There are no passwords to guess yet");
-    };
-    if names.is_empty() {
-        return Finding::passed("No password matches a common pattern");
-    }
-    let problems = Problem::each(ReviewStatus::Warning, names.iter().copied(), |name| {
-        format!("The password for `{name}` follows a predictable pattern")
-    });
-    Finding::counting(
-        problems,
-        "A password follows a predictable pattern",
-        "passwords follow predictable patterns",
-    )
-    .risk(format!(
-        "Attackers try repeated characters, keyboard sequences, and variations of usernames \
-             and common words. This affects {}.",
-        list_names(names)
-    ))
-    .fix(
-        "Set a long, random password with `user change-password` (`changePswd` in CMU). Stop any \
-         application that logs in as that user until it has the new password.",
-    )
+    names.collect()
 }
 
 /// Returns the guesses of `length` characters that apply to every user.

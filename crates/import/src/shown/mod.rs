@@ -1,0 +1,113 @@
+//! Records what the files show, which is all that the readiness review knows about a real cluster.
+//!
+//! Each part is built from the files alone, never from the copy. It has either its sources or the
+//! reason that it's unknown.
+
+mod cloud;
+mod contents;
+mod network;
+
+use dojo_world::review::evidence::{Gap, Part, Shown, Source};
+
+use crate::facts::Facts;
+
+/// A response that's this much older than the newest one can't rule a problem out.
+const STALE_DAYS: i64 = 7;
+
+pub(crate) fn of(facts: &Facts) -> Shown {
+    Shown {
+        description: cloud::description(facts),
+        hsms: cloud::hsms(facts),
+        subnets: cloud::subnets(facts),
+        retention_days: cloud::retention_days(facts),
+        backups: cloud::backups(facts),
+        key_stores: cloud::key_stores(facts),
+        certificate: cloud::certificate(facts),
+        ca_chain: cloud::ca_chain(facts),
+
+        routing: network::routing(facts),
+        vpc_blocks: network::vpc_blocks(facts),
+        groups: network::groups(facts),
+        rules: network::rules(facts),
+        instances: network::instances(facts),
+        clients: network::clients(facts),
+        unprotected_clients: network::unprotected_clients(facts),
+        // The importer rejects a file that it can't parse.
+        malformed_configs: Part::known([]),
+
+        silence: contents::silence(facts),
+        users: contents::users(facts),
+        admin_quorums: contents::admin_quorums(facts),
+        has_keys: contents::has_keys(facts),
+        key_quorums: contents::key_quorums(facts),
+        uneven_keys: contents::uneven_keys(facts),
+        listed_key_owners: facts.keys.listed_owners.iter().cloned().collect(),
+        enforcement: contents::enforcement(facts),
+        anchors: contents::anchors(facts),
+
+        known_passwords: unknown(
+            "The files don't show whether any password is a default or an example",
+            "Ask each user to confirm that their password isn't a default, a placeholder, or an \
+             example from a guide. Don't test guesses, because failed logins lock users out.",
+        ),
+        admin_passwords: unknown(
+            "The files don't show whether admins share a password",
+            "Confirm that each admin set their own password, and that no one else knows it.",
+        ),
+        predictable_passwords: unknown(
+            "The files don't show how strong the passwords are",
+            "Confirm that each password is long and was randomly generated.",
+        ),
+        hidden_differences: unknown(
+            "The user list can't show whether a password differs between HSMs",
+            "Have each user log in with CloudHSM CLI while every HSM is reachable. If a login fails \
+             with the right password, reset it with `user change-password`.",
+        ),
+        ca_keys: unknown(
+            "The files don't show where the CA's private key is kept",
+            "Confirm that the key is encrypted, stored offline, and not on any client instance.",
+        ),
+        client_certificates: unknown(
+            "The files don't show the clients' mutual TLS certificates",
+            "Run `openssl x509 -noout -issuer -enddate` on each client's certificate. Replace any \
+             that expires within 90 days.",
+        ),
+        client_keys: unknown(
+            "The files don't show who can read any mutual TLS private keys",
+            "If a client's configuration has `client_key_hsm_tls_path`, run `ls -l` on that file. \
+             Only the account that runs the client should be able to read it.",
+        ),
+    }
+}
+
+fn unknown<T>(reason: &str, advice: &str) -> Part<T> {
+    Part::unknown(Gap::new(reason, advice))
+}
+
+fn gap_if(applies: bool, reason: &str, advice: &str) -> Option<Gap> {
+    applies.then(|| Gap::new(reason, advice))
+}
+
+/// Returns a part whose `items` came from `files`.
+fn from_files<'a, T>(
+    facts: &Facts,
+    files: impl IntoIterator<Item = &'a str>,
+    items: impl IntoIterator<Item = T>,
+) -> Part<T> {
+    let source = |file: &str| Source {
+        file: file.to_owned(),
+        saved: facts.times.get(file).copied(),
+    };
+    let mut sources: Vec<_> = files.into_iter().map(source).collect();
+    sources.dedup();
+    let newest = facts.times.values().max();
+    let stale = sources.iter().find_map(|source| {
+        let days = (newest?.utc() - source.saved?.utc()).whole_days();
+        let reason = format!(
+            "`{}` is {days} days older than the newest file",
+            source.file
+        );
+        gap_if(days >= STALE_DAYS, &reason, "Save it again.")
+    });
+    Part::known(items).with_gaps(stale).with_sources(sources)
+}

@@ -1,0 +1,290 @@
+//! What's known about a cluster, which is the only input to the review's checks.
+//!
+//! In a simulated environment, each [`Part`] is read from the [`World`]. For a copy of a real
+//! cluster, it's what the files showed, plus whatever has changed on the copy since. So a check never
+//! sees what the copy made up, and still sees what the copy left out.
+
+mod inquiry;
+mod items;
+mod part;
+mod simulated;
+mod topics;
+
+use std::cell::OnceCell;
+
+use dojo_base::clock::LabTime;
+use dojo_cluster::{aws_cli::NetworkChange, cloud::Cluster};
+use serde::{Deserialize, Serialize};
+
+pub(crate) use self::simulated::with_known_passwords;
+use self::{inquiry::Reading, simulated::Scene};
+pub(super) use self::{
+    inquiry::{Inquiry, Notes},
+    simulated::Failure,
+};
+pub use self::{
+    items::*,
+    part::{Gap, Part, Source},
+    simulated::KNOWN_PASSWORDS,
+    topics::Topic,
+};
+use crate::{Import, World};
+
+/// What a part describes, which decides where it comes from for a cluster that's created on a copy.
+#[derive(Clone, Copy)]
+enum Scope {
+    Account,
+    Cluster,
+    /// The users, keys, and certificates, which a backup on the copy makes up.
+    Contents,
+}
+
+/// Declares each part once. A copy can change the ones in `changing`, but not those in `fixed`.
+macro_rules! parts {
+    (
+        changing { $($(#[$doc:meta])* $name:ident: $item:ty, $scope:ident;)* }
+        fixed { $($(#[$fixed_doc:meta])* $fixed:ident: $fixed_item:ty;)* }
+    ) => {
+        /// What the files show about a real cluster.
+        #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+        #[serde(default)]
+        pub struct Shown {
+            $($(#[$doc])* pub $name: Part<$item>,)*
+            $($(#[$fixed_doc])* pub $fixed: Part<$fixed_item>,)*
+            /// The crypto users whose key lists are proven to be complete, in lowercase.
+            pub listed_key_owners: Vec<String>,
+        }
+
+        /// What the copy had when it was made.
+        #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+        #[serde(default)]
+        struct Copied {
+            $($name: Vec<$item>,)*
+        }
+
+        impl Copied {
+            fn of(scene: &Scene) -> Self {
+                Self { $($name: scene.$name().items,)* }
+            }
+        }
+
+        #[derive(Default)]
+        struct Parts {
+            $($name: OnceCell<Part<$item>>,)*
+            $($fixed: OnceCell<Part<$fixed_item>>,)*
+        }
+
+        impl<'e> Inquiry<'e, '_> {
+            $(pub(in crate::review) fn $name(&self) -> Reading<'_, 'e, $item> {
+                let Evidence { scene, record, parts } = self.evidence;
+                self.read(parts.$name.get_or_init(|| match record {
+                    None => scene.$name(),
+                    Some(record) => record.part(
+                        (&record.shown.$name, &record.copied.$name),
+                        scene.$name(),
+                        Scope::$scope,
+                        scene.cluster,
+                    ),
+                }))
+            })*
+
+            $(pub(in crate::review) fn $fixed(&self) -> Reading<'_, 'e, $fixed_item> {
+                let Evidence { scene, record, parts } = self.evidence;
+                self.read(match record {
+                    None => parts.$fixed.get_or_init(|| scene.$fixed()),
+                    Some(record) => &record.shown.$fixed,
+                })
+            })*
+        }
+    };
+}
+
+parts! {
+    changing {
+        /// The cluster's state and settings.
+        description: Description, Cluster;
+        /// The HSMs, in any state.
+        hsms: Hsm, Cluster;
+        /// The HSMs that don't respond.
+        silence: Silence, Cluster;
+        /// The cluster's subnets.
+        subnets: Subnet, Cluster;
+        /// How many days backups are kept.
+        retention_days: u16, Cluster;
+        /// The backups, oldest first.
+        backups: Backup, Cluster;
+        /// The custom key stores.
+        key_stores: KeyStore, Cluster;
+        /// The security groups.
+        groups: Group, Account;
+        /// The inbound rules of every group in `groups`.
+        rules: Rule, Account;
+        /// The certificate that the owner signed.
+        certificate: Certificate, Contents;
+        /// The CAs from the one that signed it up to the root.
+        ca_chain: Certificate, Contents;
+        /// The users.
+        users: User, Contents;
+        /// The admins' quorums.
+        admin_quorums: AdminQuorum, Contents;
+        /// Whether the cluster has any keys.
+        has_keys: bool, Contents;
+        /// The keys that have a quorum.
+        key_quorums: KeyQuorum, Contents;
+        /// The keys that aren't the same on every HSM.
+        uneven_keys: UnevenKey, Contents;
+        /// Where mutual TLS is enforced.
+        enforcement: Extent, Contents;
+        /// The mutual TLS trust anchors.
+        anchors: Anchor, Contents;
+        /// The clients that list HSMs.
+        clients: Client, Contents;
+        /// The clients that turn the key availability check off.
+        unprotected_clients: Config, Contents;
+    }
+    fixed {
+        /// Whether each subnet is public.
+        routing: Routing;
+        /// The VPC's IPv4 and IPv6 CIDR blocks.
+        vpc_blocks: String;
+        /// The instances.
+        instances: Instance;
+        /// Where each CA's private key is.
+        ca_keys: CaKey;
+        /// The users who have a default, placeholder, or well-known password.
+        known_passwords: String;
+        /// The users whose password follows a pattern.
+        predictable_passwords: String;
+        /// The admins' passwords.
+        admin_passwords: AdminPassword;
+        /// The ways that users differ which `user list` doesn't show.
+        hidden_differences: (String, Difference);
+        /// The installed clients whose configuration file is invalid.
+        malformed_configs: Config;
+        /// The certificates that the clients need for mutual TLS, including their trust anchors.
+        client_certificates: Certificate;
+        /// The clients' private keys for mutual TLS.
+        client_keys: ClientKey;
+    }
+}
+
+/// The evidence that a copy of a real cluster saves.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Record {
+    cluster_id: String,
+    shown: Shown,
+    copied: Copied,
+}
+
+impl Record {
+    /// `copy` must be exactly as it was made from the files.
+    pub(crate) fn new(shown: Shown, copy: &World) -> Self {
+        let cluster = copy.cluster.current();
+        Self {
+            cluster_id: cluster.id().to_owned(),
+            shown,
+            copied: Copied::of(&Scene::new(copy, cluster, true)),
+        }
+    }
+
+    fn part<T: part::Item>(
+        &self,
+        (shown, copied): (&Part<T>, &[T]),
+        current: Part<T>,
+        scope: Scope,
+        cluster: &Cluster,
+    ) -> Part<T> {
+        match scope {
+            Scope::Cluster if cluster.id() != self.cluster_id => current.changed(),
+            Scope::Contents if cluster.id() != self.cluster_id => Part::unknown(Gap::new(
+                "The files describe a different cluster",
+                "Once this cluster exists on AWS, save its files and import them.",
+            )),
+            _ => shown.updated(copied, &current.items),
+        }
+    }
+}
+
+/// What's known about one cluster. Each part is worked out when a check first reads it.
+pub(crate) struct Evidence<'w> {
+    scene: Scene<'w>,
+    record: Option<&'w Record>,
+    parts: Parts,
+}
+
+impl<'w> Evidence<'w> {
+    /// `cluster` must be one of the clusters in `world`.
+    pub(crate) fn of(world: &'w World, cluster: &'w Cluster) -> Self {
+        let record = world.import.as_deref().and_then(Import::record);
+        Self {
+            scene: Scene::new(world, cluster, record.is_some()),
+            record,
+            parts: Parts::default(),
+        }
+    }
+
+    pub(super) fn import(&self) -> Option<&'w Import> {
+        self.scene.world.import.as_deref()
+    }
+}
+
+impl Inquiry<'_, '_> {
+    /// Returns when the files were imported, if this is about a copy of a real cluster.
+    pub(in crate::review) fn imported_at(&self) -> Option<LabTime> {
+        Some(self.evidence.import()?.at)
+    }
+
+    /// Returns the time to judge a certificate by. A user's `own` may be dated by the real clock or
+    /// by the lab's, so it gets whichever is later.
+    pub(in crate::review) fn now(&self, is_own: bool) -> LabTime {
+        let Scene { world, cluster, .. } = self.evidence.scene;
+        let is_own = is_own || cluster.custom_trust_anchor().is_some();
+        let real_time = world.real_time.filter(|_| is_own);
+        real_time.map_or(world.clock, |seconds| {
+            world.clock.max(LabTime::from_unix_seconds(seconds))
+        })
+    }
+
+    /// Notes a gap if a call that wasn't simulated could have made `change`.
+    pub(in crate::review) fn depend_on(&self, change: NetworkChange) {
+        if self.evidence.scene.world.unsupported.includes(change) {
+            let effect = match change {
+                NetworkChange::Routing => "made a subnet public",
+                NetworkChange::Firewall => "changed a security group",
+            };
+            self.cannot_tell(Gap {
+                is_from_unsimulated_call: true,
+                ..Gap::new(
+                    format!("A call that wasn't simulated might have {effect}"),
+                    "",
+                )
+            });
+        }
+    }
+
+    /// Starts `client` while the HSMs at `offline` are down. Returns `None`, and notes a gap, if
+    /// anything that it depends on is unknown. Files never show all of that, such as its permissions.
+    pub(in crate::review) fn start(
+        &self,
+        client: &Client,
+        offline: &[&str],
+    ) -> Option<Result<(), Failure>> {
+        let result = match self.evidence.record {
+            Some(_) => Err(Gap::new(
+                "The files don't show whether each client can connect",
+                "On each client instance, run `cloudhsm-cli cluster hsm-info`, and test each \
+                 application.",
+            )),
+            None => self.evidence.scene.start(client, offline),
+        };
+        result.map_err(|gap| self.cannot_tell(gap)).ok()
+    }
+
+    /// Notes a gap if an HSM has a fault that hasn't happened yet, which starting a client ignores.
+    pub(in crate::review) fn depend_on_future_faults(&self) {
+        let mut nodes = self.evidence.scene.cluster.nodes().iter();
+        if nodes.any(|node| node.faults().has_scheduled()) {
+            self.cannot_tell(Gap::new("An HSM's scheduled fault wasn't tested", ""));
+        }
+    }
+}

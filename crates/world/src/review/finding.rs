@@ -1,0 +1,124 @@
+//! Turns what a check read and reported into its result. Nothing else can make a check pass.
+
+use std::collections::BTreeSet;
+
+use dojo_lesson::{ReviewCheck, ReviewStatus};
+
+use super::{
+    checks::{self, Otherwise},
+    evidence::{Evidence, Gap, Notes, Source},
+    issue::Issue,
+};
+
+const CANNOT_BE_TRIED: &str = "You can't try this on the copy.";
+
+/// The result of one check. Its text marks code with backticks.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finding {
+    /// Whether the check passed, and if not, how urgent the worst problem is.
+    pub status: ReviewStatus,
+    /// What the check found, with no final period.
+    pub title: String,
+    /// What can go wrong. Empty unless there's a problem.
+    pub risk: String,
+    /// How to fix the problems. In a copy of a real cluster, a skipped finding says how to make the
+    /// check instead. Otherwise, this is empty.
+    pub fix: String,
+    /// Shell commands, one on each line, that fix the problems or start to.
+    pub command: Option<String>,
+    /// Whether this cluster can't be fixed, so it has to be replaced.
+    pub needs_new_cluster: bool,
+    /// The files that the finding is based on, in a copy of a real cluster.
+    pub evidence: Vec<Source>,
+    /// Whether it's also based on changes that have been made to that copy.
+    pub is_changed: bool,
+    /// What the check needed and didn't know.
+    pub(super) gaps: Vec<Gap>,
+    pub(super) issues: Vec<Issue>,
+}
+
+impl Finding {
+    /// Returns `true` for a must-fix finding or a warning.
+    pub fn is_problem(&self) -> bool {
+        matches!(self.status, ReviewStatus::MustFix | ReviewStatus::Warning)
+    }
+
+    pub(super) fn of(check: ReviewCheck, evidence: &Evidence) -> Self {
+        let (otherwise, mut notes) = evidence.inquire(|inquiry| checks::run(check, inquiry));
+        if let Some(import) = evidence.import() {
+            import.restrict_older(check, &mut notes);
+            for issue in notes.issues.iter_mut().filter(|it| !it.can_be_tried) {
+                issue.fix = format!("{} {CANNOT_BE_TRIED}", issue.fix);
+            }
+        }
+        let Notes {
+            mut issues,
+            mut gaps,
+            mut sources,
+            outdated,
+            is_changed,
+        } = notes;
+        issues.sort_by_key(|issue| issue.status);
+        let mut seen: BTreeSet<_> = outdated.into_iter().map(|it| it.file).collect();
+        sources.retain(|source| seen.insert(source.file.clone()));
+        let mut seen = BTreeSet::new();
+        gaps.retain(|gap| seen.insert(gap.reason.clone()));
+
+        let mut finding = Self::from_issues(issues);
+        if finding.is_problem() {
+            debug_assert!(!check.only_warns() || finding.status != ReviewStatus::MustFix);
+            if let Some(gap) = gaps.first().filter(|_| !check.only_warns()) {
+                finding.risk += &format!(" There could be more to find. {}.", gap.reason);
+            }
+        } else if let Some(gap) = gaps.first() {
+            finding.title.clone_from(&gap.reason);
+            finding.fix = join(gaps.iter().map(|gap| &gap.advice), " ");
+        } else {
+            (finding.status, finding.title) = match otherwise {
+                Some(Otherwise::Pass(title)) => (ReviewStatus::Passed, title),
+                Some(Otherwise::NothingToCheck(title)) => (finding.status, title.to_owned()),
+                None => (finding.status, "There's nothing to check".to_owned()),
+            };
+        }
+        if is_changed {
+            finding.title += " (after changes on the copy)";
+        }
+        Self {
+            evidence: sources,
+            is_changed,
+            gaps,
+            ..finding
+        }
+    }
+
+    /// Combines `issues`, which are sorted by urgency. With none, the finding is skipped.
+    pub(super) fn from_issues(issues: Vec<Issue>) -> Self {
+        let commands = join(issues.iter().flat_map(|issue| &issue.commands), "\n");
+        Self {
+            status: (issues.first()).map_or(ReviewStatus::NotApplicable, |issue| issue.status),
+            title: join(issues.iter().map(|issue| &issue.title), ". "),
+            risk: join_sentences(issues.iter().map(|issue| &issue.risk)),
+            fix: join(issues.iter().map(|issue| &issue.fix), " "),
+            command: (!commands.is_empty()).then_some(commands),
+            needs_new_cluster: issues.iter().any(|issue| issue.needs_new_cluster),
+            evidence: Vec::new(),
+            is_changed: false,
+            gaps: Vec::new(),
+            issues,
+        }
+    }
+}
+
+/// Joins the distinct `texts` that aren't empty.
+fn join<T: AsRef<str>>(texts: impl Iterator<Item = T>, separator: &str) -> String {
+    let texts: Vec<_> = texts.collect();
+    let mut seen = BTreeSet::from([""]);
+    let distinct = texts.iter().map(T::as_ref).filter(|it| seen.insert(it));
+    distinct.collect::<Vec<_>>().join(separator)
+}
+
+/// Related issues often have a sentence in common, which only needs saying once.
+fn join_sentences<'a>(texts: impl Iterator<Item = &'a String>) -> String {
+    let sentences = texts.flat_map(|text| text.split_inclusive(". "));
+    join(sentences.map(str::trim_end), " ")
+}
