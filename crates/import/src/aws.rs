@@ -13,49 +13,39 @@ pub(crate) struct Page<T> {
     pub items: Vec<T>,
     /// Whether the response says that there are more items.
     pub has_more: bool,
-    pub scope: Scope,
+    pub scope: Option<Scope>,
 }
 
-/// What the command that saved a response asked for.
-#[derive(Clone, PartialEq)]
-pub(crate) enum Scope {
-    /// The file doesn't show the command, or shows one that leaves things out.
-    Unknown,
-    /// Everything in the VPC with this ID.
-    Vpc(String),
-    /// Everything in the Region.
-    Region,
+/// What a command asked for, if it listed everything in a VPC or a Region.
+#[derive(Clone, Default)]
+pub(crate) struct Scope {
+    pub vpc: Option<String>,
+    /// `None` if the command used the default Region.
+    pub region: Option<String>,
 }
 
 impl Scope {
-    /// Reads the last `aws` command in `typed`.
-    pub(crate) fn of(typed: &str) -> Self {
-        let line = typed.lines().rfind(|line| !line.trim().is_empty());
-        let words = line.unwrap_or_default().split_whitespace();
-        let mut words = words.skip_while(|word| *word != "aws");
-        if words.nth(2).is_none() {
-            return Self::Unknown;
-        }
-        let mut scope = Self::Region;
+    /// Reads the last line of `typed`. Returns `None` unless it's an `aws` command that leaves nothing
+    /// else out.
+    pub(crate) fn of(typed: &str) -> Option<Self> {
+        let line = typed.lines().rfind(|line| !line.trim().is_empty())?;
+        let line = line.replace(['"', '\''], "");
+        let mut words = line.split_whitespace().skip_while(|word| *word != "aws");
+        words.nth(2)?;
+        let mut scope = Self::default();
         while let Some(option) = words.next() {
             match option {
                 "--no-cli-pager" => {}
-                "--output" | "--profile" | "--region" => _ = words.next(),
-                "--filters" if scope == Self::Region => {
-                    let filter = words.next().unwrap_or_default().replace(['"', '\''], "");
-                    match filter.strip_prefix("Name=vpc-id,Values=") {
-                        Some(vpc) => scope = Self::Vpc(vpc.to_owned()),
-                        None => return Self::Unknown,
-                    }
+                "--output" | "--profile" => _ = words.next(),
+                "--region" => scope.region = Some(words.next()?.to_owned()),
+                "--filters" => {
+                    let vpc = words.next()?.strip_prefix("Name=vpc-id,Values=")?;
+                    scope.vpc = Some(vpc.to_owned());
                 }
-                _ => return Self::Unknown,
+                _ => return None,
             }
         }
-        scope
-    }
-
-    pub(crate) fn covers(&self, vpc: &str) -> bool {
-        matches!(self, Self::Vpc(id) if id == vpc) || *self == Self::Region
+        Some(scope)
     }
 }
 
@@ -273,6 +263,7 @@ pub(crate) struct Instance {
     pub instance_id: String,
     pub private_ip_address: Option<String>,
     pub public_ip_address: Option<String>,
+    pub vpc_id: Option<String>,
     pub subnet_id: Option<String>,
     #[serde(default)]
     pub state: Value,

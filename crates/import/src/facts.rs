@@ -10,13 +10,13 @@ use dojo_cluster::{
     cloud::{ClusterState, HSMS_MAX},
     cloudhsm_cli::ADDRESS_PLACEHOLDER,
     hsm::USERS_MAX,
-    service::network::region_of,
+    service::network::{Placement, region_of},
 };
 use dojo_world::{probe::Component, review::evidence::Program};
 
 use crate::{
     ImportError, Importer, Sourced,
-    aws::{self, Page, Scope, is_id},
+    aws::{self, Page, is_id},
     backups::Backups,
     certificates::{self, Chain},
     cli::{self, ConfigEntry, Extent, ListedAnchor, QuorumValue, QuorumValues, Role},
@@ -48,8 +48,7 @@ pub(crate) struct Listing<'a, T> {
     pub files: Vec<&'a str>,
     /// Whether there's a response, and none that's only one page of several.
     pub is_complete: bool,
-    /// What the commands asked for, leaving out any response that's only one page of several.
-    scopes: Vec<&'a Scope>,
+    pages: Vec<&'a Page<T>>,
 }
 
 impl<'a, T: PartialEq> Listing<'a, T> {
@@ -58,10 +57,9 @@ impl<'a, T: PartialEq> Listing<'a, T> {
         id: fn(&T) -> &str,
     ) -> Result<Self, ImportError> {
         let (mut items, mut files, mut has_more) = (BTreeMap::new(), Vec::new(), false);
-        let mut scopes = Vec::new();
-        for (file, page) in pages {
+        let pages: Vec<_> = pages.collect();
+        for &(file, page) in &pages {
             files.push(file);
-            scopes.extend((!page.has_more).then_some(&page.scope));
             has_more |= page.has_more;
             for item in &page.items {
                 let (other_file, other) = *items.entry(id(item)).or_insert((file, item));
@@ -75,13 +73,20 @@ impl<'a, T: PartialEq> Listing<'a, T> {
             is_complete: !files.is_empty() && !has_more,
             items,
             files,
-            scopes,
+            pages: pages.into_iter().map(|(_, page)| page).collect(),
         })
     }
 
-    /// Returns `true` if a file shows a command that lists everything in `vpc`.
-    pub(crate) fn covers(&self, vpc: &str) -> bool {
-        self.scopes.iter().any(|scope| scope.covers(vpc))
+    /// Returns `true` if a file shows a command that lists everything in the VPC.
+    pub(crate) fn covers(&self, placement: &Placement, vpc_of: fn(&T) -> Option<&String>) -> bool {
+        let vpc = Some(&placement.vpc);
+        self.pages.iter().filter(|it| !it.has_more).any(|page| {
+            page.scope.as_ref().is_some_and(|scope| {
+                let is_in_region = scope.region.as_ref() == Some(&placement.region)
+                    || page.items.iter().any(|item| vpc_of(item) == vpc);
+                is_in_region && (scope.vpc.is_none() || scope.vpc.as_ref() == vpc)
+            })
+        })
     }
 
     pub(crate) fn get(&self, id: &str) -> Option<&'a T> {

@@ -172,7 +172,8 @@ impl<'a> Network<'a> {
         let main = tables.find(|table| table.has_association(|it| it["Main"] == true))?;
         match (
             main.has_internet_gateway(),
-            self.route_tables.covers(&self.placement.vpc),
+            self.route_tables
+                .covers(&self.placement, |it| Some(&it.vpc_id)),
         ) {
             (true, true) => Some(Exposure::Public),
             (false, true) => Some(Exposure::Private),
@@ -189,14 +190,18 @@ impl<'a> Network<'a> {
         (self.route_tables.values()).filter(|it| it.vpc_id == self.placement.vpc)
     }
 
+    pub(crate) fn has_every_instance(&self) -> bool {
+        self.instances
+            .covers(&self.placement, |it| it.vpc_id.as_ref())
+    }
+
     pub(crate) fn live_instances(&self) -> impl Iterator<Item = &'a aws::Instance> + Clone {
         (self.instances.values()).filter(|it| it.state["Name"] != "terminated")
     }
 
     /// Returns the instance that the files single out as a client, by describing no other.
     pub(crate) fn only_instance(&self) -> Option<&'a aws::Instance> {
-        let is_alone =
-            self.instances.items.len() == 1 && !self.instances.covers(&self.placement.vpc);
+        let is_alone = self.instances.items.len() == 1 && !self.has_every_instance();
         self.live_instances().next().filter(|_| is_alone)
     }
 

@@ -276,11 +276,15 @@ fn cli_response(data: &Value) -> serde_json::Result<Option<Document>> {
     }))
 }
 
-fn other_json(name: &str, json: &Value, scope: Scope) -> serde_json::Result<Option<Document>> {
+fn other_json(
+    name: &str,
+    json: &Value,
+    scope: Option<Scope>,
+) -> serde_json::Result<Option<Document>> {
     fn page<T: DeserializeOwned>(
         items: &Value,
         json: &Value,
-        scope: Scope,
+        scope: Option<Scope>,
     ) -> serde_json::Result<Page<T>> {
         Ok(Page {
             items: Deserialize::deserialize(items)?,

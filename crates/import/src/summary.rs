@@ -104,7 +104,7 @@ fn missing(facts: &Facts) -> Vec<(String, String)> {
             in_vpc("describe-security-groups"),
         ),
         (
-            network.instances.covers(vpc),
+            network.has_every_instance(),
             "all of the VPC's instances",
             showing(&in_vpc("describe-instances")),
         ),

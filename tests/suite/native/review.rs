@@ -38,7 +38,7 @@ fn dangerous_cluster_fails_with_a_risk_and_a_fix_for_each_finding() {
     let json = run_dojo(&native, &["review", "state.json", "--json"]);
     assert_status(&json, 1);
     let rows = parse_json_lines(&json.stdout);
-    assert_eq!(rows.len(), 23);
+    assert_eq!(rows.len(), 24);
     assert_eq!(rows[0]["check"], "private-subnets");
     assert_eq!(rows[0]["status"], "must-fix");
     assert_eq!(rows[0]["needs_new_cluster"], false);

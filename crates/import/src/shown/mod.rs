@@ -26,6 +26,7 @@ pub(crate) fn of(facts: &Facts) -> Shown {
         ca_chain: cloud::ca_chain(facts),
 
         routing: network::routing(facts),
+        has_every_subnet: facts.network.has_every_subnet(),
         vpc_blocks: network::vpc_blocks(facts),
         groups: network::groups(facts),
         rules: network::rules(facts),

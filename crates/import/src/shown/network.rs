@@ -19,9 +19,9 @@ use crate::{
 /// Says how to save the output of `aws ec2 OPERATION` so that it's proven to be complete.
 fn add_full_list(facts: &Facts, operation: &str) -> String {
     format!(
-        "Add the output of `aws ec2 {operation} --filters Name=vpc-id,Values={}`, with that \
-         command on the line above it.",
-        facts.cluster.vpc_id
+        "Add the output of `aws ec2 {operation} --filters Name=vpc-id,Values={} --region {}`, with \
+         that command on the line above it.",
+        facts.cluster.vpc_id, facts.region
     )
 }
 
@@ -118,7 +118,7 @@ pub(super) fn instances(facts: &Facts) -> Part<Instance> {
         }
     });
     from_files(facts, network.instances.files.iter().copied(), instances).incomplete(gap_if(
-        !network.instances.covers(&facts.cluster.vpc_id),
+        !network.has_every_instance(),
         "The files might not list every instance that can reach the HSMs",
         &add_full_list(facts, "describe-instances"),
     ))

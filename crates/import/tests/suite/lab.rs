@@ -46,6 +46,21 @@ fn a_fix_updates_the_review_after_a_reload() {
 }
 
 #[test]
+fn deleting_an_hsm_does_not_reveal_which_one_was_silent() {
+    let files = Files::example();
+    let first = files.json("hsm-info.json")["data"]["hsms"][0].clone();
+    let files = files.set("hsm-info.json", "/data/hsms", vec![first]);
+    for address in ["10.0.1.12", "10.0.2.9"] {
+        let mut shell = open(&files);
+        shell.run(&format!(
+            "aws cloudhsmv2 delete-hsm --cluster-id cluster-wy3pg7eowpc --eni-ip {address} > out"
+        ));
+        let finding = review_check(ReviewCheck::HsmHealth, shell.0.lab.world());
+        assert_eq!(finding.status, ReviewStatus::NotApplicable, "{address}");
+    }
+}
+
+#[test]
 fn a_stored_copy_still_skips_its_stand_ins() {
     let text = include_str!("../../../../tests/samples/cluster_copy_6.json");
     let lab = SavedLab::read(text).unwrap();

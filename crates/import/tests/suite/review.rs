@@ -196,6 +196,10 @@ fn security_groups_pass_only_if_every_source_and_instance_is_known() {
     for files in [
         Files::example(),
         range("10.0.0.10/32").without("instance.json"),
+        (range("10.0.0.10/32")).with(
+            "instance.json",
+            "aws ec2 describe-instances --region us-east-1\n{\"Reservations\": []}",
+        ),
         with_source("PrefixListIds", json!({ "PrefixListId": "pl-1" })),
         with_source("UserIdGroupPairs", json!({ "GroupId": "sg-12345678" })),
     ] {
@@ -229,6 +233,15 @@ fn a_much_older_file_can_reveal_a_problem_but_not_rule_one_out() {
     );
     let locked = files.set("users.json", "/data/users/4/locked", "true");
     assert_eq!(review(&locked, 30).status, Warning);
+}
+
+#[test]
+fn degraded_hsms_do_not_hide_what_they_listed() {
+    let files = Files::example()
+        .set("clusters.json", "/Clusters/0/Hsms/0/State", "DEGRADED")
+        .set("clusters.json", "/Clusters/0/Hsms/1/State", "DEGRADED")
+        .set("users.json", "/data/users/4/locked", "true");
+    assert_status(&files, ReviewCheck::LockedUsers, Warning);
 }
 
 #[test]

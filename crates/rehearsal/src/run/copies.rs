@@ -83,10 +83,20 @@ fn of_cli(call: &Invocation, has_failed: bool) -> Vec<Topic<'_>> {
 fn of_aws(call: &Invocation) -> Vec<Topic<'_>> {
     [
         (call.mentions("custom-key-store"), Topic::KeyStores),
-        (call.is_api("describe-backups"), Topic::Backups),
-        (call.option("--backup-id").is_some(), Topic::Backups),
-        (call.option("--source-backup-id").is_some(), Topic::Backups),
-        (call.mentions("security-group"), Topic::Rules),
+        (
+            call.is_api("describe-backups"),
+            Topic::Backups(call.option("--region")),
+        ),
+        (call.option("--backup-id").is_some(), Topic::Backups(None)),
+        (
+            call.option("--source-backup-id").is_some(),
+            Topic::Backups(None),
+        ),
+        (call.is_api("delete-hsm"), Topic::OddHsm),
+        (call.mentions("security-group"), Topic::Rules(None)),
+        (call.has("describe-security-groups"), Topic::AllRules),
+        (call.has("describe-subnets"), Topic::Subnets),
+        (call.has("describe-vpcs"), Topic::Vpc),
         (call.has("describe-instances"), Topic::Instance),
     ]
     .into_iter()

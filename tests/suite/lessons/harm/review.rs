@@ -192,7 +192,9 @@ fn no_new_must_fix_ends_in_an_unqualified_pass() {
     }
     failures.assert_none();
     if is_thorough() {
-        let checks = ReviewCheck::VARIANTS.iter().filter(|it| !it.only_warns());
+        let checks = ReviewCheck::VARIANTS
+            .iter()
+            .filter(|it| harm_for(**it).is_some());
         assert_eq!(caused, checks.map(ToString::to_string).collect());
     }
 }

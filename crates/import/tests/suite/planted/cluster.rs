@@ -85,7 +85,7 @@ fn key(number: u8, label: &str) -> Value {
 fn instance(number: u8, groups: &[&str]) -> Value {
     let groups = Value::from_iter(groups.iter().map(|id| json!({ "GroupId": id })));
     json!({ "Instances": [{
-        "InstanceId": format!("i-0000000000000000{number}"), "State": { "Name": "running" },
+        "InstanceId": format!("i-0000000000000000{number}"), "State": { "Name": "running" }, "VpcId": VPC,
         "PrivateIpAddress": format!("172.20.9.{number}"), "SecurityGroups": groups,
     }] })
 }

@@ -90,7 +90,8 @@ pub(super) fn hsms(inquiry: &Inquiry) -> Option<Otherwise> {
                     pluralize(active, "HSM"),
                     active.saturating_sub(silence.count)
                 ))
-                .fix(silence_fix(silence)),
+                .fix(silence_fix(silence))
+                .can_be_tried(!silence.addresses.is_empty()),
         );
     }
     pass("Every HSM responds, and none is degraded")

@@ -2,7 +2,7 @@
 
 use dojo_lesson::ReviewStatus;
 
-use super::{Otherwise, active_hsms, list_names, nothing_to_check, pass};
+use super::{Otherwise, list_names, listed_hsm_count, nothing_to_check, pass};
 use crate::review::{
     evidence::{Inquiry, UnevenKey},
     issue::Issue,
@@ -12,7 +12,7 @@ use crate::review::{
 pub(super) fn in_sync(inquiry: &Inquiry) -> Option<Otherwise> {
     const NOTHING: &str = "There are no keys to compare between HSMs";
 
-    let hsm_count = active_hsms(inquiry)?.len();
+    let hsm_count = listed_hsm_count(inquiry)?;
     if hsm_count == 0 {
         return nothing_to_check(NOTHING);
     }

@@ -74,6 +74,16 @@ fn active_hsms<'e>(inquiry: &Inquiry<'e, '_>) -> Option<Vec<&'e Hsm>> {
     Some((hsms.filter(|hsm| is_active && hsm.state == "ACTIVE")).collect())
 }
 
+/// Counts the HSMs whose contents can be checked. A degraded one can still have responded.
+fn listed_hsm_count(inquiry: &Inquiry) -> Option<usize> {
+    let hsms = inquiry.hsms().all().iter();
+    let degraded = hsms.filter(|hsm| hsm.state == "DEGRADED").count();
+    match active_hsms(inquiry)?.len() {
+        0 if degraded > 0 && inquiry.users().one().is_some() => Some(degraded),
+        count => Some(count),
+    }
+}
+
 /// Like [`list`], and formats each name as code.
 fn list_names<S: AsRef<str>>(names: impl IntoIterator<Item = S>) -> String {
     list(names.into_iter().map(|name| format!("`{}`", name.as_ref())))

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Otherwise, active_hsms, certificates::expiration_kind, list_names, nothing_to_check, pass,
+    Otherwise, certificates::expiration_kind, list_names, listed_hsm_count, nothing_to_check, pass,
 };
 use crate::{
     review::{
@@ -18,7 +18,7 @@ use crate::{
 const WARNING_DAYS: u64 = 90;
 
 pub(super) fn check(inquiry: &Inquiry) -> Option<Otherwise> {
-    let has_hsms = !active_hsms(inquiry)?.is_empty();
+    let has_hsms = listed_hsm_count(inquiry)? > 0;
     let Some(settings) = (inquiry.description().one()?.settings.as_ref()).filter(|_| has_hsms)
     else {
         return nothing_to_check("You can set up mutual TLS after activation");

@@ -6,7 +6,7 @@ use dojo_base::text::pluralize;
 use dojo_cluster::hsm::Service;
 use dojo_lesson::ReviewStatus;
 
-use super::{Otherwise, active_hsms, list, nothing_to_check, pass};
+use super::{Otherwise, list, listed_hsm_count, nothing_to_check, pass};
 use crate::review::{
     evidence::{Extent, Gap, Inquiry, Required},
     issue::Issue,
@@ -40,7 +40,7 @@ impl Count {
 }
 
 pub(super) fn second_admin(inquiry: &Inquiry) -> Option<Otherwise> {
-    let hsm_count = active_hsms(inquiry)?.len();
+    let hsm_count = listed_hsm_count(inquiry)?;
     if hsm_count == 0 {
         return nothing_to_check("There are no admins to count yet");
     }
@@ -80,7 +80,7 @@ pub(super) fn second_admin(inquiry: &Inquiry) -> Option<Otherwise> {
 }
 
 pub(super) fn admin_quorum(inquiry: &Inquiry) -> Option<Otherwise> {
-    if active_hsms(inquiry)?.is_empty() {
+    if listed_hsm_count(inquiry)? == 0 {
         return nothing_to_check("You can set up a quorum after activation");
     }
     let quorum = (inquiry.admin_quorums()).find(|it| it.service == Service::Users)?;
@@ -210,7 +210,7 @@ fn quorums<'e>(inquiry: &Inquiry<'e, '_>) -> Option<Vec<Quorum<'e>>> {
 }
 
 pub(super) fn approvers(inquiry: &Inquiry) -> Option<Otherwise> {
-    let hsm_count = active_hsms(inquiry)?.len();
+    let hsm_count = listed_hsm_count(inquiry)?;
     let quorums = match hsm_count {
         0 => Vec::new(),
         _ => quorums(inquiry)?,

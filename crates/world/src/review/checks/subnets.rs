@@ -152,7 +152,10 @@ pub(super) fn two_zones(inquiry: &Inquiry) -> Option<Otherwise> {
     if count_by_zone(&hsms).len() < 2 {
         let (title, risk) = match hsms.len() {
             0 => (
-                "The cluster has no HSMs",
+                match inquiry.hsms().all() {
+                    [] => "The cluster has no HSMs",
+                    _ => "The cluster has no `ACTIVE` HSMs",
+                },
                 "Your applications can't use their keys until you add an HSM.",
             ),
             1 => ("The cluster has only one HSM", RISK),

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_lesson::ReviewStatus;
 
-use super::{Otherwise, active_hsms, list_names, nothing_to_check, pass};
+use super::{Otherwise, list_names, listed_hsm_count, nothing_to_check, pass};
 use crate::review::{
     evidence::{Difference, Inquiry, Required},
     issue::Issue,
@@ -12,7 +12,7 @@ use crate::review::{
 };
 
 pub(super) fn locked(inquiry: &Inquiry) -> Option<Otherwise> {
-    if active_hsms(inquiry)?.is_empty() {
+    if listed_hsm_count(inquiry)? == 0 {
         return nothing_to_check("There are no users to check for lockouts yet");
     }
     let locked = inquiry.users().all().iter().filter(|user| user.is_locked);
@@ -42,7 +42,7 @@ pub(super) fn in_sync(inquiry: &Inquiry) -> Option<Otherwise> {
     const RISK: &str = "AWS CloudHSM doesn't synchronize users or quorum settings, so commands can \
         succeed on one HSM and fail on another. A new HSM can be copied from either one.";
 
-    let hsm_count = active_hsms(inquiry)?.len();
+    let hsm_count = listed_hsm_count(inquiry)?;
     if hsm_count == 0 {
         return nothing_to_check("There are no HSMs to compare yet");
     }

@@ -35,8 +35,10 @@ use crate::{Import, World};
 enum Scope {
     Account,
     Cluster,
-    /// The users, keys, and certificates, which a backup on the copy makes up.
+    /// The certificates and clients, which a backup on the copy makes up.
     Contents,
+    /// Like `Contents`, for what can differ between HSMs.
+    Hsms,
 }
 
 /// Declares each part once. A copy can change the ones in `changing`, but not those in `fixed`.
@@ -53,6 +55,8 @@ macro_rules! parts {
             $($(#[$fixed_doc])* pub $fixed: Part<$fixed_item>,)*
             /// The crypto users whose key lists are proven to be complete, in lowercase.
             pub listed_key_owners: Vec<String>,
+            /// Whether the files describe each of the cluster's subnets.
+            pub has_every_subnet: bool,
         }
 
         /// What the copy had when it was made.
@@ -106,7 +110,7 @@ parts! {
         /// The HSMs, in any state.
         hsms: Hsm, Cluster;
         /// The HSMs that don't respond.
-        silence: Silence, Cluster;
+        silence: Silence, Hsms;
         /// The cluster's subnets.
         subnets: Subnet, Cluster;
         /// How many days backups are kept.
@@ -124,19 +128,19 @@ parts! {
         /// The CAs from the one that signed it up to the root.
         ca_chain: Certificate, Contents;
         /// The users.
-        users: User, Contents;
+        users: User, Hsms;
         /// The admins' quorums.
-        admin_quorums: AdminQuorum, Contents;
+        admin_quorums: AdminQuorum, Hsms;
         /// Whether the cluster has any keys.
-        has_keys: bool, Contents;
+        has_keys: bool, Hsms;
         /// The keys that have a quorum.
-        key_quorums: KeyQuorum, Contents;
+        key_quorums: KeyQuorum, Hsms;
         /// The keys that aren't the same on every HSM.
-        uneven_keys: UnevenKey, Contents;
+        uneven_keys: UnevenKey, Hsms;
         /// Where mutual TLS is enforced.
-        enforcement: Extent, Contents;
+        enforcement: Extent, Hsms;
         /// The mutual TLS trust anchors.
-        anchors: Anchor, Contents;
+        anchors: Anchor, Hsms;
         /// The clients that list HSMs.
         clients: Client, Contents;
         /// The clients that turn the key availability check off.
@@ -196,10 +200,15 @@ impl Record {
     ) -> Part<T> {
         match scope {
             Scope::Cluster if cluster.id() != self.cluster_id => current.changed(),
-            Scope::Contents if cluster.id() != self.cluster_id => Part::unknown(Gap::new(
-                "The files describe a different cluster",
-                "Once this cluster exists on AWS, save its files and import them.",
-            )),
+            Scope::Contents | Scope::Hsms if cluster.id() != self.cluster_id => {
+                Part::unknown(Gap::new(
+                    "The files describe a different cluster",
+                    "Once this cluster exists on AWS, save its files and import them.",
+                ))
+            }
+            Scope::Hsms if let Some(gap) = self.gap_after_deletion(cluster) => {
+                Part::unknown(gap).changed()
+            }
             _ => shown.updated(copied, &current.items),
         }
     }

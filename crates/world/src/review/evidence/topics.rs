@@ -1,5 +1,6 @@
 //! Says what a copy of a real cluster doesn't know, for `hsm-dojo check` and rehearsals.
 
+use dojo_cluster::cloud::Cluster;
 use dojo_lesson::ReviewCheck;
 
 use super::{Extent, Gap, Program, Record, Required};
@@ -32,14 +33,20 @@ pub enum Topic<'a> {
     Client(Component),
     /// The CA certificate.
     Ca,
-    /// The backups.
-    Backups,
+    /// The backups in a Region, or in the cluster's.
+    Backups(Option<&'a str>),
+    /// That nothing is degraded, which the copy doesn't count as a fault.
+    Health,
+    /// The subnets' settings.
+    Subnets,
+    /// The VPC's settings.
+    Vpc,
     /// The backup retention policy.
     Retention,
     /// The custom key stores.
     KeyStores,
-    /// The cluster's security group.
-    Rules,
+    /// The security group with this ID, or the cluster's.
+    Rules(Option<&'a str>),
     /// That no rule has a source that the copy can't represent.
     AllRules,
     /// The client instance.
@@ -55,16 +62,34 @@ impl Import {
                 Topic::Users => ReviewCheck::LockedUsers,
                 Topic::Quorums => ReviewCheck::AdminQuorum,
                 Topic::ListedKeys | Topic::AllKeys | Topic::KeysOf(_) => ReviewCheck::KeysInSync,
-                Topic::Backups => ReviewCheck::Backups,
+                Topic::Backups(_) => ReviewCheck::Backups,
                 _ => return None,
             }),
         }
     }
+
+    /// Says so if the HSMs' contents now depend on which one the copy picked as the odd one out.
+    pub fn gap_after_deletion(&self, cluster: &Cluster) -> Option<Gap> {
+        self.record()?.gap_after_deletion(cluster)
+    }
 }
 
 impl Record {
+    pub(super) fn gap_after_deletion(&self, cluster: &Cluster) -> Option<Gap> {
+        let mut active = self.copied.hsms.iter().filter(|hsm| hsm.state == "ACTIVE");
+        let is_gone = active.any(|hsm| cluster.nodes().iter().all(|it| it.hsm().id() != hsm.id));
+        (is_gone && cluster.id() == self.cluster_id && self.has_odd_hsm()).then(|| {
+            Gap::new(
+                "An HSM was deleted on the copy, but the files don't say whether it's the one that \
+                 differs or doesn't respond",
+                "Find out which HSM that is before you delete a real one.",
+            )
+        })
+    }
+
     fn gap(&self, topic: Topic) -> Option<Gap> {
         let shown = &self.shown;
+        let settings = (shown.description.items.first()).and_then(|it| it.settings.as_ref());
         let gap = match topic {
             Topic::Users => shown.users.gap(),
             Topic::Quorums => {
@@ -111,13 +136,40 @@ impl Record {
                 });
             }
             Topic::Ca => shown.ca_chain.gap(),
-            Topic::Backups => shown.backups.gap(),
+            Topic::Backups(Some(region))
+                if region != settings?.region
+                    && shown.backups.items.iter().all(|it| it.region != region) =>
+            {
+                return Some(Gap::new(
+                    format!("The files show no backups in `{region}`"),
+                    "Add the output of `aws cloudhsmv2 describe-backups` for that Region.",
+                ));
+            }
+            Topic::Backups(_) => shown.backups.gap(),
+            Topic::Health => {
+                let mut states = (shown.hsms.items.iter().map(|it| &it.state))
+                    .chain(shown.description.items.iter().map(|it| &it.reported_state));
+                return states.any(|state| state == "DEGRADED").then(|| {
+                    Gap::new(
+                        "AWS reported the cluster or an HSM as `DEGRADED`",
+                        "Read the review's `hsm-health` finding.",
+                    )
+                });
+            }
+            Topic::Subnets => {
+                return (!shown.has_every_subnet).then(|| {
+                    Gap::new(
+                        "The files don't describe all of the cluster's subnets",
+                        "Add the output of `aws ec2 describe-subnets` for the cluster's VPC.",
+                    )
+                });
+            }
+            Topic::Vpc => shown.vpc_blocks.gap(),
             Topic::Retention => shown.retention_days.gap(),
             Topic::KeyStores => shown.key_stores.gap(),
-            Topic::Rules => {
-                let settings = shown.description.items.first()?.settings.as_ref()?;
-                let mut ids = shown.groups.items.iter().map(|it| Some(&it.id));
-                let is_shown = ids.any(|id| id == settings.security_group.as_ref());
+            Topic::Rules(id) => {
+                let id = id.or(settings?.security_group.as_deref());
+                let is_shown = shown.groups.items.iter().any(|it| Some(&*it.id) == id);
                 shown.groups.gap().filter(|_| !is_shown)
             }
             Topic::AllRules => {
