@@ -163,9 +163,10 @@ impl<'a> Network<'a> {
         if let Some(table) =
             (tables.clone()).find(|it| it.has_association(|it| it["SubnetId"] == subnet))
         {
-            return Some(match table.has_internet_gateway() {
-                true => Exposure::Public,
-                false => Exposure::Private,
+            return Some(if table.has_internet_gateway() {
+                Exposure::Public
+            } else {
+                Exposure::Private
             });
         }
         // A subnet uses the main table only if no other is associated with it.

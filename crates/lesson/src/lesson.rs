@@ -1,6 +1,6 @@
 //! A compiled lesson and its parts.
 
-use std::{collections::BTreeSet, iter};
+use std::iter;
 
 use serde::{Deserialize, Serialize};
 use strum::VariantArray;
@@ -423,20 +423,19 @@ impl Lesson {
 
     /// Returns the review checks that a step or coach note watches through the `review-finding`
     /// and `review-warning` events.
-    pub fn watched_checks(&self) -> BTreeSet<ReviewCheck> {
+    pub fn watched_checks(&self) -> Vec<ReviewCheck> {
         let step_goals = self.steps.iter().flat_map(Step::conditions);
         let note_goals = self.coach.iter().map(|note| &note.when);
-        step_goals
-            .chain(note_goals)
-            .flat_map(Goal::event_patterns)
+        let patterns: Vec<_> = (step_goals.chain(note_goals).flat_map(Goal::event_patterns))
             .filter(|pattern| pattern.name.starts_with("review-"))
-            .flat_map(|pattern| {
-                let is_match = |check: &&ReviewCheck| {
-                    let mut fields = pattern.fields.iter();
-                    fields.all(|(_, name)| *name == check.to_string())
-                };
-                ReviewCheck::VARIANTS.iter().filter(is_match).copied()
-            })
+            .collect();
+        let is_watched = |check: &ReviewCheck| {
+            (patterns.iter()).any(|it| it.fields.iter().all(|(_, name)| *name == check.to_string()))
+        };
+        ReviewCheck::VARIANTS
+            .iter()
+            .copied()
+            .filter(is_watched)
             .collect()
     }
 

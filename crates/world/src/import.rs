@@ -1,6 +1,6 @@
 //! The record that marks a [`World`] as a copy of a real cluster.
 
-use std::{cell::OnceCell, rc::Rc};
+use std::{any::Any, cell::OnceCell, rc::Rc};
 
 use dojo_base::{
     clock::LabTime,
@@ -26,8 +26,9 @@ pub struct Import {
     /// doesn't need the review's code.
     #[serde(default, skip_serializing_if = "Value::is_null")]
     evidence: Value,
+    /// The parsed `evidence`. Naming its type would add the code to drop it to every download.
     #[serde(skip)]
-    record: OnceCell<Rc<Record>>,
+    record: OnceCell<Rc<dyn Any>>,
     /// What version 0.2.0 saved instead of `evidence`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) checks: Vec<Basis>,
@@ -52,15 +53,18 @@ impl Import {
         Self {
             at: copy.clock,
             evidence: saved::to_value(&record),
-            record: Rc::new(record).into(),
+            record: OnceCell::from(Rc::new(record) as Rc<dyn Any>),
             checks: Vec::new(),
         }
     }
 
     /// Returns `None` if version 0.2.0 made the copy. A record that can't be read shows nothing.
     pub(crate) fn record(&self) -> Option<&Record> {
-        let parse = || Rc::new(saved::try_from_value(&self.evidence).unwrap_or_default());
-        (!self.evidence.is_null()).then(|| &**self.record.get_or_init(parse))
+        if self.evidence.is_null() {
+            return None;
+        }
+        let parse = || saved::try_from_value::<Record>(&self.evidence).unwrap_or_default();
+        self.record.get_or_init(|| Rc::new(parse())).downcast_ref()
     }
 }
 

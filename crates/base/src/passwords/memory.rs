@@ -334,7 +334,7 @@ mod tests {
             "{}{forgotten}{forgotten}",
             memory.conceal("horse")
         ));
-        assert_eq!(memory.take_needed(), [forgotten.clone()]);
+        assert_eq!(memory.take_needed(), [forgotten.as_str()]);
         assert!(!memory.has_examined());
         memory.examine(&forgotten);
         assert!(memory.has_examined());

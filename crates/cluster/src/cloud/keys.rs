@@ -96,7 +96,11 @@ impl Cluster {
 /// Groups copies of the same key together. Groups are sorted by handle, and the copies in each
 /// group stay in input order.
 pub fn group_by_handle<'a>(keys: impl Iterator<Item = &'a Rc<Key>>) -> Vec<Vec<&'a Rc<Key>>> {
-    let mut keys: Vec<_> = keys.collect();
+    group(keys.collect())
+}
+
+/// This isn't generic, so that its sort is compiled only once.
+fn group(mut keys: Vec<&Rc<Key>>) -> Vec<Vec<&Rc<Key>>> {
     keys.sort_by_key(|key| key.handle);
     keys.chunk_by(|a, b| a.handle == b.handle)
         .map(<[_]>::to_vec)

@@ -158,12 +158,13 @@ impl Hsm {
                     .find(|reference| *reference == anchor.reference)
                     .or_else(|| settings.free_references().next());
                 if let Some(reference) = reference {
-                    settings.anchors.push(TrustAnchor {
+                    let index = (settings.anchors).partition_point(|it| it.reference < reference);
+                    let anchor = TrustAnchor {
                         reference,
                         ..anchor.clone()
-                    });
+                    };
+                    settings.anchors.insert(index, anchor);
                 }
-                settings.anchors.sort_by_key(|anchor| anchor.reference);
             }
             MtlsOperation::Deregister(reference) => {
                 settings

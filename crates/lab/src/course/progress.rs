@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_base::event::ToolEvent;
-use dojo_base::iter::Gather;
 use dojo_lesson::{
     Checkpoint, EventPattern, Goal, Inline, Lesson, Note, ReviewCheck, ReviewStatus, Step,
 };
@@ -52,10 +51,10 @@ pub struct Progress {
     /// The review checks that were failing after the previous input, or `None` before the first
     /// input. Only the checks that the lesson's coach notes watch are tracked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    failing_checks: Option<BTreeSet<ReviewCheck>>,
+    failing_checks: Option<Vec<ReviewCheck>>,
     /// Like `failing_checks`, for the checks that were giving a warning.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    warning_checks: Option<BTreeSet<ReviewCheck>>,
+    warning_checks: Option<Vec<ReviewCheck>>,
     /// The IDs of the steps that the learner marked as failed, in a runbook's surprise.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) marked_failed: BTreeSet<String>,
@@ -516,16 +515,15 @@ impl Progress {
                 )
             })
             .collect();
-        let changed_to = |wanted, tracked: &mut Option<BTreeSet<ReviewCheck>>| -> Vec<String> {
-            let now: BTreeSet<_> = statuses
+        let changed_to = |wanted, tracked: &mut Option<Vec<ReviewCheck>>| -> Vec<String> {
+            let mut now: Vec<_> = statuses
                 .iter()
                 .filter(|(_, status)| *status == Some(wanted))
                 .map(|(check, _)| *check)
-                .gather();
-            match tracked.replace(now.clone()) {
-                Some(before) => now.difference(&before).map(ToString::to_string).collect(),
-                None => Vec::new(),
-            }
+                .collect();
+            let before = tracked.replace(now.clone());
+            now.retain(|check| before.as_ref().is_some_and(|it| !it.contains(check)));
+            now.iter().map(ToString::to_string).collect()
         };
         let failures = changed_to(ReviewStatus::MustFix, &mut self.failing_checks)
             .into_iter()

@@ -4,7 +4,7 @@
 //! that needs one, the input is held until the learner enters the password. The prompt and its
 //! answers aren't recorded, and a reload drops the held input.
 
-use std::{collections::BTreeMap, ops::ControlFlow};
+use std::{cell::Cell, ops::ControlFlow};
 
 use dojo_base::{
     clock::LabTime,
@@ -34,10 +34,31 @@ const JOB_COST: u32 = 1;
 const TIMER_COST: u32 = 20;
 const BUSY_TURN_COST: u32 = 500;
 
+type PromptCode =
+    fn(&mut Lab, LabTime, TerminalId, Input, &mut Console) -> ControlFlow<(), Prepared>;
+
+thread_local! {
+    static PROMPT_CODE: Cell<Option<PromptCode>> = const { Cell::new(None) };
+}
+
+/// Makes labs ask for forgotten passwords. The web app's release build calls this when it downloads
+/// the code to reopen a lab, which keeps it out of a new lab's download. Other builds needn't.
+pub fn register_password_prompts() {
+    PROMPT_CODE.set(Some(Lab::prepare_or_ask));
+}
+
+fn prompt_code() -> Option<PromptCode> {
+    if cfg!(in_parts) {
+        PROMPT_CODE.get()
+    } else {
+        Some(Lab::prepare_or_ask)
+    }
+}
+
 /// The inputs that are waiting for a password.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Asking {
-    held: BTreeMap<TerminalId, Held>,
+    held: Vec<(TerminalId, Held)>,
     /// The commands that the Up arrow key may recall with masks, with stand-ins instead.
     pub(super) recallable: Vec<String>,
     pub(super) is_restored: bool,
@@ -66,11 +87,11 @@ impl Asking {
     }
 
     pub(super) fn is_waiting(&self, terminal: TerminalId) -> bool {
-        self.held.contains_key(&terminal)
+        self.held.iter().any(|(id, _)| *id == terminal)
     }
 
     pub(crate) fn cancel(&mut self, terminal: TerminalId) {
-        self.held.remove(&terminal);
+        self.held.retain(|(id, _)| *id != terminal);
     }
 }
 
@@ -120,7 +141,27 @@ impl Lab {
         if !input.is_for_program() {
             return ControlFlow::Continue(Prepared::without_line(input));
         }
-        let held = self.asking.held.remove(&terminal);
+        if let Some(prepare) = prompt_code() {
+            return prepare(self, at, terminal, input, console);
+        }
+        let prepared = Prepared {
+            echo: input.line().map(|line| self.echo(terminal, line)),
+            recorded: self.remember_passwords(terminal, &input),
+            input,
+        };
+        self.share_passwords();
+        ControlFlow::Continue(prepared)
+    }
+
+    fn prepare_or_ask(
+        &mut self,
+        at: LabTime,
+        terminal: TerminalId,
+        input: Input,
+        console: &mut Console,
+    ) -> ControlFlow<(), Prepared> {
+        let position = self.asking.held.iter().position(|(id, _)| *id == terminal);
+        let held = position.map(|position| self.asking.held.remove(position).1);
         let prepared = match (held, input) {
             (_, Input::Interrupt) | (Some(_), Input::EndOfInput) => {
                 ControlFlow::Continue(Prepared::without_line(Input::Interrupt))
@@ -137,7 +178,7 @@ impl Lab {
     }
 
     fn hold(&mut self, terminal: TerminalId, held: Held) -> ControlFlow<(), Prepared> {
-        self.asking.held.insert(terminal, held);
+        self.asking.held.push((terminal, held));
         ControlFlow::Break(())
     }
 
@@ -213,9 +254,10 @@ impl Lab {
             Masks::None => {
                 let recorded = self.remember_passwords(terminal, &input);
                 self.share_passwords();
-                let needed = match is_live {
-                    true => self.needed_passwords(at, terminal, &input),
-                    false => Vec::new(),
+                let needed = if is_live {
+                    self.needed_passwords(at, terminal, &input)
+                } else {
+                    Vec::new()
                 };
                 if needed.is_empty() {
                     return ControlFlow::Continue(Prepared {

@@ -52,9 +52,10 @@ impl Lab {
             let mut spans = self.echo(terminal, line).0.into_iter();
             let is_mask = spans.any(|it| it.meaning == Meaning::Secret && it.text == MASK);
             let is_visible = self.prompt(terminal).is_some_and(|it| it.echoes());
-            return match is_mask && is_visible && self.asking.is_restored {
-                true => Masks::OneOf(Vec::new()),
-                false => Masks::None,
+            return if is_mask && is_visible && self.asking.is_restored {
+                Masks::OneOf(Vec::new())
+            } else {
+                Masks::None
             };
         }
 

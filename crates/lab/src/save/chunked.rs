@@ -9,7 +9,10 @@
 
 use std::{collections::BTreeMap, rc::Rc};
 
-use dojo_base::saved::{self, PROGRAM, Value};
+use dojo_base::{
+    iter::Gather,
+    saved::{self, PROGRAM, Value},
+};
 use dojo_cluster::{cloud::Cluster, hsm::PAGE_SIZE, service::Account};
 use dojo_world::World;
 use serde::{
@@ -257,7 +260,7 @@ pub(crate) fn write_bundle(
     head.chunks = Some(
         keys.into_iter()
             .filter_map(|key| writer.text(&key).map(|text| (key, text)))
-            .collect(),
+            .gather(),
     );
     saved::write(&head)
 }

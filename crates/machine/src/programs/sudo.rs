@@ -1,7 +1,7 @@
 //! `sudo`: runs a command as root or another user (`docs/reference/host.md` §4). Every account can
 //! use it without a password.
 
-use dojo_base::{reason::Reason, saved::Value};
+use dojo_base::{iter::Gather, reason::Reason, saved::Value};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -62,7 +62,7 @@ impl SimpleProgram for Sudo {
             variables = std::mem::take(&mut context.variables)
                 .into_iter()
                 .chain(variables)
-                .collect();
+                .gather();
         }
         context.variables.clear();
         context.derived = Value::default();
@@ -105,7 +105,7 @@ fn take_assignments(operands: &mut Vec<String>) -> Variables {
             let (name, value) = assignment.split_once('=')?;
             Some((name.into(), value.into()))
         })
-        .collect()
+        .gather()
 }
 
 /// Starts a shell as `user` for `-i` or `-s`. The shell is interactive unless there's a command.

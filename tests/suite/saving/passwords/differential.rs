@@ -80,9 +80,10 @@ fn lines() -> impl Strategy<Value = String> {
     let parts = (select(&COMMANDS[..]), select(&WORDS[..]), any::<bool>());
     parts.prop_map(|(command, word, to_file)| {
         let command = command.replace("WORD", word);
-        match to_file {
-            true => format!("{{ {command}; }} > result; echo status $?"),
-            false => format!("{command}; echo status $?"),
+        if to_file {
+            format!("{{ {command}; }} > result; echo status $?")
+        } else {
+            format!("{command}; echo status $?")
         }
     })
 }

@@ -388,7 +388,7 @@ impl dojo_classroom::authoring::script::ScriptDriver for Forgetful {
 #[test]
 fn heavy_every_solution_verifies_with_a_reload_after_each_password() {
     let mut reloads = 0;
-    for lesson in course::lessons().iter() {
+    for lesson in &course::lessons() {
         let mut driver = Forgetful {
             learner: Learner::start(&lesson.id, 1, None),
             passwords: Vec::new(),

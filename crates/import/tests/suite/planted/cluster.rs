@@ -90,6 +90,40 @@ fn instance(number: u8, groups: &[&str]) -> Value {
     }] })
 }
 
+fn cli_responses() -> [(&'static str, Value); 6] {
+    let users = [
+        user("admin", "admin"),
+        user("ana", "admin"),
+        user("bo", "admin"),
+        user("ledger", "crypto-user"),
+    ];
+    let anchor = json!({
+        "certificate-reference": "0x01", "certificate": Pem::Anchor.text(), "cluster-coverage": "full",
+    });
+    [
+        (
+            "hsm-info",
+            response(json!({ "hsms": ([0, 1, 2].map(|index| json!({ "serial-number": index }))) })),
+        ),
+        ("users", response(json!({ "users": users }))),
+        (
+            "quorums",
+            response(json!({ "user": 2, "quorum": 2, "cluster": 1 })),
+        ),
+        (
+            "enforcement",
+            response(json!({ "mtls-enforcement-level": "cluster" })),
+        ),
+        ("anchors", response(json!({ "trust_anchors": [anchor] }))),
+        (
+            "keys",
+            response(json!({
+                "matched_keys": [key(1, "cards"), key(2, "tokens"), key(3, "wires")], "total_key_count": 3,
+            })),
+        ),
+    ]
+}
+
 impl Cluster {
     /// `random` decides the Region, the addresses, and the order of the lists.
     pub(super) fn healthy(random: &[u8]) -> Self {
@@ -122,16 +156,7 @@ impl Cluster {
             rule((2223, 2223), "sg-0a2000000000000a2"),
             rule((2223, 2223), "172.20.9.3/32"),
         ]);
-        let users = [
-            user("admin", "admin"),
-            user("ana", "admin"),
-            user("bo", "admin"),
-            user("ledger", "crypto-user"),
-        ];
-        let anchor = json!({
-            "certificate-reference": "0x01", "certificate": Pem::Anchor.text(), "cluster-coverage": "full",
-        });
-        Self(BTreeMap::from([
+        let mut files = BTreeMap::from([
             (
                 "clusters",
                 json!({ "Clusters": [{
@@ -185,27 +210,9 @@ impl Cluster {
             ("cloudhsm-pkcs11.cfg", config(&[&ipv4(1), &ipv4(2)])),
             ("cloudhsm-jce.cfg", config(&[&ipv4(0), &ipv4(2)])),
             ("cloudhsm-dyn.cfg", config(&[&ipv4(0), &ipv4(1)])),
-            (
-                "hsm-info",
-                response(json!({ "hsms": each(&|index| json!({ "serial-number": index })) })),
-            ),
-            ("users", response(json!({ "users": users }))),
-            (
-                "quorums",
-                response(json!({ "user": 2, "quorum": 2, "cluster": 1 })),
-            ),
-            (
-                "enforcement",
-                response(json!({ "mtls-enforcement-level": "cluster" })),
-            ),
-            ("anchors", response(json!({ "trust_anchors": [anchor] }))),
-            (
-                "keys",
-                response(json!({
-                    "matched_keys": [key(1, "cards"), key(2, "tokens"), key(3, "wires")], "total_key_count": 3,
-                })),
-            ),
-        ]))
+        ]);
+        files.extend(cli_responses());
+        Self(files)
     }
 
     /// Returns the member at the JSON pointer that follows the file's name in `path`.

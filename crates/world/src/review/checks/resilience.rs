@@ -102,9 +102,10 @@ fn outages<'a>(hsms: &[&'a Hsm], silence: &Silence) -> Vec<Outage<'a>> {
     for hsm in hsms {
         zones.entry(&hsm.zone).or_default().push(*hsm);
         outages.push(Outage {
-            condition: match silence.count > silence.addresses.len() {
-                true => "if another HSM fails".to_owned(),
-                false => format!("if the HSM at `{}` fails", hsm.address()),
+            condition: if silence.count > silence.addresses.len() {
+                "if another HSM fails".to_owned()
+            } else {
+                format!("if the HSM at `{}` fails", hsm.address())
             },
             kind: "hsm",
             hsms: vec![hsm],

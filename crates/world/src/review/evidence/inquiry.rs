@@ -48,9 +48,10 @@ impl<'e> Inquiry<'e, '_> {
         let notes = &mut *self.notes.borrow_mut();
         notes.gaps.extend(part.gaps.iter().cloned());
         notes.is_changed |= part.is_changed;
-        let sources = match part.is_changed {
-            true => &mut notes.outdated,
-            false => &mut notes.sources,
+        let sources = if part.is_changed {
+            &mut notes.outdated
+        } else {
+            &mut notes.sources
         };
         sources.extend(part.sources.iter().cloned());
         Reading {
@@ -76,7 +77,8 @@ impl<'e, T> Reading<'_, 'e, T> {
 
     /// Returns the items if there can't be others, which can prove that something isn't there.
     pub(in crate::review) fn complete(&self) -> Option<&'e [T]> {
-        Some(self.all()).filter(|_| self.part.unlisted.is_none())
+        let items = self.all();
+        self.part.unlisted.is_none().then_some(items)
     }
 
     /// Looks for the last item that `is_wanted`. The rest of the list matters only if it isn't found.

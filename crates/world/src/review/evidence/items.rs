@@ -428,10 +428,7 @@ keys! {
     KeyQuorum => |it| it.reference,
     UnevenKey => |it| it.reference,
     Anchor => |it| it.reference,
-    Config => |it| match it.is_simulated {
-        true => it.name(),
-        false => &it.file,
-    },
+    Config => |it| if it.is_simulated { it.name() } else { &it.file },
     Client => |it| it.config.key(),
     KeyStore => |it| it.id,
     Backup => |it| it.id,
