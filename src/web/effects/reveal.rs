@@ -132,7 +132,6 @@ fn reveal_step(body: &Element, may_collapse: bool) {
 
     let essential = ESSENTIALS.into_iter().find_map(|it| find(body, it));
     let last_command = browser::select_all(COMMAND).pop();
-    let mut heading = ".lesson-now :focus:is(h2, h3)";
     if !may_collapse || essential.is_none() {
         show(true, "current-step");
     } else if !last_command.iter().chain(&essential).any(fits)
@@ -141,10 +140,9 @@ fn reveal_step(body: &Element, may_collapse: bool) {
         let top = |element: &Element| element.get_bounding_client_rect().top();
         let distance = overhang(body, &command).min(top(&command) - top(body));
         body.scroll_by_with_x_and_y(0.0, distance.max(0.0).ceil());
-        // Only someone who's using the keyboard needs the heading more than the command.
-        heading = ".lesson-now h2:focus-visible";
+        return;
     }
-    browser::reveal(heading);
+    browser::reveal(".lesson-now :focus:is(h2, h3)");
     browser::reveal(FOCUSED_TERMINAL);
 }
 
