@@ -61,12 +61,9 @@ impl Unfinished {
         for input in &mut self.terminals {
             let is_safe = |lines: Vec<&str>| is_safe_to_store(lab, input.id, &lines);
             // A learner may paste a command together with the answers to its prompts.
-            let is_at_hidden_prompt = lab.prompt(input.id).is_some_and(|it| !it.echoes());
             input.pasted.retain(|lines| {
                 let lines: Vec<_> = lines.iter().map(String::as_str).collect();
-                !is_at_hidden_prompt
-                    && !lab.possible_answers(&lines.join("\n")).contains(&true)
-                    && is_safe(lines)
+                !lab.possible_answers(&lines.join("\n")).contains(&true) && is_safe(lines)
             });
             input
                 .history
