@@ -319,7 +319,7 @@ fn reset_browser(page: &Page) {
 fn cache_app(page: &Page) {
     page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
-    await_offline_ready(&page);
+    await_offline_ready(page);
 }
 
 #[track_caller]
