@@ -4,6 +4,7 @@
 use std::any::Any;
 
 use dojo_base::{
+    SIMULATOR,
     clock::LabTime,
     console::{EditRequest, Prompt},
     crypto::Job,
@@ -24,9 +25,6 @@ use crate::{
     system::machine::MachineId,
 };
 
-/// It names the simulator, because no real machine shows it.
-const PASSWORD_PROMPT: &str = "Password (for HSM Dojo): ";
-
 impl Session {
     /// Returns what the session is waiting for, or `None` if it has no processes.
     ///
@@ -35,7 +33,9 @@ impl Session {
     pub fn waiting(&self, world: &dyn World) -> Option<Waiting> {
         let foreground = self.processes.foreground()?;
         if self.passwords.is_asking {
-            return Some(Waiting::Line(Prompt::hidden(PASSWORD_PROMPT)));
+            // It names the simulator, because no real machine shows it.
+            let prompt = format!("Password (for {SIMULATOR}): ");
+            return Some(Waiting::Line(Prompt::hidden(prompt)));
         }
         if self.lacks_code(world) {
             return Some(Waiting::Code);
