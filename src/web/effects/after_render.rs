@@ -76,6 +76,10 @@ pub(crate) fn focus_after_render(ids: [&'static str; 2]) {
     after_render(move || {
         if let Some(id) = ids.into_iter().find(|id| browser::element(id).is_some()) {
             browser::focus(id);
+            // Focusing a heading centers it, which can push the step's command out of view.
+            if id == "current-step-title" {
+                super::reveal_current_step();
+            }
         }
     });
 }
