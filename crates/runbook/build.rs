@@ -33,7 +33,8 @@ fn merge_runbooks(out_dir: &Path) -> Result<(), Box<dyn Error>> {
     let mut steps = toml::Table::new();
     for (file, mut table) in read_tables("static/runbooks")? {
         if let Some(toml::Value::Table(own_steps)) = table.remove("steps") {
-            for (id, step) in own_steps {
+            for (id, mut step) in own_steps {
+                inline_scripts(&mut step)?;
                 if steps.insert(id.clone(), step).is_some() {
                     return Err(
                         format!("{}: another file has a step named {id}", file.display()).into(),
@@ -49,6 +50,19 @@ fn merge_runbooks(out_dir: &Path) -> Result<(), Box<dyn Error>> {
         out_dir.join("runbooks.json"),
         serde_json::to_string(&library)?,
     )?)
+}
+
+/// Replaces each `{ script = "NAME" }` entry with the command that saves that file.
+fn inline_scripts(step: &mut toml::Value) -> Result<(), Box<dyn Error>> {
+    let entries = step.get_mut("run").and_then(toml::Value::as_array_mut);
+    for entry in entries.into_iter().flatten() {
+        if let Some(name) = entry.get("script").and_then(toml::Value::as_str) {
+            let script = fs::read_to_string(format!("static/runbooks/{name}"))?;
+            let command = format!("cat > {name} <<'END'\n{script}END");
+            *entry = toml::Table::from_iter([("command".to_owned(), command.into())]).into();
+        }
+    }
+    Ok(())
 }
 
 /// Moves the tables that only a practice lab needs into `practice.json`, which loads later.

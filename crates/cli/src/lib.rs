@@ -191,6 +191,7 @@ fn run_command(command: Subcommand, command_args: CommandArgs) -> Result<i32, Fa
         Subcommand::Fault => fault::run(command_args),
         Subcommand::Review => review::run(command_args),
         Subcommand::Rehearse => rehearse::run(command_args),
+        Subcommand::Runbook => commands::runbook::run(&command_args),
         Subcommand::Status => status::run(command_args),
         Subcommand::Users => users::run(command_args),
         Subcommand::Init => init::init(command_args),

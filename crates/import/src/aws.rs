@@ -219,6 +219,7 @@ impl RouteTable {
 pub(crate) struct SecurityGroup {
     pub group_id: String,
     pub group_name: String,
+    pub owner_id: Option<String>,
     pub vpc_id: Option<String>,
     pub ip_permissions: Vec<Permission>,
 }
@@ -335,6 +336,10 @@ pub(crate) fn is_id(id: &str, kind: &str) -> bool {
     suffix.is_some_and(|it| {
         (1..=40).contains(&it.len()) && it.bytes().all(|byte| byte.is_ascii_alphanumeric())
     })
+}
+
+pub(crate) fn is_account_id(id: &str) -> bool {
+    id.len() == 12 && id.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// Reads Unix seconds from AWS CLI version 1, or an ISO 8601 time from version 2.

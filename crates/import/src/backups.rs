@@ -62,9 +62,13 @@ impl<'a> Backups<'a> {
         self.found.iter().any(|(it, _)| it.backup_state == state)
     }
 
-    /// Iterates over the backups that are worth keeping, best first.
-    pub(crate) fn kept(&self) -> impl DoubleEndedIterator<Item = &(&'a aws::Backup, &'a str)> {
-        self.found.iter().rev().take(KEPT_MAX)
+    /// Returns the best `count` backups, which are the newest ones that are ready, best last.
+    pub(crate) fn best(&self, count: usize) -> &[(&'a aws::Backup, &'a str)] {
+        &self.found[self.found.len().saturating_sub(count)..]
+    }
+
+    pub(crate) fn count(&self) -> usize {
+        self.found.len()
     }
 
     /// Returns the backups for the copy, oldest first.
@@ -89,7 +93,7 @@ impl<'a> Backups<'a> {
                 never_expires: backup.never_expires,
             }
         };
-        let mut copies: Vec<_> = self.kept().map(copy).collect();
+        let mut copies: Vec<_> = self.best(KEPT_MAX).iter().rev().map(copy).collect();
         copies.sort_by_key(|backup| backup.created);
         if !copies.is_empty() {
             notes.push(

@@ -8,28 +8,16 @@ use dojo_cluster::{
     cloudhsm_cli::{CLIENT_FILE_KEYS, attributes::ATTRIBUTES},
     hsm::{Attribute, Class, Flag, Flags, KeyQuorum},
 };
-pub(crate) use dojo_world::review::evidence::Extent;
-use dojo_world::{probe::Component, review::evidence::Program};
+pub(crate) use dojo_world::review::evidence::{Extent, Role};
+use dojo_world::{
+    probe::Component,
+    review::evidence::{Key, Program},
+};
 use serde::Deserialize;
 use serde_json::Value;
 
 /// What CloudHSM CLI prints instead of a value that differs between HSMs.
 pub(crate) const INCONSISTENT: &str = "inconsistent";
-
-#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
-pub(crate) enum Role {
-    #[serde(rename = "unactivated-admin")]
-    UnactivatedAdmin,
-    #[serde(rename = "admin")]
-    Admin,
-    #[serde(rename = "crypto-user")]
-    CryptoUser,
-    #[serde(rename = "internal(APPLIANCE_USER)")]
-    Appliance,
-    /// An admin on some HSMs, and a crypto user on others.
-    #[serde(rename = "inconsistent")]
-    Inconsistent,
-}
 
 #[derive(Clone, PartialEq, Deserialize)]
 #[serde(try_from = "Value")]
@@ -130,7 +118,6 @@ impl QuorumValue {
 /// One response to `key list`.
 #[derive(Deserialize)]
 pub(crate) struct KeyPage {
-    /// Emptied when the page is merged with the others.
     #[serde(rename = "matched_keys")]
     pub keys: Vec<KeyRow>,
     #[serde(rename = "total_key_count")]
@@ -141,11 +128,9 @@ pub(crate) struct KeyPage {
     /// Whether the command had a `--filter`, or `None` if the file doesn't show the command.
     #[serde(skip)]
     pub is_filtered: Option<bool>,
+    /// How many HSMs responded at the time, if the collection script saved the list.
     #[serde(skip)]
-    pub references: Vec<u64>,
-    /// The references and labels from [`KeyRow::uneven_label`].
-    #[serde(skip)]
-    pub other_uneven_keys: Vec<(u64, String)>,
+    pub hsm_count: Option<usize>,
 }
 
 #[derive(Deserialize)]
@@ -154,8 +139,10 @@ pub(crate) struct KeyRow {
     pub reference: u64,
     /// `None` without `--verbose`, or if the key is of a kind that can't be copied.
     pub details: Option<ListedKey>,
-    /// The label of a key that can't be copied, if the row says that it isn't the same everywhere.
-    pub uneven_label: Option<String>,
+    /// The label of a key that has no `details`.
+    pub label: String,
+    /// Whether the row has no `details`, but says that the key isn't the same everywhere.
+    pub is_uneven: bool,
 }
 
 /// One row of `cluster mtls list-trust-anchors`.
@@ -177,6 +164,8 @@ pub(crate) struct ListedKey {
     /// Identifies the key pair, since both halves have the same check value.
     pub pair: String,
     pub flags: Flags,
+    /// Whether the list has every attribute that the review reads.
+    pub has_every_flag: bool,
     pub is_token: bool,
     pub owner: String,
     /// Each user who shares the key, and whether they do on every HSM.
@@ -203,8 +192,11 @@ impl ListedKey {
         let algorithm = algorithm(attributes)?;
         let mut flags = Flags::of(&[]);
         let mut differing_flags = Vec::new();
+        let mut has_every_flag = true;
         for (name, attribute) in ATTRIBUTES {
             if let Attribute::Flag(flag) = attribute {
+                let is_listed = attributes[name].is_boolean() || attributes[name] == INCONSISTENT;
+                has_every_flag &= is_listed || !Key::reviewed_flags().any(|it| it == flag);
                 flags.set(flag, attributes[name] == true);
                 differing_flags.extend((attributes[name] == INCONSISTENT).then_some(flag));
             }
@@ -235,6 +227,7 @@ impl ListedKey {
             },
             pair: text("check-value").unwrap_or_default().to_owned(),
             flags,
+            has_every_flag,
             differing_flags,
             is_token: attributes["token"] != false,
             owner,
@@ -294,10 +287,11 @@ impl TryFrom<Value> for KeyRow {
     fn try_from(row: Value) -> Result<Self, Self::Error> {
         let details = ListedKey::read(&row["key-info"], &row["attributes"]);
         let is_uneven = details.is_none() && has_inconsistent_value(&row);
-        let label = row["attributes"]["label"].as_str().unwrap_or_default();
+        let label = (row["attributes"]["label"].as_str()).filter(|_| details.is_none());
         Ok(Self {
             reference: reference(&row["key-reference"]).ok_or("a key has no reference")?,
-            uneven_label: is_uneven.then(|| crate::plain(label)),
+            label: label.map_or_default(crate::plain),
+            is_uneven,
             details,
         })
     }
@@ -306,6 +300,8 @@ impl TryFrom<Value> for KeyRow {
 /// A Client SDK 5 configuration file.
 pub(crate) struct Config {
     pub program: Program,
+    /// `HOST:PATH`, if the collection script copied the file.
+    pub place: Option<String>,
     pub entries: Vec<ConfigEntry>,
 }
 
@@ -350,6 +346,7 @@ impl Config {
         Self {
             program: (named_in(file_name).or_else(|| named_in(log)))
                 .map_or(Program::Simulated(Component::Cli), |(_, program)| program),
+            place: None,
             entries: entries.map(entry).collect(),
         }
     }

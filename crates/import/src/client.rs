@@ -73,7 +73,7 @@ fn put_at_home(world: &mut World, name: &str, text: &str, mode: u16) {
     put(world, &path, text, &machine.user.clone(), mode);
 }
 
-fn has_any_certificate(facts: &Facts) -> bool {
+pub(crate) fn has_any_certificate(facts: &Facts) -> bool {
     (facts.clients.iter()).any(|client| client.entry.has_client_certificate)
 }
 

@@ -5,14 +5,17 @@ use std::{
     net::Ipv4Addr,
 };
 
-use dojo_base::{clock::LabTime, crypto::x509::Certificate};
+use dojo_base::crypto::x509::Certificate;
 use dojo_cluster::{
     cloud::{ClusterState, HSMS_MAX},
     cloudhsm_cli::ADDRESS_PLACEHOLDER,
     hsm::USERS_MAX,
     service::network::{Placement, region_of},
 };
-use dojo_world::{probe::Component, review::evidence::Program};
+use dojo_world::{
+    probe::Component,
+    review::evidence::{InputFile, Program},
+};
 
 use crate::{
     ImportError, Importer, Sourced,
@@ -101,6 +104,8 @@ impl<'a, T: PartialEq> Listing<'a, T> {
 /// One client's settings for the cluster.
 pub(crate) struct Client<'a> {
     pub file: &'a str,
+    /// The configuration file's name, or its host and path if `file` is the script's.
+    pub name: &'a str,
     pub program: Program,
     pub entry: &'a ConfigEntry,
     pub has_other_clusters: bool,
@@ -129,15 +134,19 @@ pub(crate) struct Facts<'a> {
     pub keys: Keys<'a>,
     /// Whether CloudHSM CLI's responses, which don't name their cluster, might be about another one.
     pub is_cli_ambiguous: bool,
-    /// When each command's output was saved, by file name.
-    pub times: &'a BTreeMap<String, LabTime>,
+    /// The files that were recognized, by name.
+    pub files: &'a BTreeMap<String, InputFile>,
+    /// The account ID that the AWS CLI's credentials were for.
+    pub account: Option<&'a str>,
+    /// Whether the script copied every configuration file from each instance that it used.
+    pub has_every_config: bool,
 }
 
 impl<'a> Facts<'a> {
     pub(crate) fn gather(importer: &'a Importer, id: Option<&str>) -> Result<Self, ImportError> {
         reject_sdk_3(importer)?;
         let clusters = Listing::new(documents!(importer, Clusters), |it| &it.cluster_id)?;
-        let (cluster_file, cluster) = choose(&clusters, id)?;
+        let (cluster_file, cluster) = choose(&clusters, wanted(importer, &clusters, id)?)?;
         let region =
             validate(cluster).map_err(|cause| ImportError::in_file(cluster_file, &cause))?;
         let pem = cluster.certificates.cluster_certificate.as_deref();
@@ -163,7 +172,11 @@ impl<'a> Facts<'a> {
             responding: responding(importer, cluster)?,
             keys: Keys::gather(importer, users)?,
             is_cli_ambiguous: clusters.values().filter(|it| is_live(it)).count() > 1 && !is_pinned,
-            times: &importer.times,
+            files: &importer.files,
+            account: documents!(importer, Account)
+                .next()
+                .map(|(_, id)| id.as_str()),
+            has_every_config: has_every_config(importer),
             cluster,
             cluster_file,
             region,
@@ -231,6 +244,38 @@ fn reject_sdk_3(importer: &Importer) -> Result<(), ImportError> {
 
 fn is_live(cluster: &aws::Cluster) -> bool {
     !cluster.state.starts_with("DELETE")
+}
+
+/// Returns the ID of the cluster to pick, which the script's files leave no choice about.
+fn wanted<'a>(
+    importer: &'a Importer,
+    clusters: &Listing<aws::Cluster>,
+    id: Option<&'a str>,
+) -> Result<Option<&'a str>, ImportError> {
+    let Some((file, collected)) = importer.collected_cluster() else {
+        return Ok(id);
+    };
+    let cause = if let Some(id) = id.filter(|id| *id != collected) {
+        format!("is about `{collected}`, not `{}`.", plain(id))
+    } else if clusters.files.is_empty() {
+        let mut notes = importer.files[file].notes.iter();
+        let note = notes.find(|note| note.contains("describe-clusters"));
+        format!(
+            "doesn't have AWS's description of the cluster. {}Add a file that has it, or fix that \
+             and run the script again.",
+            note.map_or_default(|note| format!("{note} "))
+        )
+    } else {
+        return Ok(Some(collected));
+    };
+    Err(ImportError::in_file(file, &cause))
+}
+
+fn has_every_config(importer: &Importer) -> bool {
+    let mut runs = documents!(importer, Config)
+        .filter_map(|(file, _)| importer.collections.get(file))
+        .peekable();
+    runs.peek().is_some() && runs.all(|run| run.has_every_config)
 }
 
 fn choose<'a>(
@@ -379,7 +424,9 @@ fn ca<'a>(
     if let Some(chain) = Chain::of(certificate, &files) {
         return Ok(Some(chain));
     }
-    match (files.iter()).find(|(_, all)| all.iter().any(|link| link.is_self_signed)) {
+    // The script ties its file to the cluster, so there it's only the client that has the wrong CA.
+    let mut loose = (files.iter()).filter(|(file, _)| !importer.collections.contains_key(*file));
+    match loose.find(|(_, all)| all.iter().any(|link| link.is_self_signed)) {
         Some((file, _)) => Err(ImportError::mismatch(
             file,
             "didn't sign the cluster's certificate",
@@ -418,6 +465,7 @@ fn clients<'a>(
         });
         clients.extend(entry.or(stray).map(|found| Client {
             file,
+            name: config.place.as_deref().unwrap_or(file),
             program: config.program,
             entry: found,
             has_other_clusters: config.entries.len() > 1,

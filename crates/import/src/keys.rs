@@ -16,69 +16,66 @@ use crate::{
     cli::{KeyPage, KeyRow, ListedKey, Role, User},
     facts::{Found, documents},
     material::Materials,
-    mismatch,
 };
 
 /// The highest reference that a copy keeps, which leaves room for new keys.
 const HANDLE_MAX: u32 = u32::MAX - (1 << 20);
 
-/// Moves one file's keys into `keys`, leaving only their references. If that fails, `keys` is
-/// unchanged.
-pub(crate) fn merge<'a>(
-    keys: &mut BTreeMap<u64, ListedKey>,
-    pages: impl Iterator<Item = &'a mut KeyPage>,
-) -> Result<(), String> {
+/// Picks the best description of each key, since the lists overlap.
+fn merge<'a>(
+    importer: &Importer,
+    pages: &[Found<'a, KeyPage>],
+) -> Result<BTreeMap<u64, &'a ListedKey>, ImportError> {
     // A user who shares a key on only some HSMs sees it as missing from the others.
     let insight = |key: &ListedKey| (key.has_drift(), key.is_on_every_hsm, key.shared_with.len());
-    let mut better = BTreeMap::new();
-    let mut count = 0;
-    for page in pages {
-        count = count.max(page.total).max(page.keys.len());
-        for KeyRow {
-            reference,
-            details,
-            uneven_label,
-        } in std::mem::take(&mut page.keys)
-        {
-            page.references.push(reference);
-            (page.other_uneven_keys).extend(uneven_label.map(|label| (reference, label)));
-            let Some(key) = details else { continue };
-            if let Some(known) = better.get(&reference).or(keys.get(&reference)) {
-                let is_same = known.has_drift()
-                    || key.has_drift()
-                    || (known.label == key.label && known.pair == key.pair);
-                if !is_same || known.class != key.class {
-                    return Err(mismatch(&format!(
-                        "and another key list disagree about the key `{reference:#018x}`"
-                    )));
+    let keys_max = HsmType::Hsm2m.keys_max();
+    let mut best = BTreeMap::<_, ((Option<LabTime>, _), &ListedKey)>::new();
+    for &(file, page) in pages {
+        // The script's files can be days apart, so a key can have changed in between.
+        let time = page.hsm_count.and(importer.saved(file));
+        for row in &page.keys {
+            let Some(key) = &row.details else { continue };
+            let rank = (time, insight(key));
+            if let Some((known_rank, known)) = best.get(&row.reference) {
+                let could_change = known.has_drift() || key.has_drift();
+                let has_same_label =
+                    known.label == key.label || time.is_some() || known_rank.0.is_some();
+                if known.class != key.class
+                    || !(could_change || has_same_label && known.pair == key.pair)
+                {
+                    let detail = format!(
+                        "and another key list disagree about the key `{:#018x}`",
+                        row.reference
+                    );
+                    return Err(ImportError::mismatch(file, &detail));
                 }
-                if insight(&key) <= insight(known) {
+                if rank <= *known_rank {
                     continue;
                 }
             }
-            better.insert(reference, key);
+            best.insert(row.reference, (rank, key));
+        }
+        if page.total.max(page.keys.len()).max(best.len()) > keys_max {
+            let cause =
+                format!("brings the number of keys above {keys_max}, which is AWS's limit.");
+            return Err(ImportError::in_file(file, &cause));
         }
     }
-    let added = better.keys().filter(|it| !keys.contains_key(it)).count();
-    let keys_max = HsmType::Hsm2m.keys_max();
-    if count.max(keys.len() + added) > keys_max {
-        return Err(format!(
-            "brings the number of keys above {keys_max}, which is AWS's limit."
-        ));
-    }
-    keys.extend(better);
-    Ok(())
+    Ok((best
+        .into_iter()
+        .map(|(reference, (_, key))| (reference, key)))
+    .collect())
 }
 
 pub(crate) struct Keys<'a> {
     pub files: Vec<&'a str>,
-    pub listed: &'a BTreeMap<u64, ListedKey>,
-    /// The label of each key that isn't the same on every HSM and can't be copied, by reference.
-    pub other_uneven: BTreeMap<u64, String>,
+    pub listed: BTreeMap<u64, &'a ListedKey>,
+    /// The keys that are in a list but can't be copied, by reference.
+    pub others: BTreeMap<u64, &'a KeyRow>,
+    /// The fewest HSMs that responded when the script saved one of the lists, and that file.
+    pub fewest_hsms: Option<(usize, &'a str)>,
     /// The crypto users whose lists are proven to be complete, in lowercase.
     pub listed_owners: BTreeSet<String>,
-    /// Every reference that any list has, with or without details.
-    references: BTreeSet<u64>,
     /// The fewest keys that the cluster can have.
     pub total: usize,
     /// Whether every key in the cluster is in `listed`.
@@ -98,12 +95,16 @@ impl<'a> Keys<'a> {
         users: Option<Found<Vec<User>>>,
     ) -> Result<Self, ImportError> {
         let pages: Vec<_> = documents!(importer, Keys).collect();
-        let listed = &importer.keys;
-        let references: BTreeSet<_> = (pages.iter().flat_map(|(_, it)| &it.references))
-            .copied()
-            .collect();
+        let listed = merge(importer, &pages)?;
+        let mut others = BTreeMap::new();
+        for row in pages.iter().flat_map(|(_, page)| &page.keys) {
+            let is_better = row.is_uneven || !others.contains_key(&row.reference);
+            if is_better && !listed.contains_key(&row.reference) {
+                others.insert(row.reference, row);
+            }
+        }
         let totals = pages.iter().map(|(_, page)| page.total);
-        let total = totals.fold(references.len(), usize::max);
+        let total = totals.fold(listed.len() + others.len(), usize::max);
 
         if let Some((users_file, users)) = users {
             let names: BTreeSet<_> = users
@@ -112,7 +113,7 @@ impl<'a> Keys<'a> {
                 .collect();
             let is_unknown = |name: &str| !names.contains(&name.to_ascii_lowercase());
             for (file, page) in &pages {
-                let owners = page.references.iter().filter_map(|it| listed.get(it));
+                let owners = page.keys.iter().filter_map(|it| it.details.as_ref());
                 let viewer = page.viewer.iter().map(|(name, _)| name);
                 if let Some(name) = viewer
                     .chain(owners.map(|it| &it.owner))
@@ -124,7 +125,7 @@ impl<'a> Keys<'a> {
             }
         }
         // Every key has an owner, and AWS doesn't promise that an admin sees them all.
-        let listed_owners = listed_owners(&pages, listed);
+        let listed_owners = listed_owners(&pages, &listed);
         let has_every_owner = users.is_some_and(|(_, users)| {
             let mut owners = users.iter().filter(|user| user.may_be(Role::CryptoUser));
             owners.all(|user| listed_owners.contains(&user.name.to_ascii_lowercase()))
@@ -132,19 +133,18 @@ impl<'a> Keys<'a> {
         Ok(Self {
             files: pages.iter().map(|(file, _)| *file).collect(),
             is_complete: listed.len() == total && has_every_owner,
-            other_uneven: (pages.iter().flat_map(|(_, page)| &page.other_uneven_keys))
-                .filter(|(reference, _)| !listed.contains_key(reference))
-                .cloned()
-                .collect(),
+            fewest_hsms: (pages.iter())
+                .filter_map(|(file, page)| Some((page.hsm_count?, *file)))
+                .min(),
+            others,
             listed_owners,
             listed,
-            references,
             total,
         })
     }
 
     pub(crate) fn tokens(&self) -> impl Iterator<Item = &'a ListedKey> + Clone {
-        self.listed.values().filter(|key| key.is_token)
+        self.listed.values().copied().filter(|key| key.is_token)
     }
 
     /// Returns how many keys the lists count but don't describe.
@@ -158,7 +158,10 @@ impl<'a> Keys<'a> {
                 .ok()
                 .filter(|it| *it <= HANDLE_MAX)
         };
-        let highest = self.references.iter().rev().find_map(handle).unwrap_or(0);
+        let highest = (self.listed.keys().chain(self.others.keys()))
+            .filter_map(handle)
+            .max()
+            .unwrap_or(0);
         let mut copies = KeyCopies {
             usual: Vec::new(),
             drifted: Vec::new(),
@@ -240,11 +243,11 @@ fn drifted(listed: &ListedKey, key: &Rc<Key>) -> Option<Rc<Key>> {
 }
 
 /// Names the crypto users whose list shows its login, its command with no filter, and every key.
-fn listed_owners(pages: &[Found<KeyPage>], listed: &BTreeMap<u64, ListedKey>) -> BTreeSet<String> {
+fn listed_owners(pages: &[Found<KeyPage>], listed: &BTreeMap<u64, &ListedKey>) -> BTreeSet<String> {
     let complete = pages.iter().map(|(_, page)| page).filter(|page| {
         page.is_filtered == Some(false)
-            && page.references.len() == page.total
-            && page.references.iter().all(|it| listed.contains_key(it))
+            && page.keys.len() == page.total
+            && (page.keys.iter()).all(|it| listed.contains_key(&it.reference))
     });
     (complete.filter_map(|page| page.viewer.as_ref()))
         .filter(|(_, role)| *role == Role::CryptoUser)

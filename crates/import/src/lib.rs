@@ -9,6 +9,7 @@ mod backups;
 mod certificates;
 mod cli;
 mod client;
+mod collection;
 mod copy;
 mod facts;
 mod hsms;
@@ -19,16 +20,18 @@ mod recognize;
 mod shown;
 mod summary;
 
-use std::{collections::BTreeMap, fmt};
+use std::{collections::BTreeMap, fmt, mem};
 
 use dojo_base::{
+    bytes::to_hex,
     clock::LabTime,
     text::{escape_bidi, escape_control},
 };
-use dojo_world::World;
+use dojo_world::{World, review::evidence::InputFile};
+use sha2::{Digest, Sha256};
 
 use self::{
-    cli::ListedKey,
+    collection::Collection,
     facts::Facts,
     recognize::{Document, Recognized},
 };
@@ -54,11 +57,11 @@ pub fn is_unrelated(head: &[u8]) -> bool {
 #[derive(Default)]
 pub struct Importer {
     documents: Vec<Sourced<Document>>,
-    /// The keys from every detailed list, by reference. Lists overlap, so they're merged on arrival.
-    keys: BTreeMap<u64, ListedKey>,
     skipped: Vec<(String, String)>,
-    /// When each file that has a command's output was saved, if that's known.
-    times: BTreeMap<String, LabTime>,
+    /// The files that were recognized, by name.
+    files: BTreeMap<String, InputFile>,
+    /// The script's files, by name. Their documents have moved to `documents`.
+    collections: BTreeMap<String, Collection>,
     file_count: usize,
     byte_count: usize,
 }
@@ -90,31 +93,85 @@ impl Importer {
             )));
         }
 
-        let in_file = |cause: String| ImportError::in_file(&file, &cause);
-        match recognize::file(name, bytes).map_err(in_file)? {
+        let recognized =
+            recognize::file(name, bytes).map_err(|cause| ImportError::in_file(&file, &cause))?;
+        let input = |saved, notes| InputFile {
+            name: file.clone(),
+            checksum: to_hex(&Sha256::digest(bytes)),
+            saved,
+            notes,
+        };
+        match recognized {
             Recognized::Unrelated(reason) => self.skip(name, reason),
-            Recognized::Documents(mut documents) => {
-                let pages = documents.iter_mut().filter_map(|document| match document {
-                    Document::Keys(page) => Some(page),
-                    _ => None,
-                });
-                keys::merge(&mut self.keys, pages).map_err(in_file)?;
-                if let Some(seconds) =
-                    modified.filter(|_| documents.iter().any(Document::is_response))
+            Recognized::Documents(documents) => {
+                let seconds = modified.filter(|_| documents.iter().any(Document::is_response));
+                let saved = seconds.map(|it| LabTime::from_unix_seconds(it.min(u32::MAX.into())));
+                self.keep(input(saved, Vec::new()), documents);
+            }
+            Recognized::Collection(mut collection) => {
+                if let Some((other, id)) = self.collected_cluster()
+                    && id != collection.cluster_id
                 {
-                    let time = LabTime::from_unix_seconds(seconds.min(u32::MAX.into()));
-                    self.times.insert(file.clone(), time);
+                    let cause = format!(
+                        "is about `{}`, but `{other}` is about `{id}`. Check one cluster at a time.",
+                        collection.cluster_id
+                    );
+                    return Err(ImportError::in_file(&file, &cause));
                 }
-                self.documents
-                    .extend(documents.into_iter().map(|value| Sourced {
-                        file: file.clone(),
-                        value,
-                    }));
+                let notes = mem::take(&mut collection.notes);
+                self.keep(
+                    input(collection.time, notes),
+                    mem::take(&mut collection.documents),
+                );
+                self.collections.insert(file, collection);
+                self.drop_superseded();
             }
         }
         self.file_count += 1;
         self.byte_count += bytes.len();
         Ok(())
+    }
+
+    fn keep(&mut self, file: InputFile, documents: Vec<Document>) {
+        self.documents
+            .extend(documents.into_iter().map(|value| Sourced {
+                file: file.name.clone(),
+                value,
+            }));
+        self.files.insert(file.name.clone(), file);
+    }
+
+    /// Keeps only the newest answer to each of the script's questions, since it can be run again at
+    /// any time. Each user has their own key list, and each instance has its own configuration.
+    fn drop_superseded(&mut self) {
+        let slot = |Sourced { file, value }: &Sourced<Document>| {
+            let collection = self.collections.get(file)?;
+            let whose = match value {
+                Document::Keys(page) => format!("{:?}", page.viewer),
+                Document::Config(_) => collection.host.clone(),
+                _ => String::new(),
+            };
+            let kind: &str = value.into();
+            Some(((kind, whose), (collection.time, file.clone())))
+        };
+        let mut newest = BTreeMap::new();
+        for (slot, run) in self.documents.iter().filter_map(slot) {
+            let known = newest.entry(slot).or_default();
+            *known = run.max(mem::take(known));
+        }
+        self.documents
+            .retain(|it| slot(it).is_none_or(|(slot, run)| newest[&slot] == run));
+    }
+
+    /// Returns one of the script's files, and the cluster that they're all about.
+    fn collected_cluster(&self) -> Option<(&str, &str)> {
+        let (file, collection) = self.collections.first_key_value()?;
+        Some((file, &collection.cluster_id))
+    }
+
+    /// Returns when the commands in `file` ran, if that's known.
+    fn saved(&self, file: &str) -> Option<LabTime> {
+        self.files.get(file)?.saved
     }
 
     /// Lists a file in the summary as skipped, without reading it.
@@ -188,15 +245,12 @@ impl ImportError {
 
     /// Reports a file that can't be about the same cluster as the others.
     fn mismatch(file: &str, detail: &str) -> Self {
-        Self::in_file(file, &mismatch(detail))
+        let cause = format!(
+            "{detail}, so the files are from different clusters or were saved at different times. \
+             Remove it, or save all of the files again."
+        );
+        Self::in_file(file, &cause)
     }
-}
-
-fn mismatch(detail: &str) -> String {
-    format!(
-        "{detail}, so the files are from different clusters or were saved at different times. \
-         Remove it, or save all of the files again."
-    )
 }
 
 impl fmt::Display for ImportError {

@@ -13,6 +13,7 @@ use crate::{
     aws::{self, Page, Scope},
     certificates,
     cli::{self, Config, Extent, KeyPage, ListedAnchor, QuorumValue, QuorumValues, Role},
+    collection::{Collection, HEADER},
     plain,
 };
 
@@ -22,10 +23,11 @@ pub(crate) const SDK_3: &str = "is from CloudHSM Management Utility (CMU) or ano
 /// An HSM has two trust anchors, but HSMs can disagree about them.
 const ANCHORS_MAX: usize = 8;
 
-const TRUNCATED: &str = "is truncated or corrupted. Save it again.";
+pub(crate) const TRUNCATED: &str = "is truncated or corrupted. Save it again.";
 
 /// The top-level members that identify a response or a configuration file.
-const MEMBERS: [&str; 12] = [
+const MEMBERS: [&str; 13] = [
+    "UserId",
     "error_code",
     "Clusters",
     "Backups",
@@ -41,7 +43,10 @@ const MEMBERS: [&str; 12] = [
 ];
 
 /// One command's response, or one configuration or certificate file.
+#[derive(strum::IntoStaticStr)]
 pub(crate) enum Document {
+    /// The account ID from `aws sts get-caller-identity`.
+    Account(String),
     Clusters(Page<aws::Cluster>),
     Backups(Page<aws::Backup>),
     Subnets(Page<aws::Subnet>),
@@ -64,6 +69,7 @@ pub(crate) enum Document {
 
 pub(crate) enum Recognized {
     Documents(Vec<Document>),
+    Collection(Collection),
     /// Holds the reason that the file is skipped.
     Unrelated(&'static str),
 }
@@ -78,15 +84,13 @@ pub(crate) fn could_be_related(head: &[u8]) -> bool {
 pub(crate) fn file(name: &str, bytes: &[u8]) -> Result<Recognized, String> {
     let (text, _) = decode_lossy(bytes);
     let text = text.trim();
-    let is_key =
-        |line: &str| line.trim_start().starts_with("-----BEGIN") && line.contains("PRIVATE KEY");
-    if text.contains("PRIVATE KEY") && text.lines().any(is_key) {
-        return Err(
-            "has a private key, which an import never needs. Remove it from the files that \
-                    you import."
-                .to_owned(),
-        );
+    if text.starts_with(HEADER) {
+        return Collection::read(text).map(Recognized::Collection);
     }
+    if text.starts_with("#!") {
+        return Ok(Recognized::Unrelated("It's a script, not its output."));
+    }
+    reject_private_key(text)?;
     if text.is_empty() && !name.starts_with('.') {
         return Err(
             "is empty, so the command that saved it probably failed. Save it again, or \
@@ -99,7 +103,7 @@ pub(crate) fn file(name: &str, bytes: &[u8]) -> Result<Recognized, String> {
     if !is_json && (text.contains('\0') || text.contains("```")) {
         return Ok(Recognized::Unrelated("It isn't a command's output."));
     }
-    let documents = responses(name, text)?;
+    let documents = responses(name, None, text)?;
     if !documents.is_empty() {
         return Ok(Recognized::Documents(documents));
     }
@@ -109,6 +113,32 @@ pub(crate) fn file(name: &str, bytes: &[u8]) -> Result<Recognized, String> {
         ));
     }
     other_text(text)
+}
+
+pub(crate) fn reject_private_key(text: &str) -> Result<(), String> {
+    let is_key =
+        |line: &str| line.trim_start().starts_with("-----BEGIN") && line.contains("PRIVATE KEY");
+    if text.contains("PRIVATE KEY") && text.lines().any(is_key) {
+        return Err(
+            "has a private key, which an import never needs. Remove it from the files that \
+             you import."
+                .to_owned(),
+        );
+    }
+    Ok(())
+}
+
+/// Recognizes what `command` printed. `name` is the file that it read, if any.
+pub(crate) fn output(name: &str, command: &str, text: &str) -> Result<Vec<Document>, String> {
+    if text
+        .trim_start_matches('\u{feff}')
+        .trim_start()
+        .starts_with("-----BEGIN")
+    {
+        let chain = certificates::read(text).ok_or(TRUNCATED)?;
+        return Ok(vec![Document::Certificates(chain)]);
+    }
+    responses(name, Some(command), text)
 }
 
 fn other_text(text: &str) -> Result<Recognized, String> {
@@ -154,8 +184,8 @@ fn failed(message: &str) -> String {
     )
 }
 
-/// Reads each JSON document in `text`, which may be a transcript of an interactive session.
-fn responses(name: &str, mut text: &str) -> Result<Vec<Document>, String> {
+/// Reads each JSON document in `text`. Without a `command`, it may be a session's transcript.
+fn responses(name: &str, command: Option<&str>, mut text: &str) -> Result<Vec<Document>, String> {
     #[derive(Deserialize)]
     struct KeyList {
         error_code: u32,
@@ -166,6 +196,7 @@ fn responses(name: &str, mut text: &str) -> Result<Vec<Document>, String> {
     let mut viewer = None;
     while let Some(start) = next_response(text) {
         let (typed, rest) = text.split_at(start);
+        let typed = command.unwrap_or(typed);
         // A key list can be huge, so it's read one key at a time instead of as one JSON value.
         if let Ok((
             KeyList {
@@ -295,6 +326,10 @@ fn other_json(
 
     for (member, items) in json.as_object().into_iter().flatten() {
         return Ok(Some(match member.as_str() {
+            "Account" => match items.as_str().filter(|id| aws::is_account_id(id)) {
+                Some(id) => Document::Account(id.to_owned()),
+                None => continue,
+            },
             "Clusters" => Document::Clusters(page(items, json, scope)?),
             "Backups" => Document::Backups(page(items, json, scope)?),
             "Subnets" => Document::Subnets(page(items, json, scope)?),

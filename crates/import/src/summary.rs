@@ -13,7 +13,14 @@ pub(crate) fn of(importer: &Importer, facts: &Facts, stand_ins: Vec<String>) -> 
         missing: missing(facts),
         stand_ins,
     };
-    for Sourced { file, value } in &importer.documents {
+    for (file, run) in &importer.collections {
+        let what = format!("the script's output from `{}`", run.host);
+        summary.read.push((file.clone(), what));
+    }
+    let documents = importer.documents.iter();
+    for Sourced { file, value } in
+        documents.filter(|it| !importer.collections.contains_key(&it.file))
+    {
         match (describe(file, value, facts), summary.read.last_mut()) {
             (Ok(what), Some((last, contents))) if last == file => {
                 *contents = format!("{contents}, {what}");
@@ -28,6 +35,7 @@ pub(crate) fn of(importer: &Importer, facts: &Facts, stand_ins: Vec<String>) -> 
 /// Says what a document is, or else why it wasn't used.
 fn describe(file: &str, document: &Document, facts: &Facts) -> Result<String, &'static str> {
     let what = match document {
+        Document::Account(_) => "the account ID",
         Document::Clusters(_) => "the cluster's description",
         Document::Backups(_) => "backups",
         Document::Subnets(_) => "subnets",
@@ -44,7 +52,7 @@ fn describe(file: &str, document: &Document, facts: &Facts) -> Result<String, &'
         Document::TrustAnchors(_) => "mutual TLS trust anchors",
         Document::Keys(page) => {
             let total = pluralize(page.total, "key");
-            return Ok(match page.references.len() {
+            return Ok(match page.keys.len() {
                 count if count < page.total => format!("only {count} of {total}"),
                 _ => total,
             });
@@ -139,7 +147,7 @@ fn missing(facts: &Facts) -> Vec<(String, String)> {
             ),
             (
                 facts.enforcement.is_some() || facts.cluster.is_hsm1(),
-                "mutual TLS enforcement, from an admin",
+                "mutual TLS enforcement, which needs a login",
                 cli("cluster mtls get-enforcement"),
             ),
             (

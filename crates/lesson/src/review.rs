@@ -70,6 +70,14 @@ pub enum ReviewCheck {
     ClientKeys,
     /// Every HSM responds, and AWS doesn't report the cluster or an HSM as degraded.
     HsmHealth,
+    /// No secret or private key can be exported with a wrapping key that isn't trusted.
+    KeyExport,
+    /// No key can both wrap and decrypt.
+    KeyPurpose,
+    /// No key uses an algorithm or a size that NIST has retired.
+    KeyAlgorithms,
+    /// No label selects more than one key of a class for any user.
+    KeyLabels,
 }
 
 /// The result of a [`ReviewCheck`]. The variants are ordered from most to least urgent.
@@ -117,6 +125,10 @@ impl ReviewCheck {
                 | Self::Backups
                 | Self::PasswordStrength
                 | Self::ClientKeys
+                | Self::KeyExport
+                | Self::KeyPurpose
+                | Self::KeyAlgorithms
+                | Self::KeyLabels
         )
     }
 

@@ -10,6 +10,7 @@ use std::{
 use dojo_base::text::Meaning;
 use dojo_lab::{LINE_MAX, Lab, ReplayRunner};
 use dojo_runbook::Values;
+use dojo_world::COPY_PASSWORD;
 use dojo_world::{Preset, World};
 use serde::{Deserialize, Serialize};
 
@@ -471,6 +472,21 @@ impl Rehearsal {
             self.inference = Some(Rc::new(new));
         }
         Ok(())
+    }
+
+    /// On a real cluster's copy, where every user has the same made-up password, fills that in for
+    /// each password that the user hasn't supplied.
+    pub fn fill_in_copy_password(&mut self) {
+        let is_copy = self.starting_world().import.is_some();
+        let mut passwords = self.missing_values(self.indexes());
+        passwords.retain(|it| {
+            let was_supplied = self.plan.unsaved.contains(&Input::Value(it.key()));
+            is_copy && it.is_secret && !it.is_removed_password() && !was_supplied
+        });
+        for placeholder in passwords.into_iter().cloned().collect::<Vec<_>>() {
+            // A value that can't be set is still asked for.
+            _ = self.set_value(&placeholder, COPY_PASSWORD);
+        }
     }
 
     /// Replaces a step.

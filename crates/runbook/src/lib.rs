@@ -22,9 +22,18 @@ pub use self::{
     secrets::Secret,
     variables::{Values, Variable},
 };
-use dojo_lab::course::{Course, Exercise, catalog, practice::has_surprises};
+use dojo_lab::course::{COURSES, Course, Exercise, catalog, practice::has_surprises};
 use dojo_machine::Flavour;
 use serde::Deserialize;
+
+/// The file name of [`CHECK_SCRIPT`].
+pub const CHECK_SCRIPT_NAME: &str = "check-cluster.sh";
+
+/// The Bash script that saves what the readiness review needs to know about a real cluster.
+pub const CHECK_SCRIPT: &str = include_str!("../../../static/runbooks/check-cluster.sh");
+
+/// The ID of the runbook that runs [`CHECK_SCRIPT`].
+pub const CHECK_RUNBOOK: &str = "review-cluster";
 
 /// The warning at the top of every runbook.
 pub const NOTICE: &str = "This runbook was tested on HSM Dojo's simulator, not on AWS. Compare it \
@@ -145,6 +154,12 @@ impl Runbook {
             None => (Course::find(id)?.title.to_owned(), Flavour::Linux),
         };
         library::assemble(id, title, flavour, None)
+    }
+
+    /// Returns every built-in runbook.
+    pub fn all() -> Vec<Self> {
+        let ids = (catalog().iter().map(|it| it.id)).chain(COURSES.iter().map(|it| it.id));
+        (ids.filter(|id| Self::exists(id)).filter_map(Self::find)).collect()
     }
 
     /// Returns the version, followed by [`NOTICE`].

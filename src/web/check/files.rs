@@ -21,10 +21,20 @@ pub(super) fn render(model: &Model) -> Html {
     let items: Vec<_> = (model.files.iter())
         .map(|file| item(&file.name, summary, is_busy))
         .collect();
+    let has_report = model.outcome.checked().is_some_and(|it| !it.is_sample);
+    let is_empty = items.is_empty() && model.errors.is_empty() && !is_busy;
+    // The section is always there, so that screen readers announce a message that's added to it.
     html! {
-        <section id={ID} class="card" tabindex="-1" aria-labelledby="check-files-title">
+        <section
+            id={ID}
+            class={classes!("no-print", if is_empty { "visually-hidden" } else { "card" })}
+            tabindex="-1"
+            aria-labelledby="check-files-title"
+        >
             <h2 id="check-files-title" class="card-title">{ "Your files" }</h2>
-            <DropZone label="Add the saved files" multiple=true on_files={model::add} />
+            if has_report {
+                <DropZone label="Add the saved files" multiple=true on_files={model::add} />
+            }
             <p class="help">{ PRIVACY }</p>
             <div role="status" class="status-message form">{ messages(model) }</div>
             if !model.clusters.is_empty() {
@@ -32,7 +42,6 @@ pub(super) fn render(model: &Model) -> Html {
             }
             if !items.is_empty() {
                 { list("ul", "divided-list check-files", "Added files", items) }
-                <p><Button label="Remove all files" disabled={is_busy} onclick={|_| model::remove_all()} /></p>
             }
         </section>
     }

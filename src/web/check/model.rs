@@ -7,6 +7,7 @@ use dojo_import::{
     BYTES_MAX, FILES_MAX, HEAD_BYTES, ImportError, Imported, Importer, Summary, UNRELATED,
     is_unrelated,
 };
+use dojo_view::report::Report;
 use dojo_world::review::Review;
 use yew::{
     platform::{spawn_local, time::sleep},
@@ -14,10 +15,14 @@ use yew::{
 };
 
 use super::{files, report};
-use crate::web::{browser, rehearse, storage::ClusterCopy};
+use crate::web::{browser, storage::ClusterCopy};
 
 /// The seed is fixed so that the same files always give the same copy.
 const SEED: u64 = 1;
+
+/// What the script saved on a simulated cluster, and a Unix time soon after it did.
+const SAMPLE: &str = include_str!("../../../examples/own-cluster/sample-collection.txt");
+const SAMPLE_TIME: u64 = 1_789_398_000;
 
 /// How long to work before showing progress again.
 const TIME_SLICE_MICROS: u64 = 100_000;
@@ -82,7 +87,24 @@ impl AddedFile {
 pub(super) struct Checked {
     pub copy: ClusterCopy,
     pub summary: Summary,
-    pub review: Review,
+    pub report: Report,
+    /// Whether it's the built-in sample, not the user's own files.
+    pub is_sample: bool,
+}
+
+impl Checked {
+    fn outcome(Imported { world, summary }: Imported, is_sample: bool) -> Outcome {
+        let mut report = Report::of(&world, world.cluster.current(), &Review::of(&world));
+        if is_sample {
+            report.title.insert_str(0, "Sample: ");
+        }
+        Outcome::Checked(Rc::new(Self {
+            report,
+            copy: ClusterCopy::new(world),
+            summary,
+            is_sample,
+        }))
+    }
 }
 
 #[derive(Clone, Default)]
@@ -174,8 +196,29 @@ pub(super) fn remove(name: &str) {
 }
 
 pub(super) fn remove_all() {
-    rehearse::forget_start();
-    start(Vec::new(), Vec::new(), None);
+    replace(Outcome::NoFiles, "main");
+}
+
+/// Shows the sample's report instead of any files.
+pub(super) fn show_sample() {
+    let mut importer = Importer::default();
+    let imported = (importer.add("sample-collection.txt", SAMPLE.as_bytes(), None))
+        .and_then(|()| importer.build(None, SEED, SAMPLE_TIME));
+    let imported = imported.expect("the sample should be valid");
+    replace(Checked::outcome(imported, true), report::ID);
+}
+
+fn replace(outcome: Outcome, focus: &'static str) {
+    update(|model| {
+        if model.progress.is_none() {
+            *model = Model {
+                outcome,
+                finished_count: model.finished_count + 1,
+                focus: Some(focus),
+                ..Model::default()
+            };
+        }
+    });
 }
 
 pub(super) fn choose(cluster_id: String) {
@@ -198,6 +241,8 @@ fn start(old: Vec<AddedFile>, new: Vec<web_sys::File>, chosen: Option<String>) {
         total: old.len() + new.len() + 1,
         shown_at: browser::micros(),
     };
+    // After a removal, the focus stays with the list of files.
+    let is_removal = new.is_empty() && old.len() < model().files.len();
     update(|model| model.errors.clear());
     meter.show("Reading the files…");
     spawn_local(async move {
@@ -209,7 +254,7 @@ fn start(old: Vec<AddedFile>, new: Vec<web_sys::File>, chosen: Option<String>) {
             build(&mut next, &importer, chosen);
         }
         next.focus = Some(match next.outcome {
-            Outcome::Checked(_) if next.errors.is_empty() => report::ID,
+            Outcome::Checked(_) if next.errors.is_empty() && !is_removal => report::ID,
             _ => files::ID,
         });
         update(|model| {
@@ -273,11 +318,7 @@ fn build(model: &mut Model, importer: &Importer, chosen: Option<String>) {
         result = importer.build(Some(id), SEED, now);
     }
     model.outcome = match result {
-        Ok(Imported { world, summary }) => Outcome::Checked(Rc::new(Checked {
-            review: Review::of(&world),
-            copy: ClusterCopy::new(world),
-            summary,
-        })),
+        Ok(imported) => Checked::outcome(imported, false),
         Err(ImportError::SeveralClusters(_)) => Outcome::NeedsChoice,
         Err(ImportError::Other(message)) => Outcome::Failed(message),
     };

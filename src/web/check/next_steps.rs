@@ -1,10 +1,10 @@
-//! Offers the working copy for the sandbox or a rehearsal, and removes it again.
+//! Offers the working copy for the sandbox or a rehearsal.
 
 use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::{files, model::Checked};
+use super::model::Checked;
 use crate::web::{
     addresses, browser,
     elements::{link_button, marked_up},
@@ -13,37 +13,26 @@ use crate::web::{
     ui::{Button, Callout, ConfirmButton, Tone, Variant},
 };
 
+pub(super) const ID: &str = "check-copy";
+
+/// Starts the name that a saved rehearsal has for the copy that it started from.
+pub(super) const COPY_NAME_PREFIX: &str = "the copy of ";
+
 const OPEN: &str = "Open in the sandbox";
 const SAVED: &str = "Opening the copy saves it in this browser, apart from your other sandboxes.";
 const TOO_LARGE: &str = "This copy is too large to save. You can use it until you reload or close \
     this tab.";
 
-pub(super) fn render(checked: Option<&Rc<Checked>>, rerender: UseForceUpdateHandle) -> Html {
+pub(super) fn render(checked: Option<&Rc<Checked>>) -> Html {
     let earlier = ClusterCopy::existing();
-    let on_remove = move |()| {
-        ClusterCopy::remove();
-        rehearse::forget_start();
-        rerender.force_update();
-        browser::focus(files::ID);
-    };
     html! {
         if checked.is_some() || earlier.is_some() {
-            <section class="card no-print">
-                <h2 class="card-title">{ "Try a fix on a copy" }</h2>
+            <section id={ID} class="card no-print" tabindex="-1" aria-labelledby="check-copy-title">
+                <h2 id="check-copy-title" class="card-title">{ "Try a fix on a copy" }</h2>
                 { checked.map(|checked| offer(checked, earlier.is_some())) }
                 if let Some(address) = earlier {
                     <p>{ "This browser has the copy that you opened earlier." }</p>
-                    <p class="row">
-                        { link_button(Variant::Secondary, &address.hash(), "Return to the copy") }
-                        <ConfirmButton
-                            label="Remove the copy"
-                            variant={Variant::Quiet}
-                            question="Remove the copy of your cluster?"
-                            consequence="This removes the copy and your work in it from this browser."
-                            confirm_label="Remove"
-                            on_confirm={on_remove}
-                        />
-                    </p>
+                    <p>{ link_button(Variant::Secondary, &address.hash(), "Return to the copy") }</p>
                 }
             </section>
         }
@@ -58,7 +47,7 @@ fn offer(checked: &Rc<Checked>, replaces_earlier: bool) -> Html {
     let on_rehearse = {
         let checked = Rc::clone(checked);
         move |_| {
-            let name = format!("the copy of {}", checked.copy.cluster_id());
+            let name = format!("{COPY_NAME_PREFIX}{}", checked.copy.cluster_id());
             rehearse::set_start(name, checked.copy.world().clone());
             browser::navigate(addresses::REHEARSE);
         }

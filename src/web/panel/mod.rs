@@ -42,6 +42,6 @@ pub(super) use pane::state_badge;
 pub(super) use program_editor::program_editor;
 pub(super) use regions::account_diagram;
 pub(super) use review::{
-    advice_label, import_note, report as review_report, scope_note, summary as review_summary,
+    finding_row, report as review_report, summary as review_summary, tone as status_tone,
 };
 pub(super) use tabs::deferred_tab;

@@ -4,7 +4,7 @@
 use dojo_cluster::cloud::ClusterState;
 use dojo_lab::course::Exercise;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_world::review::{Finding, Review, evidence::Source, status_label};
+use dojo_world::review::{Finding, Review, check_label, evidence::Source};
 use yew::prelude::*;
 
 use crate::web::{
@@ -23,23 +23,14 @@ const SCOPE_NOTE: &str = "These checks are based on the best practices in the AW
 const COPY_SCOPE_NOTE: &str = "These checks are based on the best practices in the AWS CloudHSM \
     User Guide. They see only what your files show, and don't cover IAM, monitoring, or capacity.";
 
-pub(crate) fn scope_note(review: &Review) -> &'static str {
+fn scope_note(review: &Review) -> &'static str {
     review.imported_at().map_or(SCOPE_NOTE, |_| COPY_SCOPE_NOTE)
 }
 
 /// Dates the review of a real cluster's copy.
-pub(crate) fn import_note(review: &Review) -> Option<String> {
+fn import_note(review: &Review) -> Option<String> {
     let date = review.imported_at()?.format("%F at %H:%M UTC");
     Some(format!("Based on the files that you added on {date}."))
-}
-
-/// Names what [`Finding::fix`] has to say.
-pub(crate) fn advice_label(finding: &Finding) -> &'static str {
-    match (finding.is_problem(), finding.needs_new_cluster) {
-        (true, true) => "Fix (needs a new cluster)",
-        (true, false) => "Fix",
-        (false, _) => "To check",
-    }
 }
 
 /// Renders the contents of the Review tab.
@@ -78,7 +69,7 @@ pub(crate) fn summary(handle: &LabHandle) -> Html {
     }
 }
 
-const fn tone(status: ReviewStatus) -> Tone {
+pub(crate) const fn tone(status: ReviewStatus) -> Tone {
     match status {
         ReviewStatus::MustFix => Tone::Danger,
         ReviewStatus::Warning => Tone::Warning,
@@ -104,7 +95,7 @@ pub(crate) fn report(review: &Review) -> Html {
             .findings
             .iter()
             .filter(|(_, finding)| is_wanted(finding))
-            .map(|(check, finding)| row(*check, finding, is_copy))
+            .map(|(check, finding)| finding_row(*check, finding, is_copy, Html::default()))
             .collect()
     };
     let problems = rows(Finding::is_problem);
@@ -120,7 +111,7 @@ pub(crate) fn report(review: &Review) -> Html {
                 <h3>{ review.headline() }</h3>
                 { totals(review) }
             </div>
-            { review.subject().map(|subject| literal("p", note_class, subject)) }
+            { review.subject().map(|subject| literal("p", note_class, &subject)) }
             { import_note(review).map(|note| text_element("p", note_class, &note)) }
             if !is_clean {
                 { list("ul", "findings", "Problems", problems) }
@@ -134,7 +125,13 @@ pub(crate) fn report(review: &Review) -> Html {
     }
 }
 
-fn row(check: ReviewCheck, finding: &Finding, is_copy: bool) -> Html {
+/// Renders one check's result. `extra` follows the risk.
+pub(crate) fn finding_row(
+    check: ReviewCheck,
+    finding: &Finding,
+    is_copy: bool,
+    extra: Html,
+) -> Html {
     let lesson = check
         .lesson()
         .and_then(Exercise::find)
@@ -142,18 +139,22 @@ fn row(check: ReviewCheck, finding: &Finding, is_copy: bool) -> Html {
     let evidence: Vec<_> = finding.evidence.iter().map(Source::label).collect();
     html! {
         <li class={classes!("finding", finding.is_problem().then_some("problem"))}>
-            <Badge label={status_label(finding.status)} tone={tone(finding.status)} />
+            <Badge label={finding.label()} tone={tone(finding.status)} />
             <div class="finding-text">
+                if is_copy {
+                    <p class="finding-check">{ check_label(check) }</p>
+                }
                 <p class="finding-title">{ marked_up(&finding.title) }</p>
                 if finding.is_problem() {
                     <p class="muted">{ marked_up(&finding.risk) }</p>
                 }
+                { extra }
                 if !finding.fix.is_empty() {
                     <p>
                         if finding.needs_new_cluster {
                             <Badge label="Needs a new cluster" icon={Icon::Server} />{ " " }
                         } else {
-                            <strong>{ advice_label(finding) }{ ": " }</strong>
+                            <strong>{ finding.advice_label() }{ ": " }</strong>
                         }
                         { marked_up(&finding.fix) }
                     </p>
@@ -162,13 +163,17 @@ fn row(check: ReviewCheck, finding: &Finding, is_copy: bool) -> Html {
                     <p class="muted">{ "Evidence: " }{ literal("span", "", &evidence.join(", ")) }</p>
                 }
                 if let Some(lesson) = lesson {
-                    <p>{ "Lesson: " }{ link(&lesson_hash(&lesson.id()), &lesson.title()) }</p>
+                    <p class="no-print">{ "Lesson: " }{ link(&lesson_hash(&lesson.id()), &lesson.title()) }</p>
                 }
                 if let Some(command) = &finding.command {
-                    <details open={is_copy}>
-                        <summary>{ "Show the command" }</summary>
+                    if is_copy {
                         { text_element("pre", "command", command) }
-                    </details>
+                    } else {
+                        <details>
+                            <summary>{ "Show the command" }</summary>
+                            { text_element("pre", "command", command) }
+                        </details>
+                    }
                 }
             </div>
         </li>

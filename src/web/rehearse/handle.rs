@@ -75,6 +75,7 @@ impl Session {
             interface: Interface::Page,
             ..launch.unwrap_or_default()
         })?;
+        rehearsal.fill_in_copy_password();
         if let Some(actions) = &actions {
             rehearsal.restore_actions(actions);
         }

@@ -1,6 +1,7 @@
 //! The fields for a runbook's placeholders.
 
 use dojo_rehearsal::Placeholder;
+use dojo_world::COPY_PASSWORD;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -51,9 +52,16 @@ pub(super) fn fields(
         if !placeholders.is_empty() {
             { form(fields.collect(), NEXT_ACTION) }
             if placeholders.iter().any(|placeholder| placeholder.is_secret) {
-                <p class="help">{ marked_up(PASSWORD_HELP) }</p>
+                <p class="help">{ marked_up(&password_help(session)) }</p>
             }
         }
+    }
+}
+
+fn password_help(session: &Session) -> String {
+    match session.rehearsal.starting_world().import {
+        Some(_) => format!("On the copy, every user's password starts as `{COPY_PASSWORD}`."),
+        None => PASSWORD_HELP.to_owned(),
     }
 }
 

@@ -4,11 +4,11 @@ use dojo_lab::{Lab, save::chunks::ChunkWriter};
 use dojo_world::World;
 
 use super::{
-    BrowserStorage,
     dates::Dates,
     has_saved_state,
     keys::lab_key,
     lab_record::{remove_lab, save_lab},
+    recovery::remove_recovery_copies,
     unsaved::{UnsavedLab, keep_unsaved},
 };
 use crate::web::addresses::LabAddress;
@@ -76,14 +76,7 @@ impl ClusterCopy {
     /// Removes the copy and its recovery copies.
     pub(crate) fn remove() {
         Self::remove_labs();
-        let Ok(storage) = BrowserStorage::open() else {
-            return;
-        };
-        for copy in storage.recovery_copies() {
-            if copy.original_key().ends_with(&ADDRESSES[0].name()) {
-                _ = storage.remove(&copy.key);
-            }
-        }
+        remove_recovery_copies(|original| original.ends_with(&ADDRESSES[0].name()));
     }
 
     fn remove_labs() {

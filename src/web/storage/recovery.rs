@@ -189,3 +189,15 @@ pub(crate) fn set_aside_unreadable(
     };
     (warning, result.is_ok())
 }
+
+/// Removes the recovery copies of each record whose key `is_wanted`.
+pub(super) fn remove_recovery_copies(is_wanted: impl Fn(&str) -> bool) {
+    let Ok(storage) = BrowserStorage::open() else {
+        return;
+    };
+    for copy in storage.recovery_copies() {
+        if is_wanted(&copy.original_key()) {
+            _ = storage.remove(&copy.key);
+        }
+    }
+}

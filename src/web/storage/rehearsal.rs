@@ -8,7 +8,8 @@ use dojo_world::Preset;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store, keys::REHEARSAL_KEY,
+    BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store,
+    keys::REHEARSAL_KEY, recovery::remove_recovery_copies,
 };
 
 const FORMAT: u32 = 3;
@@ -68,5 +69,11 @@ impl RehearsalRecord {
 
     pub(crate) fn remove() {
         fallback_store::remove(REHEARSAL_KEY);
+    }
+
+    /// Like [`Self::remove`], along with any recovery copies.
+    pub(crate) fn erase() {
+        Self::remove();
+        remove_recovery_copies(|original| original == REHEARSAL_KEY);
     }
 }

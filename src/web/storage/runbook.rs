@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     BrowserStorage, RecoveryReason, StorageError, dates::Dates, fallback_store,
-    keys::RUNBOOK_PREFIX, tab_store,
+    keys::RUNBOOK_PREFIX, recovery::remove_recovery_copies, tab_store,
 };
 
 const FORMAT: u32 = 2;
@@ -69,6 +69,13 @@ impl RunbookRecord {
     pub(crate) fn save(&self, id: &str) {
         fallback_store::replace_text(&key(id), self.to_text(), Self::parse);
         Dates::touch(&key(id));
+    }
+
+    /// Removes the shared record, this tab's, and any recovery copies.
+    pub(crate) fn remove(id: &str) {
+        fallback_store::remove(&key(id));
+        Self::default().save_for_tab(id);
+        remove_recovery_copies(|original| original == key(id));
     }
 
     /// Makes a recovery copy of a version that the reader chose not to use.

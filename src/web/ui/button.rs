@@ -125,11 +125,20 @@ pub(crate) struct CopyButtonProps {
     pub text: AttrValue,
     /// Called if the browser blocks access to the clipboard.
     pub on_blocked: Callback<()>,
+    /// Names the text for screen readers, if it's too long to read out.
+    #[prop_or_default]
+    pub subject: Option<AttrValue>,
 }
 
 /// A button that copies text and briefly confirms that it did.
 #[function_component]
-pub(crate) fn CopyButton(CopyButtonProps { text, on_blocked }: &CopyButtonProps) -> Html {
+pub(crate) fn CopyButton(
+    CopyButtonProps {
+        text,
+        on_blocked,
+        subject,
+    }: &CopyButtonProps,
+) -> Html {
     let is_copied = use_state_eq(|| false);
     let set_copied = is_copied.setter();
     use_effect_with(*is_copied, move |is_copied| {
@@ -162,7 +171,7 @@ pub(crate) fn CopyButton(CopyButtonProps { text, on_blocked }: &CopyButtonProps)
             <Button
                 {label}
                 {icon}
-                name={format!("Copy: {text}")}
+                name={format!("Copy: {}", subject.as_ref().unwrap_or(text))}
                 variant={Variant::Quiet}
                 {onclick}
             />

@@ -1,8 +1,7 @@
 //! Exports a class's results as CSV, with one row per attempt or one row per grade.
 
-use csv::{QuoteStyle, Terminator, WriterBuilder};
-use dojo_base::text::{escape_bidi, escape_control};
 use dojo_lab::course::Achievement;
+use dojo_view::spreadsheet::write;
 
 use super::{AttemptEntry, CheckedResult, ExamEnd, ExerciseSummary, Grade, grades, remarks};
 
@@ -71,9 +70,6 @@ const GRADEBOOK_HEADERS: [&str; 14] = [
     "Achievement",
 ];
 
-/// Characters that make a spreadsheet treat a cell as a formula, including their full-width forms.
-const FORMULA_PREFIXES: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
-
 /// Formats results as CSV, starting with a byte order mark so that spreadsheets detect UTF-8.
 /// Duplicate result files are skipped, as they are in the class report.
 pub fn csv(results: &[CheckedResult]) -> String {
@@ -115,23 +111,6 @@ pub fn gradebook_csv(results: &[CheckedResult], exercise: &ExerciseSummary) -> S
         ]
     });
     write(&GRADEBOOK_HEADERS, rows)
-}
-
-pub(super) fn write(headers: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
-    // In some locales, spreadsheets treat an unquoted semicolon as a separator. Quote every field.
-    let mut writer = WriterBuilder::new()
-        .quote_style(QuoteStyle::Always)
-        .terminator(Terminator::CRLF)
-        .from_writer(Vec::new());
-
-    // Writing to a `Vec` can't fail, so it's safe to ignore errors.
-    _ = writer.write_record(headers);
-    for row in rows {
-        _ = writer.write_record(row.iter().map(|cell| escape_cell(cell)));
-    }
-
-    let bytes = writer.into_inner().unwrap_or_default();
-    "\u{feff}".to_owned() + &String::from_utf8_lossy(&bytes)
 }
 
 fn row(checked: &CheckedResult, index: usize, entry: &AttemptEntry) -> [String; HEADERS.len()] {
@@ -233,20 +212,4 @@ fn join<'a>(items: impl Iterator<Item = &'a str>) -> String {
 
 fn yes_or_no(value: bool) -> String {
     if value { "yes" } else { "no" }.to_owned()
-}
-
-/// Prevents formula injection by putting an apostrophe before anything that looks like a formula.
-///
-/// The text after each semicolon is checked too, because some spreadsheets split there even inside
-/// quotes.
-fn escape_cell(cell: &str) -> String {
-    let mut escaped = String::new();
-    for segment in escape_bidi(&escape_control(cell)).split_inclusive(';') {
-        let content = segment.trim_start_matches(|c: char| c.is_whitespace() || c == '"');
-        if content.starts_with(FORMULA_PREFIXES) {
-            escaped.push('\'');
-        }
-        escaped.push_str(segment);
-    }
-    escaped
 }

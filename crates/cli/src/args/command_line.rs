@@ -93,7 +93,7 @@ fn clap_arg(flag: &Flag) -> Arg {
         Value::None => arg.action(ArgAction::SetTrue),
         Value::Number => with_value(arg, "NUMBER"),
         Value::File => with_value(arg, "FILE").value_hint(ValueHint::FilePath),
-        Value::Directory => with_value(arg, "DIR").value_hint(ValueHint::DirPath),
+        Value::Path => with_value(arg, "PATH").value_hint(ValueHint::AnyPath),
         Value::Choice(name, _) | Value::Text(name) => with_value(arg, name),
         Value::OptionalChoice(name, choices) => with_value(arg, name)
             .num_args(0..=1)
@@ -294,7 +294,7 @@ fn parse_subcommand(
     let command = Subcommand::from_name(name).expect("clap should only accept known subcommands");
     let init = InitOptions {
         force: is_set(matches, "force"),
-        from: raw_value(matches, "from").map(Into::into),
+        from: raw_values(matches, "from").map(Into::into).collect(),
         subnets: raw_values(matches, "subnets").map(Into::into).collect(),
         unconfigured: is_set(matches, "unconfigured"),
         kmu_wording: parse_value(matches, "kmu-wording", lookup::kmu_wording)?,
@@ -307,6 +307,8 @@ fn parse_subcommand(
         json: is_set(matches, "json"),
         cluster_id: init.cluster_id.clone(),
         csv: is_set(matches, "csv"),
+        markdown: is_set(matches, "markdown"),
+        script: is_set(matches, "script"),
         gradebook: is_set(matches, "gradebook"),
         exams: raw_values(matches, "exam")
             .map(|id| lookup::exam(&id.to_string_lossy()))
@@ -765,7 +767,7 @@ mod tests {
         for flag in &FLAGS {
             let option = match flag.value {
                 Value::None => format!("--{}", flag.name),
-                Value::Number | Value::File | Value::Directory | Value::Text(_) => {
+                Value::Number | Value::File | Value::Path | Value::Text(_) => {
                     format!("--{}=1", flag.name)
                 }
                 Value::Choice(_, choices) | Value::OptionalChoice(_, choices) => {

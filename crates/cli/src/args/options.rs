@@ -156,7 +156,8 @@ pub(crate) enum Value {
     None,
     Number,
     File,
-    Directory,
+    /// A file or a directory.
+    Path,
     /// Free-form text. Holds the placeholder shown in the help, such as `ID`.
     Text(&'static str),
     /// One of a fixed set of values. Holds the placeholder shown in the help and a function that
@@ -219,6 +220,7 @@ const ALL_EXCEPT_TOOLS: Scope = Scope::Only(&[
     Some(Subcommand::Verify),
     Some(Subcommand::Lesson),
     Some(Subcommand::Explain),
+    Some(Subcommand::Runbook),
 ]);
 const INIT: Scope = Scope::Only(&[Some(Subcommand::Init)]);
 const REHEARSE: Scope = Scope::Only(&[Some(Subcommand::Rehearse)]);
@@ -244,7 +246,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 43] = [
+pub(crate) const FLAGS: [Flag; 45] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -324,11 +326,12 @@ pub(crate) const FLAGS: [Flag; 43] = [
         INIT,
         "Overwrite an existing state file",
     ),
-    flag(
+    repeatable(
         "from",
-        Value::Directory,
-        INIT,
-        "Build a copy of a real cluster from the command output that you saved in DIR",
+        Value::Path,
+        Scope::Only(&[Some(Subcommand::Init), Some(Subcommand::Review)]),
+        "Read a real cluster from PATH, which is a file that check-cluster.sh saved or a directory \
+         of saved output",
     ),
     repeatable(
         "subnets",
@@ -474,8 +477,21 @@ pub(crate) const FLAGS: [Flag; 43] = [
     flag(
         "csv",
         Value::None,
-        Scope::Only(&[Some(Subcommand::Verify)]),
-        "Print the results as CSV, with one row for each attempt at a lesson or drill",
+        Scope::Only(&[Some(Subcommand::Review), Some(Subcommand::Verify)]),
+        "Print CSV. With 'review', there's one row for each key. With 'verify', there's one for \
+         each attempt at a lesson or drill",
+    ),
+    flag(
+        "markdown",
+        Value::None,
+        Scope::Only(&[Some(Subcommand::Review)]),
+        "Print the whole report as Markdown, with its inventories and checksums",
+    ),
+    flag(
+        "script",
+        Value::None,
+        Scope::Only(&[Some(Subcommand::Runbook)]),
+        "Print check-cluster.sh, which saves what 'review --from' needs",
     ),
     flag(
         "gradebook",
@@ -527,6 +543,7 @@ pub(crate) enum Subcommand {
     Verify,
     Lesson,
     Explain,
+    Runbook,
 }
 
 /// A [`Subcommand`]'s parsed arguments. If the subcommand doesn't accept an option, that option's
@@ -537,6 +554,9 @@ pub(crate) struct CommandArgs {
     pub operands: Vec<OsString>,
     pub json: bool,
     pub csv: bool,
+    pub markdown: bool,
+    /// Whether `runbook` prints the collection script.
+    pub script: bool,
     pub gradebook: bool,
     /// The exercises that the instructor assigned as exams.
     pub exams: Vec<LessonVersion>,
@@ -584,8 +604,8 @@ pub(crate) struct ServeOptions {
 pub(crate) struct InitOptions {
     /// Whether to overwrite an existing state file.
     pub force: bool,
-    /// The directory of files that describe a real cluster.
-    pub from: Option<PathBuf>,
+    /// The files and directories that describe a real cluster.
+    pub from: Vec<PathBuf>,
     pub subnets: Vec<PathBuf>,
     pub unconfigured: bool,
     pub kmu_wording: Option<kmu::Wording>,
@@ -629,7 +649,12 @@ impl Flag {
         match self.scope {
             Scope::Simulation | Scope::Execution => !matches!(
                 command,
-                Some(Subcommand::Verify | Subcommand::Lesson | Subcommand::Explain)
+                Some(
+                    Subcommand::Verify
+                        | Subcommand::Lesson
+                        | Subcommand::Explain
+                        | Subcommand::Runbook
+                )
             ),
             Scope::Only(commands) => commands.contains(&command),
         }
@@ -654,7 +679,7 @@ impl Flag {
 
 impl Subcommand {
     /// All subcommands, in the order they appear in the help.
-    pub(crate) const ALL: [Self; 15] = [
+    pub(crate) const ALL: [Self; 16] = [
         Self::Explain,
         Self::Run,
         Self::Init,
@@ -664,6 +689,7 @@ impl Subcommand {
         Self::Status,
         Self::Check,
         Self::Review,
+        Self::Runbook,
         Self::Rehearse,
         Self::Audit,
         Self::Users,
@@ -693,6 +719,7 @@ impl Subcommand {
             Self::Verify => "verify",
             Self::Explain => "explain",
             Self::Lesson => "lesson",
+            Self::Runbook => "runbook",
         }
     }
 
@@ -701,7 +728,7 @@ impl Subcommand {
             Self::Audit => "hsm-dojo audit FILE [ADDRESS] [--json]",
             Self::Fault => "hsm-dojo fault FILE [ADDRESS CHANGE | api CHANGE | add] [--json]",
             Self::Users => "hsm-dojo users FILE [ADDRESS] [--json]",
-            Self::Init => "hsm-dojo init FILE [--from DIR] [OPTIONS]",
+            Self::Init => "hsm-dojo init FILE [--from PATH] [OPTIONS]",
             Self::Run => "hsm-dojo run [--check CONDITION]... [OPTIONS] -- COMMAND",
             Self::Serve => "hsm-dojo serve FILE [--port NUMBER] [OPTIONS]",
             Self::Status => "hsm-dojo status FILE [--json]",
@@ -709,7 +736,8 @@ impl Subcommand {
             Self::Rehearse => {
                 "hsm-dojo rehearse FILE [--set NAME=VALUE]... [OPTIONS] [-- ARGUMENTS]"
             }
-            Self::Review => "hsm-dojo review FILE [--json] [--fail-on STATUS]",
+            Self::Review => "hsm-dojo review (FILE | --from PATH...) [OPTIONS]",
+            Self::Runbook => "hsm-dojo runbook [ID | --script]",
             Self::Certificate => "hsm-dojo certificate FILE",
             Self::Explain => "hsm-dojo explain [TEXT] [--json]",
             Self::Verify => "hsm-dojo verify FILE... [--json | --csv | --gradebook] [--exam ID]...",
@@ -733,7 +761,8 @@ impl Subcommand {
             Self::Status => "Summarize the clusters and other resources in a state file",
             Self::Check => "Check that a state file meets the specified conditions",
             Self::Rehearse => "Test a runbook and report what it does",
-            Self::Review => "Check whether the cluster is ready for production",
+            Self::Review => "Check whether a real or simulated cluster is ready for production",
+            Self::Runbook => "Print a runbook, or the script that checks a real cluster",
             Self::Certificate => "Print the CA certificate that the cluster trusts",
             Self::Explain => "Look up a CloudHSM error, command, or term",
             Self::Verify => "Verify the result files that learners submit",

@@ -207,7 +207,10 @@ fn to_lines(found: &Found, others: &[Found]) -> Vec<String> {
         Body::Command(command) => page.command(command),
         Body::Answer(answer) => page.answer(answer),
         Body::Lesson(_) => page.verbatim("To start it:", [lesson_command(&best.id)]),
-        Body::Runbook => page.verbatim("In the web app:", [format!("#/runbook/{}", best.id)]),
+        Body::Runbook => {
+            page.verbatim("To print it:", [format!("hsm-dojo runbook {}", best.id)]);
+            page.verbatim("In the web app:", [format!("#/runbook/{}", best.id)]);
+        }
         _ => {}
     }
     let related = best.related().into_iter();

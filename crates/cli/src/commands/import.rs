@@ -1,7 +1,8 @@
-//! `hsm-dojo init --from`: reads the files that describe a real cluster, and reports what the copy
+//! `--from`: reads the files that describe a real cluster, and reports what the copy
 //! of that cluster is based on.
 
 use std::{
+    collections::BTreeSet,
     fs::{self, File},
     io::{self, Read},
     path::{Path, PathBuf},
@@ -17,28 +18,37 @@ use dojo_store::lab_clock::unix_now;
 
 use crate::{failure::Failure, terminal::screen::CODE_INDENT};
 
-/// Builds a copy of the cluster that the files in `directory` describe. `state` is the state file's
-/// path, which can be in that directory.
+/// Builds a copy of the cluster that `paths` describe. `state` is the state file's path, which can
+/// be in one of the directories.
 pub(super) fn build(
-    directory: &Path,
-    state: &Path,
+    paths: &[PathBuf],
+    state: Option<&Path>,
     cluster_id: Option<&str>,
     seed: u64,
 ) -> Result<Imported, Failure> {
-    let Listing { files, skipped } = Listing::of(directory, state)?;
     let mut importer = Importer::default();
-    for (name, path) in &files {
-        // If a file has grown past the limit since it was listed, the importer rejects it.
-        let bytes =
-            read(path, BYTES_MAX + 1).map_err(|error| unreadable(directory, name, &error))?;
-        importer
-            .add(name, &bytes, modified(path))
-            .map_err(|error| failure(directory, &error))?;
+    let mut names = BTreeSet::new();
+    let mut all_skipped = Vec::new();
+    for from in paths {
+        let Listing { files, skipped } = Listing::of(from, state)?;
+        all_skipped.extend(skipped);
+        for (name, path) in &files {
+            if !names.insert(name.clone()) {
+                let reason = format!("there are two files named {name}. Rename or remove one.");
+                return Err(rejected(from, &reason));
+            }
+            // If a file has grown past the limit since it was listed, the importer rejects it.
+            let bytes =
+                read(path, BYTES_MAX + 1).map_err(|error| unreadable(from, name, &error))?;
+            importer
+                .add(name, &bytes, modified(path))
+                .map_err(|error| failure(from, &error))?;
+        }
     }
     let mut imported = importer
         .build(cluster_id, seed, unix_now())
-        .map_err(|error| failure(directory, &error))?;
-    imported.summary.skipped.extend(skipped);
+        .map_err(|error| failure(&paths[0], &error))?;
+    imported.summary.skipped.extend(all_skipped);
     Ok(imported)
 }
 
@@ -58,11 +68,29 @@ struct Listing {
 }
 
 impl Listing {
-    /// Lists `directory`, reading at most the start of a file. Fails as soon as they exceed a limit.
-    fn of(directory: &Path, state: &Path) -> Result<Self, Failure> {
+    /// Lists a directory's files, or one file.
+    fn of(path: &Path, state: Option<&Path>) -> Result<Self, Failure> {
+        let metadata = fs::metadata(path);
+        let metadata =
+            metadata.map_err(|error| rejected(path, &format!("can't read it: {error}.")))?;
+        if metadata.is_dir() {
+            return Self::of_directory(path, state);
+        } else if metadata.len() > BYTES_MAX as u64 {
+            let reason = format!("the file is larger than {} MiB.", BYTES_MAX >> 20);
+            return Err(rejected(path, &reason));
+        }
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        Ok(Self {
+            files: vec![(name.into_owned(), path.to_owned())],
+            skipped: Vec::new(),
+        })
+    }
+
+    /// Reads at most the start of each file. Fails as soon as they exceed a limit.
+    fn of_directory(directory: &Path, state: Option<&Path>) -> Result<Self, Failure> {
         let unlistable =
             |error| rejected(directory, &format!("can't read the directory: {error}."));
-        let state = state.canonicalize().ok();
+        let state = state.and_then(|path| path.canonicalize().ok());
         let mut listing = Self::default();
         let mut bytes = 0_u64;
         for (index, entry) in fs::read_dir(directory).map_err(unlistable)?.enumerate() {

@@ -45,10 +45,10 @@ pub(crate) fn init(command_args: CommandArgs) -> Result<i32, Failure> {
     let Some(path) = &settings.state else {
         return Err(Subcommand::Init.usage_error("missing the name of the state file to create"));
     };
-    if let Some(directory) = &init.from {
+    if !init.from.is_empty() {
         reject_options_that_define_a_world(&init, &settings, has_host)?;
         let (cluster_id, seed) = (init.cluster_id.as_deref(), settings.seed_or_random());
-        let Imported { world, summary } = import::build(directory, path, cluster_id, seed)?;
+        let Imported { world, summary } = import::build(&init.from, Some(path), cluster_id, seed)?;
         let state = save(path, SharedWorld::new(world, None), init.force)?;
         screen::print_notice(&import::describe(&summary));
         screen::print_notice(&escape_control(&format!(

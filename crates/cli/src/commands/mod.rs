@@ -21,6 +21,7 @@ pub(crate) mod list;
 pub(crate) mod rehearse;
 pub(crate) mod review;
 pub(crate) mod run;
+pub(crate) mod runbook;
 pub(crate) mod status;
 pub(crate) mod target;
 pub(crate) mod users;

@@ -20,7 +20,6 @@ use dojo_store::{
     handle::WorldHandle,
     settings::{Settings, WorldOptions},
 };
-use dojo_world::COPY_PASSWORD;
 use serde::Serialize;
 
 use super::{input_file, review};
@@ -250,6 +249,7 @@ fn play(
             .usage_error("specify one runbook. Only a Bash script can take arguments or --root"));
     }
     set_values(&mut rehearsal, launch, &options.values)?;
+    rehearsal.fill_in_copy_password();
     require_values(&rehearsal, options, json)?;
     run_blocking(dojo_jobs::run, async |runner| {
         while let Some(action) = rehearsal.default_action() {
@@ -342,11 +342,7 @@ fn require_values(
                 }) + "\n"),
             )?;
         }
-        let value = match (secret, &rehearsal.starting_world().import) {
-            (true, Some(_)) => COPY_PASSWORD,
-            (true, None) => "MADE-UP-PASSWORD",
-            (false, _) => "VALUE",
-        };
+        let value = if secret { "MADE-UP-PASSWORD" } else { "VALUE" };
         lines.push(format!("  --set '{}={value}'", escape_control(&name)));
     }
     Err(Failure::Usage(lines.join("\n")))
@@ -364,7 +360,7 @@ fn json_lines(report: &Report, rehearsal: &Rehearsal) -> Vec<String> {
         .steps
         .iter()
         .map(Row::Step)
-        .chain(review.findings.iter().map(review::row).map(Row::Review))
+        .chain(review::rows(&review).map(Row::Review))
         .chain(rehearsal.assumptions().iter().map(Row::Assumption))
         .chain(report.sections().into_iter().map(Row::Section))
         .chain([summary])

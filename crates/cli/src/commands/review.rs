@@ -1,16 +1,22 @@
-//! `hsm-dojo review`: prints the production readiness review, as text or JSON.
+//! `hsm-dojo review`: prints the production readiness review, as text, JSON, Markdown, or CSV.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, mem, path::PathBuf};
 
 use dojo_base::{
     saved,
     text::{escape_bidi, escape_control},
 };
+use dojo_cluster::cloud::Cluster;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_world::review::{Finding, Review, check_label, evidence::Source, status_label};
+use dojo_store::settings::WorldOptions;
+use dojo_view::report::Report;
+use dojo_world::{
+    World,
+    review::{Finding, Need, Review, check_label, evidence::Source},
+};
 use serde::Serialize;
 
-use super::{check::describe_unsupported, client_files::with_real_files};
+use super::{check::describe_unsupported, client_files::with_real_files, import};
 use crate::{
     args::options::{CommandArgs, Subcommand},
     commands::target::Target,
@@ -31,7 +37,7 @@ const EXIT_INCONCLUSIVE: i32 = 3;
 const LISTED_FILES_MAX: usize = 8;
 
 /// The width of the column that holds each finding's status.
-const STATUS_WIDTH: usize = 10;
+const STATUS_WIDTH: usize = 11;
 
 /// The text is wrapped to this many columns, or to the terminal's width if that's less.
 const WIDTH_MAX: usize = 100;
@@ -52,37 +58,93 @@ pub(super) struct Row<'a> {
     evidence_times: BTreeMap<&'a str, String>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     changed_on_copy: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    needs: Option<Need>,
+    /// The references of the keys that the finding is about.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    keys: Vec<String>,
+    cluster_id: Option<&'a str>,
+    as_of: String,
 }
 
-pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
-    let json = command_args.json;
-    let fail_on = command_args.fail_on.unwrap_or(ReviewStatus::MustFix);
-    let target = Target::new(Subcommand::Review, command_args)?;
-    if let Some(extra) = target.operands.first() {
-        return Err(Subcommand::Review.usage_error(&format!("unexpected argument {extra:?}")));
-    }
-    let (world, directory) = target.world_and_directory()?;
-    let world = with_real_files(&world, directory.as_ref());
-    let cluster = target.cluster(&world)?;
-    print_notice(&describe_unsupported(&world.unsupported));
-    let review = Review::of_cluster(&world, cluster);
-    target.ensure_intact()?;
+/// What to print.
+#[derive(Clone, Copy)]
+enum Format {
+    Text,
+    Json,
+    Markdown,
+    Csv,
+}
 
-    let mut screen = Screen::new();
-    let lines = if json {
-        // Every line of the JSON is a check, so the date and the conclusion go to standard error.
-        if let Some(source) = describe_source(&review) {
-            print_notice(&format!("{}.\n{source}", review.headline()));
+impl Format {
+    fn of(command_args: &CommandArgs) -> Result<Self, Failure> {
+        match (command_args.json, command_args.markdown, command_args.csv) {
+            (false, false, false) => Ok(Self::Text),
+            (true, false, false) => Ok(Self::Json),
+            (false, true, false) => Ok(Self::Markdown),
+            (false, false, true) => Ok(Self::Csv),
+            _ => {
+                Err(Subcommand::Review.usage_error("use only one of --json, --markdown, and --csv"))
+            }
         }
-        review
-            .findings
-            .iter()
-            .map(|finding| saved::write(&row(finding)))
-            .collect()
+    }
+
+    /// Returns what goes to standard output, and a notice for standard error.
+    fn render(self, world: &World, cluster: &Cluster, review: &Review) -> (String, String) {
+        let report = || Report::of(world, cluster, review);
+        let lines = |lines: Vec<String>| lines.join("\n") + "\n";
+        match self {
+            Self::Markdown => (report().markdown(), String::new()),
+            Self::Csv => {
+                let report = report();
+                (report.keys_csv(), format!("Keys: {}", report.keys.caption))
+            }
+            Self::Json => {
+                let rows = rows(review).map(|row| saved::write(&row)).collect();
+                // Every line of the JSON is a check, so the conclusion goes to standard error.
+                let notice = describe_source(review)
+                    .map_or_default(|source| format!("{}.\n{source}", review.headline()));
+                (lines(rows), notice)
+            }
+            Self::Text => {
+                let width = Screen::new().columns().min(WIDTH_MAX);
+                let notice = review.imported_at().map_or_default(|_| {
+                    let mut notes = report().script_notes;
+                    notes.push("For the full report, with keys and users, add --markdown.".into());
+                    notes.join("\n")
+                });
+                (lines(text_lines(review, width)), notice)
+            }
+        }
+    }
+}
+
+pub(crate) fn run(mut command_args: CommandArgs) -> Result<i32, Failure> {
+    let format = Format::of(&command_args)?;
+    let fail_on = command_args.fail_on.unwrap_or(ReviewStatus::MustFix);
+    let (review, (output, notice)) = if command_args.init.from.is_empty() {
+        let target = Target::new(Subcommand::Review, command_args)?;
+        if let Some(extra) = target.operands.first() {
+            return Err(Subcommand::Review.usage_error(&format!("unexpected argument {extra:?}")));
+        }
+        let (world, directory) = target.world_and_directory()?;
+        let world = with_real_files(&world, directory.as_ref());
+        let cluster = target.cluster(&world)?;
+        print_notice(&describe_unsupported(&world.unsupported));
+        let review = Review::of_cluster(&world, cluster);
+        let rendered = format.render(&world, cluster, &review);
+        target.ensure_intact()?;
+        (review, rendered)
     } else {
-        text_lines(&review, screen.columns().min(WIDTH_MAX))
+        let world = import_files(&mut command_args)?;
+        let review = Review::of(&world);
+        let rendered = format.render(&world, world.cluster.current(), &review);
+        (review, rendered)
     };
-    screen.print(&(lines.join("\n") + "\n"))?;
+
+    Screen::new().print(&output)?;
+    let notice: Vec<_> = notice.lines().map(escape).collect();
+    print_notice(&notice.join("\n"));
     let has_failed = review
         .findings
         .iter()
@@ -96,24 +158,49 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     })
 }
 
+/// Reads the files after `--from`, which a shell pattern can turn into several arguments.
+fn import_files(command_args: &mut CommandArgs) -> Result<World, Failure> {
+    let WorldOptions { state, preset, .. } = &command_args.world_options;
+    if state.is_some() || preset.is_some() {
+        return Err(Subcommand::Review.usage_error("--from can't be used with --state or --preset"));
+    }
+    let mut paths = mem::take(&mut command_args.init.from);
+    paths.extend(command_args.operands.iter().map(PathBuf::from));
+    // Nothing that the seed decides is reviewed.
+    let imported = import::build(&paths, None, command_args.cluster_id.as_deref(), 1)?;
+    for (name, reason) in &imported.summary.skipped {
+        print_notice(&escape(&format!("Skipped {name}: {reason}")));
+    }
+    Ok(imported.world)
+}
+
 /// Returns `true` for a skipped finding that says how to make the check another way.
 fn is_unmade(finding: &Finding) -> bool {
     finding.status == ReviewStatus::NotApplicable && !finding.fix.is_empty()
 }
 
-/// Says when the copy was made, or returns `None` if the review isn't of a copy.
+/// Says when the files were saved, or returns `None` if the review isn't of a copy.
 fn describe_source(review: &Review) -> Option<String> {
-    let date = review.imported_at()?.format("%F %H:%M UTC");
-    Some(format!(
-        "This is a copy of a real cluster, imported on {date}. A finding says so if it includes \
-         changes that you've made to the copy."
-    ))
+    review.imported_at()?;
+    let date = review.as_of().format("%F %H:%M UTC");
+    let is_changed = review.findings.iter().any(|(_, it)| it.is_changed);
+    let changes = if is_changed {
+        " A finding says so if it includes changes that you've made to the copy."
+    } else {
+        ""
+    };
+    Some(format!("This is a real cluster as of {date}.{changes}"))
 }
 
-pub(super) fn row((check, finding): &(ReviewCheck, Finding)) -> Row<'_> {
+pub(super) fn rows(review: &Review) -> impl Iterator<Item = Row<'_>> {
+    (review.findings.iter()).map(|(check, finding)| row(review, *check, finding))
+}
+
+fn row<'a>(review: &'a Review, check: ReviewCheck, finding: &'a Finding) -> Row<'a> {
+    const TIME: &str = "%FT%H:%M:%SZ";
     let is_problem = finding.is_problem();
     Row {
-        check: *check,
+        check,
         status: finding.status,
         title: &finding.title,
         risk: is_problem.then_some(&finding.risk),
@@ -122,9 +209,13 @@ pub(super) fn row((check, finding): &(ReviewCheck, Finding)) -> Row<'_> {
         needs_new_cluster: finding.needs_new_cluster,
         evidence: finding.evidence.iter().map(|it| &*it.file).collect(),
         evidence_times: (finding.evidence.iter())
-            .filter_map(|it| Some((&*it.file, it.saved?.format("%FT%H:%M:%SZ"))))
+            .filter_map(|it| Some((&*it.file, it.saved?.format(TIME))))
             .collect(),
         changed_on_copy: finding.is_changed,
+        needs: finding.need,
+        keys: (finding.keys.iter().map(|it| format!("{it:#018x}"))).collect(),
+        cluster_id: review.settings().map(|it| it.id.as_str()),
+        as_of: review.as_of().format(TIME),
     }
 }
 
@@ -136,7 +227,7 @@ pub(crate) fn text_lines(review: &Review, width: usize) -> Vec<String> {
     lines.extend(
         review
             .subject()
-            .map(|subject| escape_control(subject).into_owned()),
+            .map(|subject| escape_control(&subject).into_owned()),
     );
     if let Some(source) = describe_source(review) {
         lines.extend(prose::wrap(&source, "", width));
@@ -145,7 +236,7 @@ pub(crate) fn text_lines(review: &Review, width: usize) -> Vec<String> {
 
     let indent = " ".repeat(STATUS_WIDTH);
     for (check, finding) in &review.findings {
-        let status = format!("{:STATUS_WIDTH$}", status_label(finding.status));
+        let status = format!("{:STATUS_WIDTH$}", finding.label());
         // Several checks can be skipped for the same reason.
         let title = if is_unmade(finding) {
             format!("{}: {}", check_label(*check), finding.title)

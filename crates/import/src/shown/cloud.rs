@@ -61,19 +61,30 @@ pub(super) fn retention_days(facts: &Facts) -> Part<u16> {
 }
 
 pub(super) fn backups(facts: &Facts) -> Part<Backup> {
+    /// More than a daily backup makes in the longest retention period, in each of two Regions.
+    const LISTED_MAX: usize = 1_000;
+
     let backups = &facts.backups;
-    let items = backups.kept().rev().map(|(backup, region)| Backup {
-        id: backup.backup_id.clone(),
-        region: (*region).to_owned(),
-        created: aws::time(&backup.create_timestamp).unwrap_or_default(),
-        is_ready: backup.backup_state == "READY",
-        is_deleted: backup.backup_state == "PENDING_DELETION",
-    });
+    let items = backups
+        .best(LISTED_MAX)
+        .iter()
+        .map(|(backup, region)| Backup {
+            id: backup.backup_id.clone(),
+            region: (*region).to_owned(),
+            created: aws::time(&backup.create_timestamp).unwrap_or_default(),
+            is_ready: backup.backup_state == "READY",
+            is_deleted: backup.backup_state == "PENDING_DELETION",
+        });
     from_files(facts, backups.files.iter().copied(), items).incomplete(gap_if(
         !backups.is_complete,
         "The files don't list all of the cluster's backups",
         "Add the full output of `aws cloudhsmv2 describe-backups` for the cluster's Region, and for \
          any Region that has copies.",
+    ))
+    .incomplete(gap_if(
+        backups.count() > LISTED_MAX,
+        &format!("Only {LISTED_MAX} of the backups are listed"),
+        "Read the rest in the output of `aws cloudhsmv2 describe-backups`.",
     ))
 }
 

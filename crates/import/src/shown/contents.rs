@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use dojo_cluster::hsm::Service;
 use dojo_world::review::evidence::{
-    AdminQuorum, Anchor, Certificate, Difference, Extent, Gap, KeyQuorum, Part, Required, Silence,
-    UnevenKey, User,
+    AdminQuorum, Anchor, Certificate, Difference, Extent, Gap, Member, Part, Required, Silence,
+    User,
 };
 
 use super::{from_files, gap_if, unknown};
@@ -14,9 +14,6 @@ use crate::{
     facts::Facts,
     plain,
 };
-
-const ADD_KEYS: &str = "Add a transcript of each crypto user's `login` and `key list --verbose \
-    --max-items 20000` that shows the commands. No one can list the keys of a custom key store.";
 
 fn no_responses() -> Gap {
     Gap::new(
@@ -34,7 +31,7 @@ fn ambiguous<T>() -> Part<T> {
 }
 
 /// Returns a part that CloudHSM CLI reported, which covers only the HSMs that it reached.
-fn from_cli<'a, T>(
+pub(super) fn from_cli<'a, T>(
     facts: &Facts<'a>,
     files: impl IntoIterator<Item = &'a str>,
     items: impl IntoIterator<Item = T>,
@@ -71,7 +68,7 @@ pub(super) fn silence(facts: &Facts) -> Part<Silence> {
     }
 }
 
-const fn everywhere_if(is_everywhere: bool) -> Extent {
+pub(super) const fn everywhere_if(is_everywhere: bool) -> Extent {
     if is_everywhere {
         Extent::Everywhere
     } else {
@@ -107,12 +104,34 @@ fn user(listed: &cli::User) -> User {
     }
 }
 
+fn no_users<T>() -> Part<T> {
+    unknown(
+        "The user list is missing",
+        "Add the output of `cloudhsm-cli user list`.",
+    )
+}
+
+pub(super) fn members(facts: &Facts) -> Part<Member> {
+    let Some((file, listed)) = facts.users else {
+        return no_users();
+    };
+    let mut members: Vec<_> = (listed.iter())
+        .map(|user| Member {
+            name: user.name.clone(),
+            role: user.role,
+            is_on_every_hsm: user.is_on_every_hsm,
+            locked: user.locked,
+            mfa_key: user.mfa_key,
+            quorum_key: user.quorum_key,
+        })
+        .collect();
+    members.sort_by_cached_key(|it| (it.role, it.name.to_ascii_lowercase()));
+    from_cli(facts, [file], members)
+}
+
 pub(super) fn users(facts: &Facts) -> Part<User> {
     let Some((file, listed)) = facts.users else {
-        return unknown(
-            "The user list is missing",
-            "Add the output of `cloudhsm-cli user list`.",
-        );
+        return no_users();
     };
     // An admin and a crypto user can have the same name.
     let mut users = BTreeMap::<_, User>::new();
@@ -152,83 +171,14 @@ pub(super) fn admin_quorums(facts: &Facts) -> Part<AdminQuorum> {
         .incomplete(values.contains(&QuorumValue::Unlisted).then_some(missing))
 }
 
-fn from_key_lists<T>(facts: &Facts, items: impl IntoIterator<Item = T>) -> Part<T> {
-    let keys = &facts.keys;
-    let reason = match keys.undescribed() {
-        0 if keys.is_complete || !keys.files.is_empty() => None,
-        0 => Some("The key lists are missing".to_owned()),
-        missing => Some(format!(
-            "The key lists describe only {} of at least {} keys",
-            keys.total - missing,
-            keys.total
-        )),
-    };
-    from_cli(facts, keys.files.iter().copied(), items)
-        .with_gaps(reason.map(|reason| Gap::new(reason, ADD_KEYS)))
-        .incomplete(gap_if(
-            !keys.is_complete,
-            "The key lists might not include every key",
-            ADD_KEYS,
-        ))
-}
-
-pub(super) fn has_keys(facts: &Facts) -> Part<bool> {
-    let has_keys = facts.keys.total > 0;
-    from_key_lists(
-        facts,
-        (has_keys || facts.keys.is_complete).then_some(has_keys),
-    )
-}
-
-pub(super) fn key_quorums(facts: &Facts) -> Part<KeyQuorum> {
-    let keys = facts.keys.listed.iter().filter(|(_, key)| key.is_token);
-    let quorums = keys.filter_map(|(reference, key)| {
-        let required = key.quorum.map(|it| it.usage.max(it.management));
-        let users = (key
-            .shared_with
-            .iter()
-            .map(|(name, is_full)| (name, *is_full)))
-        .chain([(&key.owner, true)])
-        .map(|(name, is_full)| (name.to_ascii_lowercase(), everywhere_if(is_full)));
-        Some(KeyQuorum {
-            reference: *reference,
-            required: Required::Same(required.filter(|it| *it > 1)?),
-            label: plain(&key.label),
-            users: Vec::from_iter(BTreeMap::from_iter(users)),
-            is_everywhere: key.is_on_every_hsm,
-        })
-    });
-    from_key_lists(facts, quorums).with_gaps(gap_if(
-        facts.keys.tokens().any(|key| key.quorum.is_none()),
-        "The key lists don't have every key's quorum values",
-        "Save the key lists again with a current version of CloudHSM CLI.",
-    ))
-}
-
-pub(super) fn uneven_keys(facts: &Facts) -> Part<UnevenKey> {
-    let listed = (facts.keys.listed.iter()).filter(|(_, key)| key.is_token && key.has_drift());
-    let listed = listed.map(|(reference, key)| UnevenKey {
-        reference: *reference,
-        label: plain(&key.label),
-        is_missing: !key.is_on_every_hsm,
-        differs: key.has_differing_attributes || (key.is_on_every_hsm && key.has_uneven_sharing()),
-    });
-    let others = (facts.keys.other_uneven.iter()).map(|(reference, label)| UnevenKey {
-        reference: *reference,
-        label: label.clone(),
-        is_missing: false,
-        differs: true,
-    });
-    from_key_lists(facts, listed.chain(others))
-}
-
 pub(super) fn enforcement(facts: &Facts) -> Part<Extent> {
     match facts.enforcement {
         _ if facts.cluster.is_hsm1() => Part::known([Extent::Nowhere]),
         Some((file, extent)) => from_cli(facts, [file], [*extent]),
         None => unknown(
             "The files don't show whether mutual TLS is enforced",
-            "Add the output of `cluster mtls get-enforcement`, which needs an admin's login.",
+            "Have any user log in when they run the script, or add the output of `cluster mtls \
+             get-enforcement`.",
         ),
     }
 }

@@ -5,11 +5,12 @@
 
 mod cloud;
 mod contents;
+mod keys;
 mod network;
 
-use dojo_world::review::evidence::{Gap, Part, Shown, Source};
+use dojo_world::review::evidence::{ClientKey, Gap, Part, Provenance, Shown, Source};
 
-use crate::facts::Facts;
+use crate::{aws::is_account_id, client::has_any_certificate, facts::Facts};
 
 /// A response that's this much older than the newest one can't rule a problem out.
 const STALE_DAYS: i64 = 7;
@@ -39,46 +40,70 @@ pub(crate) fn of(facts: &Facts) -> Shown {
         silence: contents::silence(facts),
         users: contents::users(facts),
         admin_quorums: contents::admin_quorums(facts),
-        has_keys: contents::has_keys(facts),
-        key_quorums: contents::key_quorums(facts),
-        uneven_keys: contents::uneven_keys(facts),
+        has_keys: keys::has_keys(facts),
+        keys: keys::keys(facts),
+        unexamined_keys: keys::unexamined(facts),
+        members: contents::members(facts),
+        key_quorums: keys::key_quorums(facts),
+        uneven_keys: keys::uneven_keys(facts),
         listed_key_owners: facts.keys.listed_owners.iter().cloned().collect(),
         enforcement: contents::enforcement(facts),
         anchors: contents::anchors(facts),
 
-        known_passwords: unknown(
+        known_passwords: by_hand(
             "The files don't show whether any password is a default or an example",
             "Ask each user to confirm that their password isn't a default, a placeholder, or an \
              example from a guide. Don't test guesses, because failed logins lock users out.",
         ),
-        admin_passwords: unknown(
+        admin_passwords: by_hand(
             "The files don't show whether admins share a password",
             "Confirm that each admin set their own password, and that no one else knows it.",
         ),
-        predictable_passwords: unknown(
+        predictable_passwords: by_hand(
             "The files don't show how strong the passwords are",
             "Confirm that each password is long and was randomly generated.",
         ),
-        hidden_differences: unknown(
+        hidden_differences: by_hand(
             "The user list can't show whether a password differs between HSMs",
             "Have each user log in with CloudHSM CLI while every HSM is reachable. If a login fails \
              with the right password, reset it with `user change-password`.",
         ),
-        ca_keys: unknown(
+        ca_keys: by_hand(
             "The files don't show where the CA's private key is kept",
             "Confirm that the key is encrypted, stored offline, and not on any client instance.",
         ),
-        client_certificates: unknown(
+        client_certificates: by_hand(
             "The files don't show the clients' mutual TLS certificates",
             "Run `openssl x509 -noout -issuer -enddate` on each client's certificate. Replace any \
              that expires within 90 days.",
         ),
-        client_keys: unknown(
-            "The files don't show who can read any mutual TLS private keys",
-            "If a client's configuration has `client_key_hsm_tls_path`, run `ls -l` on that file. \
-             Only the account that runs the client should be able to read it.",
-        ),
+        client_keys: client_keys(facts),
+        provenance: provenance(facts),
     }
+}
+
+fn client_keys(facts: &Facts) -> Part<ClientKey> {
+    if facts.has_every_config && !has_any_certificate(facts) {
+        return from_files(facts, facts.clients.iter().map(|it| it.file), []);
+    }
+    by_hand(
+        "The files don't show who can read any mutual TLS private keys",
+        "If a client's configuration has `client_key_hsm_tls_path`, run `ls -l` on that file. Only \
+         the account that runs the client should be able to read it.",
+    )
+}
+
+fn provenance(facts: &Facts) -> Provenance {
+    let group = facts.network.cluster_group();
+    let owner = group.and_then(|it| it.owner_id.as_deref().filter(|id| is_account_id(id)));
+    Provenance {
+        account: owner.or(facts.account).map(str::to_owned),
+        files: facts.files.values().cloned().collect(),
+    }
+}
+
+fn by_hand<T>(reason: &str, advice: &str) -> Part<T> {
+    Part::unknown(Gap::manual(reason, advice))
 }
 
 fn unknown<T>(reason: &str, advice: &str) -> Part<T> {
@@ -97,11 +122,11 @@ fn from_files<'a, T>(
 ) -> Part<T> {
     let source = |file: &str| Source {
         file: file.to_owned(),
-        saved: facts.times.get(file).copied(),
+        saved: facts.files.get(file).and_then(|it| it.saved),
     };
     let mut sources: Vec<_> = files.into_iter().map(source).collect();
     sources.dedup();
-    let newest = facts.times.values().max();
+    let newest = facts.files.values().filter_map(|it| it.saved).max();
     let stale = sources.iter().find_map(|source| {
         let days = (newest?.utc() - source.saved?.utc()).whole_days();
         let reason = format!(

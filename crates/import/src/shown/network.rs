@@ -131,7 +131,7 @@ fn config(facts: &Facts, client: &facts::Client) -> Config {
     };
     Config {
         program: client.program,
-        file: client.file.to_owned(),
+        file: client.name.to_owned(),
         is_simulated: simulated.is_some_and(|it| std::ptr::eq(it, client)),
     }
 }
@@ -148,11 +148,20 @@ pub(super) fn clients(facts: &Facts) -> Part<Client> {
             is_on_windows: client.program == Program::Ksp,
         })
     });
-    from_files(facts, facts.clients.iter().map(|it| it.file), clients).incomplete(Some(Gap::new(
+    from_files(facts, facts.clients.iter().map(|it| it.file), clients)
+        .incomplete(missing_configs(facts))
+}
+
+/// Only the collection script can show that an instance has no other configuration file.
+pub(super) fn missing_configs(facts: &Facts) -> Option<Gap> {
+    gap_if(
+        !facts.has_every_config,
         "The files might not have every client's configuration",
-        "On every client instance, confirm that each `.cfg` file in `/opt/cloudhsm/etc` lists \
-         current HSMs in at least two Availability Zones.",
-    )))
+        &format!(
+            "Run `bash check-cluster.sh {}` on a client instance, and add its file.",
+            facts.cluster.cluster_id
+        ),
+    )
 }
 
 pub(super) fn unprotected_clients(facts: &Facts) -> Part<Config> {
@@ -161,9 +170,5 @@ pub(super) fn unprotected_clients(facts: &Facts) -> Part<Config> {
         .clone()
         .filter(|it| it.entry.skips_availability_check))
     .map(|client| config(facts, client));
-    from_files(facts, clients.map(|it| it.file), unprotected).incomplete(Some(Gap::new(
-        "The files might not have every client's configuration",
-        "On every client instance, confirm that no `.cfg` file in `/opt/cloudhsm/etc` sets \
-         `disable_key_availability_check` to `true`.",
-    )))
+    from_files(facts, clients.map(|it| it.file), unprotected).incomplete(missing_configs(facts))
 }

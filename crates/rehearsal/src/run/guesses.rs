@@ -124,8 +124,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             users.any(|user| user.name() == *name && user.has_password(&made_up))
         })?;
         Some(format!(
-            "This is a copy of a real cluster, so `{name}` has a made-up password. Use the one in \
-             the copy's `README.txt`."
+            "This is a copy of a real cluster, so `{name}` has the made-up password \
+             `{COPY_PASSWORD}`."
         ))
     }
 

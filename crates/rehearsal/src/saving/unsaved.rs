@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use dojo_runbook::Values;
+use dojo_world::COPY_PASSWORD;
 use serde::{Deserialize, Serialize};
 
 use crate::{Action, Placeholder, Rehearsal};
@@ -64,9 +65,12 @@ impl Rehearsal {
     /// Returns the names to save, given the values that are saved in full.
     pub(crate) fn unsaved_inputs(&self, saved: &Values) -> BTreeSet<Input> {
         let launch = self.launch();
-        // A removed password's placeholder is already in the saved text.
+        let is_copy = self.starting_world().import.is_some();
+        // A removed password's placeholder is already in the saved text, and a copy's password is
+        // filled in again.
         let values = self.plan.values.keys().filter(|key| {
             !saved.contains_key(*key)
+                && !(is_copy && self.plan.values[*key] == COPY_PASSWORD)
                 && self.has_own_value(key)
                 && !(self.placeholder(key)).is_some_and(Placeholder::is_removed_password)
         });

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use dojo_lesson::{ReviewCheck, ReviewStatus};
+use serde::Serialize;
 
 use super::{
     checks::{self, Otherwise},
@@ -11,6 +12,16 @@ use super::{
 };
 
 const CANNOT_BE_TRIED: &str = "You can't try this on the copy.";
+
+/// What it would take to decide a check that was skipped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Need {
+    /// More files from the real cluster.
+    Data,
+    /// A person, because no file can show the answer.
+    ManualCheck,
+}
 
 /// The result of one check. Its text marks code with backticks.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,6 +39,10 @@ pub struct Finding {
     pub command: Option<String>,
     /// Whether this cluster can't be fixed, so it has to be replaced.
     pub needs_new_cluster: bool,
+    /// The references of the keys that a check of key attributes found.
+    pub keys: Vec<u64>,
+    /// Set if the check was skipped in a copy of a real cluster, and there's something to check.
+    pub need: Option<Need>,
     /// The files that the finding is based on, in a copy of a real cluster.
     pub evidence: Vec<Source>,
     /// Whether it's also based on changes that have been made to that copy.
@@ -41,6 +56,24 @@ impl Finding {
     /// Returns `true` for a must-fix finding or a warning.
     pub fn is_problem(&self) -> bool {
         matches!(self.status, ReviewStatus::MustFix | ReviewStatus::Warning)
+    }
+
+    /// Returns the label for the finding's status, which for a skipped one says what it needs.
+    pub const fn label(&self) -> &'static str {
+        match self.need {
+            Some(Need::Data) => "Needs data",
+            Some(Need::ManualCheck) => "By hand",
+            None => super::status_label(self.status),
+        }
+    }
+
+    /// Names what [`Self::fix`] has to say.
+    pub fn advice_label(&self) -> &'static str {
+        match (self.is_problem(), self.needs_new_cluster) {
+            (true, true) => "Fix (needs a new cluster)",
+            (true, false) => "Fix",
+            (false, _) => "To check",
+        }
     }
 
     pub(super) fn of(check: ReviewCheck, evidence: &Evidence) -> Self {
@@ -63,16 +96,26 @@ impl Finding {
         sources.retain(|source| seen.insert(source.file.clone()));
         let mut seen = BTreeSet::new();
         gaps.retain(|gap| seen.insert(gap.reason.clone()));
+        gaps.sort_by_key(|gap| gap.is_manual);
 
         let mut finding = Self::from_issues(issues);
         if finding.is_problem() {
             debug_assert!(!check.only_warns() || finding.status != ReviewStatus::MustFix);
-            if let Some(gap) = gaps.first().filter(|_| !check.only_warns()) {
+            let could_grow = !check.only_warns() || !finding.keys.is_empty();
+            if let Some(gap) = gaps.first().filter(|_| could_grow) {
                 finding.risk += &format!(" There could be more to find. {}.", gap.reason);
             }
         } else if let Some(gap) = gaps.first() {
             finding.title.clone_from(&gap.reason);
-            finding.fix = join(gaps.iter().map(|gap| &gap.advice), " ");
+            let alike = gaps.iter().filter(|it| it.is_manual == gap.is_manual);
+            finding.fix = join(alike.map(|gap| &gap.advice), " ");
+            finding.need = evidence.import().map(|_| {
+                if gap.is_manual {
+                    Need::ManualCheck
+                } else {
+                    Need::Data
+                }
+            });
         } else {
             (finding.status, finding.title) = match otherwise {
                 Some(Otherwise::Pass(title)) => (ReviewStatus::Passed, title),
@@ -101,6 +144,8 @@ impl Finding {
             fix: join(issues.iter().map(|issue| &issue.fix), " "),
             command: (!commands.is_empty()).then_some(commands),
             needs_new_cluster: issues.iter().any(|issue| issue.needs_new_cluster),
+            keys: issues.iter().flat_map(|it| &it.keys).copied().collect(),
+            need: None,
             evidence: Vec::new(),
             is_changed: false,
             gaps: Vec::new(),

@@ -18,6 +18,8 @@ pub(super) struct Issue {
     pub can_be_tried: bool,
     /// One for each user, key, or other subject.
     pub problems: Vec<Problem>,
+    /// The references of the keys that it's about, if it's about their attributes.
+    pub keys: Vec<u64>,
 }
 
 impl Issue {
@@ -33,6 +35,7 @@ impl Issue {
             needs_new_cluster: false,
             can_be_tried: true,
             problems,
+            keys: Vec::new(),
         }
     }
 

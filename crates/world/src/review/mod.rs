@@ -24,6 +24,7 @@
 mod checks;
 pub mod evidence;
 mod finding;
+mod inventory;
 mod issue;
 mod older_copy;
 pub(crate) mod problems;
@@ -33,8 +34,14 @@ use dojo_cluster::cloud::Cluster;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use strum::VariantArray;
 
-use self::evidence::{Description, Evidence};
-pub use self::{evidence::KNOWN_PASSWORDS, finding::Finding, problems::new_findings};
+use self::evidence::{Description, Evidence, Provenance, Settings};
+pub use self::{
+    checks::list_names,
+    evidence::KNOWN_PASSWORDS,
+    finding::{Finding, Need},
+    inventory::{Inventory, List},
+    problems::new_findings,
+};
 use crate::World;
 
 /// The results of all of the checks.
@@ -44,8 +51,9 @@ pub struct Review {
     pub findings: Vec<(ReviewCheck, Finding)>,
     /// The cluster's state as AWS spells it.
     state: String,
-    subject: Option<String>,
+    settings: Option<Settings>,
     imported_at: Option<LabTime>,
+    as_of: LabTime,
 }
 
 impl Review {
@@ -61,21 +69,42 @@ impl Review {
             .iter()
             .map(|&check| (check, Finding::of(check, &evidence)))
             .collect();
-        findings.sort_by_key(|(_, finding)| finding.status);
+        findings.sort_by_key(|(_, it)| (it.status, it.need.map_or(u8::MAX, |need| need as u8)));
         let (description, _) = evidence.inquire(|it| it.description().one().cloned());
         let (state, settings) =
             description.map_or_default(|it: Description| (it.reported_state, it.settings));
         Self {
             findings,
             state,
-            subject: settings.map(|it| format!("{} ({}, {} mode)", it.id, it.hsm_type, it.mode)),
+            settings,
+            as_of: (world.import.as_ref()).map_or(world.clock, |import| {
+                let collected = import.provenance().and_then(Provenance::period);
+                collected.map_or(import.at, |(_, last)| last)
+            }),
             imported_at: world.import.as_ref().map(|import| import.at),
         }
     }
 
     /// Returns the cluster's ID, HSM type, and mode, or `None` if there's no cluster.
-    pub fn subject(&self) -> Option<&str> {
-        self.subject.as_deref()
+    pub fn subject(&self) -> Option<String> {
+        let it = self.settings.as_ref()?;
+        Some(format!("{} ({}, {} mode)", it.id, it.hsm_type, it.mode))
+    }
+
+    /// Returns the cluster's settings, or `None` if there's no cluster.
+    pub fn settings(&self) -> Option<&Settings> {
+        self.settings.as_ref()
+    }
+
+    /// Returns the cluster's state as AWS spells it.
+    pub fn state(&self) -> &str {
+        &self.state
+    }
+
+    /// Returns when a real cluster's newest file was saved, or else when the files were imported.
+    /// For a simulated cluster, it's the lab's time.
+    pub fn as_of(&self) -> LabTime {
+        self.as_of
     }
 
     /// Returns when the files were imported, if this is a review of a real cluster's copy.
@@ -197,6 +226,10 @@ pub const fn check_label(check: ReviewCheck) -> &'static str {
         ReviewCheck::PasswordStrength => "Password strength",
         ReviewCheck::ClientKeys => "Mutual TLS key files",
         ReviewCheck::HsmHealth => "HSM health",
+        ReviewCheck::KeyExport => "Key export",
+        ReviewCheck::KeyPurpose => "Key purpose",
+        ReviewCheck::KeyAlgorithms => "Key algorithms",
+        ReviewCheck::KeyLabels => "Key labels",
     }
 }
 

@@ -1,7 +1,7 @@
 //! The separate problems behind a finding, so that a new one stands out even if the check was
 //! already failing.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use strum::VariantArray;
@@ -66,18 +66,24 @@ pub fn new_findings(before: &World, after: &World) -> Vec<Finding> {
         if found.is_empty() {
             continue;
         }
-        let earlier: Vec<_> = problems(check, &before).collect();
-        for issue in found {
-            let mut problems = issue.problems.clone();
-            problems.retain(|new| {
-                let mut covering = earlier.iter().filter(|old| old.covers(new));
+        let mut earlier = BTreeMap::<_, Vec<_>>::new();
+        for problem in problems(check, &before) {
+            (earlier.entry(problem.subject.clone()).or_default()).push(problem);
+        }
+        for mut issue in found {
+            let count = issue.problems.len();
+            issue.problems.retain(|new| {
+                let alike = earlier.get(&new.subject).into_iter().flatten();
+                let mut covering = alike.filter(|old| old.covers(new));
                 !covering.any(|old| old.status != new.status || old.kind == new.kind)
             });
-            if problems.len() == issue.problems.len() {
+            if issue.problems.len() == count {
                 issues.push(issue);
                 continue;
             }
-            issues.extend(problems.into_iter().map(|problem| Issue {
+            issue.keys.clear();
+            let problems = std::mem::take(&mut issue.problems).into_iter();
+            issues.extend(problems.map(|problem| Issue {
                 status: problem.status,
                 title: problem.title.clone(),
                 problems: vec![problem],

@@ -1,6 +1,5 @@
 //! A runbook, which the reader can follow on screen, print, or download as Markdown.
 
-mod commands;
 mod conflict;
 mod contents;
 mod draft;
@@ -14,10 +13,7 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use yew::prelude::*;
 
-pub(crate) use self::{
-    commands::RunbookCommands,
-    surprise::{SurpriseButton, SurpriseOffer},
-};
+pub(crate) use self::surprise::{SurpriseButton, SurpriseOffer};
 use dojo_lab::course::{Exercise, practice::has_surprises};
 use dojo_runbook::{IAM_POLICY_NOTICE, RESUME_TITLE, Runbook, SIGN_OFF};
 

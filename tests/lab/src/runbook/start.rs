@@ -9,12 +9,7 @@ use crate::Terminal;
 const PACKAGES: &str = "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Amzn2023";
 
 pub fn all_runbooks() -> Vec<Runbook> {
-    let lessons = course::lessons().into_iter().map(|lesson| lesson.id);
-    lessons
-        .chain(course::COURSES.iter().map(|course| course.id.to_owned()))
-        .filter(|id| Runbook::exists(id))
-        .map(|id| Runbook::find(&id).unwrap())
-        .collect()
+    Runbook::all()
 }
 
 /// Returns the runbook's first lesson with the prerequisites met, and the values specific to it.

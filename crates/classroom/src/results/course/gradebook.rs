@@ -97,7 +97,7 @@ pub fn course_gradebook_csv(reports: &[CourseReport]) -> String {
         }
     }
     let headers: Vec<_> = headers.iter().map(String::as_str).collect();
-    spreadsheet::write(&headers, rows)
+    dojo_view::spreadsheet::write(&headers, rows)
 }
 
 /// Returns the columns that come before and after [`SUMMARY_HEADERS`]. Scripts depend on the

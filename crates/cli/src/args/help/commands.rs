@@ -70,7 +70,7 @@ fn init_description() -> Page {
         ),
         Block::text(
             "With --from, the environment is a copy of a real cluster, with made-up passwords and \
-             key material. DIR has the output that the 'Check a cluster' runbook saves, under any \
+             key material. PATH is a file from check-cluster.sh, or a directory of output under any \
              file names. Only the JSON from 'aws cloudhsmv2 describe-clusters' is required, and \
              the command lists what else you can add. It never contacts AWS. The files determine \
              the environment, so you can't add --preset, --host, --subnets, --unconfigured, \
@@ -156,11 +156,17 @@ pub(super) fn description(command: Subcommand) -> Page {
              Warnings don't affect the exit status unless you specify --fail-on warning.",
             ),
             Block::text(
-                "On a copy of a real cluster (see 'hsm-dojo help init'), a check is skipped unless \
-             your files decide it. If nothing fails but a check couldn't be made, the exit status \
-             is 3.",
+                "With --from, review a real cluster from the files that check-cluster.sh saved (see \
+             'hsm-dojo help runbook'). This writes nothing and never contacts AWS. A check passes \
+             only if your files decide it. If nothing fails but a check needs more data or a \
+             person, the exit status is 3.",
             ),
         ],
+        Subcommand::Runbook => vec![Block::text(
+            "Print the runbook ID as Markdown, or list the runbooks. With --script, print \
+             check-cluster.sh instead. Run that script on a client instance, and give the file \
+             that it saves to 'hsm-dojo review --from'.",
+        )],
         Subcommand::Explain => vec![Block::text(EXPLAIN)],
         Subcommand::Audit => vec![Block::text(
             "Print the audit records of every HSM in the state file FILE, in chronological order. \
@@ -309,7 +315,8 @@ pub(super) fn example(command: Subcommand) -> &'static str {
             "hsm-dojo check state.json all-simulated 'state ACTIVE' 'user admin on all'"
         }
         Subcommand::Rehearse => "hsm-dojo rehearse activate.md --set NewPassword=Made-up-1",
-        Subcommand::Review => "hsm-dojo review state.json",
+        Subcommand::Review => "hsm-dojo review --from cluster-*.txt --markdown > report.md",
+        Subcommand::Runbook => "hsm-dojo runbook --script > check-cluster.sh",
         Subcommand::Explain => "hsm-dojo explain change password",
         Subcommand::Audit => "hsm-dojo audit state.json --json",
         Subcommand::Status => "hsm-dojo status state.json --json",

@@ -152,7 +152,7 @@ fn flag_synopsis(flag: &Flag) -> String {
         Value::None => String::new(),
         Value::Number => " NUMBER".to_owned(),
         Value::File => " FILE".to_owned(),
-        Value::Directory => " DIR".to_owned(),
+        Value::Path => " PATH".to_owned(),
         Value::Choice(name, _) | Value::Text(name) => format!(" {name}"),
         Value::OptionalChoice(name, _) => format!("[={name}]"),
     };

@@ -78,6 +78,7 @@ pub(super) fn options() -> Page {
         ("Options for check", Subcommand::Check),
         ("Options for rehearse", Subcommand::Rehearse),
         ("Options for review", Subcommand::Review),
+        ("Options for runbook", Subcommand::Runbook),
         ("Options for verify", Subcommand::Verify),
     ] {
         page.extend([

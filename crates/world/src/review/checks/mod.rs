@@ -6,6 +6,7 @@ mod ca_key;
 mod certificates;
 mod clients;
 mod health;
+mod key_attributes;
 mod keys;
 mod mutual_tls;
 mod passwords;
@@ -63,6 +64,10 @@ pub(super) fn run(check: ReviewCheck, inquiry: &Inquiry) -> Option<Otherwise> {
         ReviewCheck::PasswordStrength => passwords::strength,
         ReviewCheck::ClientKeys => mutual_tls::private_keys,
         ReviewCheck::HsmHealth => health::hsms,
+        ReviewCheck::KeyExport => key_attributes::export,
+        ReviewCheck::KeyPurpose => key_attributes::purpose,
+        ReviewCheck::KeyAlgorithms => key_attributes::algorithms,
+        ReviewCheck::KeyLabels => key_attributes::labels,
     };
     check(inquiry)
 }
@@ -85,7 +90,7 @@ fn listed_hsm_count(inquiry: &Inquiry) -> Option<usize> {
 }
 
 /// Like [`list`], and formats each name as code.
-fn list_names<S: AsRef<str>>(names: impl IntoIterator<Item = S>) -> String {
+pub fn list_names<S: AsRef<str>>(names: impl IntoIterator<Item = S>) -> String {
     list(names.into_iter().map(|name| format!("`{}`", name.as_ref())))
 }
 

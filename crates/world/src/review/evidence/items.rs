@@ -21,7 +21,7 @@ pub struct Description {
 }
 
 /// The settings of a cluster that exists.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Settings {
     /// The cluster ID.
     pub id: String,

@@ -4,9 +4,11 @@
 //! cluster, it's what the files showed, plus whatever has changed on the copy since. So a check never
 //! sees what the copy made up, and still sees what the copy left out.
 
+mod holdings;
 mod inquiry;
 mod items;
 mod part;
+mod provenance;
 mod simulated;
 mod topics;
 
@@ -17,16 +19,18 @@ use dojo_cluster::{aws_cli::NetworkChange, cloud::Cluster};
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::simulated::with_known_passwords;
+pub use self::{
+    holdings::{Export, Key, Member, Role},
+    items::*,
+    part::{Gap, Part, Source},
+    provenance::{InputFile, Provenance},
+    simulated::KNOWN_PASSWORDS,
+    topics::Topic,
+};
 use self::{inquiry::Reading, simulated::Scene};
 pub(super) use self::{
     inquiry::{Inquiry, Notes},
     simulated::Failure,
-};
-pub use self::{
-    items::*,
-    part::{Gap, Part, Source},
-    simulated::KNOWN_PASSWORDS,
-    topics::Topic,
 };
 use crate::{Import, World};
 
@@ -57,18 +61,20 @@ macro_rules! parts {
             pub listed_key_owners: Vec<String>,
             /// Whether the files describe each of the cluster's subnets.
             pub has_every_subnet: bool,
+            /// The files themselves.
+            pub provenance: Provenance,
         }
 
-        /// What the copy had when it was made.
+        /// What the copy had when it was made, wherever that isn't exactly what the files show.
         #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
         #[serde(default)]
         struct Copied {
-            $($name: Vec<$item>,)*
+            $(#[serde(skip_serializing_if = "Option::is_none")] $name: Option<Vec<$item>>,)*
         }
 
         impl Copied {
-            fn of(scene: &Scene) -> Self {
-                Self { $($name: scene.$name().items,)* }
+            fn of(scene: &Scene, shown: &Shown) -> Self {
+                Self { $($name: Some(scene.$name().items).filter(|it| *it != shown.$name.items),)* }
             }
         }
 
@@ -84,7 +90,7 @@ macro_rules! parts {
                 self.read(parts.$name.get_or_init(|| match record {
                     None => scene.$name(),
                     Some(record) => record.part(
-                        (&record.shown.$name, &record.copied.$name),
+                        (&record.shown.$name, record.copied.$name.as_deref()),
                         scene.$name(),
                         Scope::$scope,
                         scene.cluster,
@@ -129,6 +135,10 @@ parts! {
         ca_chain: Certificate, Contents;
         /// The users.
         users: User, Hsms;
+        /// The users again, as `user list` shows them.
+        members: Member, Hsms;
+        /// The token keys.
+        keys: Key, Hsms;
         /// The admins' quorums.
         admin_quorums: AdminQuorum, Hsms;
         /// Whether the cluster has any keys.
@@ -147,6 +157,8 @@ parts! {
         unprotected_clients: Config, Contents;
     }
     fixed {
+        /// The reference and label of each key that's listed, but isn't described in `keys`.
+        unexamined_keys: (u64, String);
         /// Whether each subnet is public.
         routing: Routing;
         /// The VPC's IPv4 and IPv6 CIDR blocks.
@@ -186,14 +198,14 @@ impl Record {
         let cluster = copy.cluster.current();
         Self {
             cluster_id: cluster.id().to_owned(),
+            copied: Copied::of(&Scene::new(copy, cluster, true), &shown),
             shown,
-            copied: Copied::of(&Scene::new(copy, cluster, true)),
         }
     }
 
     fn part<T: part::Item>(
         &self,
-        (shown, copied): (&Part<T>, &[T]),
+        (shown, copied): (&Part<T>, Option<&[T]>),
         current: Part<T>,
         scope: Scope,
         cluster: &Cluster,
@@ -209,7 +221,7 @@ impl Record {
             Scope::Hsms if let Some(gap) = self.gap_after_deletion(cluster) => {
                 Part::unknown(gap).changed()
             }
-            _ => shown.updated(copied, &current.items),
+            _ => shown.updated(copied.unwrap_or(&shown.items), &current.items),
         }
     }
 }
@@ -279,10 +291,10 @@ impl Inquiry<'_, '_> {
         offline: &[&str],
     ) -> Option<Result<(), Failure>> {
         let result = match self.evidence.record {
-            Some(_) => Err(Gap::new(
+            Some(_) => Err(Gap::manual(
                 "The files don't show whether each client can connect",
-                "On each client instance, run `cloudhsm-cli cluster hsm-info`, and test each \
-                 application.",
+                "On every client instance, confirm that each application starts, and that its \
+                 configuration lists current HSMs in at least two Availability Zones.",
             )),
             None => self.evidence.scene.start(client, offline),
         };

@@ -32,6 +32,9 @@ pub struct Gap {
     pub reason: String,
     /// Which file to add, or how to check by hand. It can be empty.
     pub advice: String,
+    /// Whether only a person can find out, because no file could show it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_manual: bool,
     #[serde(skip)]
     pub(in crate::review) is_from_unsimulated_call: bool,
 }
@@ -42,13 +45,22 @@ impl Gap {
         Self {
             reason: reason.into(),
             advice: advice.into(),
+            is_manual: false,
             is_from_unsimulated_call: false,
+        }
+    }
+
+    /// Creates a gap that no file could fill.
+    pub fn manual(reason: impl Into<String>, advice: impl Into<String>) -> Self {
+        Self {
+            is_manual: true,
+            ..Self::new(reason, advice)
         }
     }
 
     pub(in crate::review) fn imported_too_early() -> Self {
         Self::new(
-            "This copy was imported before the check was added",
+            "This copy was imported by an earlier version",
             "Import the files again.",
         )
     }

@@ -76,7 +76,8 @@ impl Import {
 
 impl Record {
     pub(super) fn gap_after_deletion(&self, cluster: &Cluster) -> Option<Gap> {
-        let mut active = self.copied.hsms.iter().filter(|hsm| hsm.state == "ACTIVE");
+        let hsms = self.copied.hsms.as_ref().unwrap_or(&self.shown.hsms.items);
+        let mut active = hsms.iter().filter(|hsm| hsm.state == "ACTIVE");
         let is_gone = active.any(|hsm| cluster.nodes().iter().all(|it| it.hsm().id() != hsm.id));
         (is_gone && cluster.id() == self.cluster_id && self.has_odd_hsm()).then(|| {
             Gap::new(
@@ -174,7 +175,8 @@ impl Record {
             }
             Topic::AllRules => {
                 let mut rules = shown.rules.items.iter();
-                let rule = rules.find(|it| !self.copied.rules.contains(it))?;
+                let copied = self.copied.rules.as_ref()?;
+                let rule = rules.find(|it| !copied.contains(it))?;
                 return Some(Gap::new(
                     format!(
                         "The copy can't represent the rule for `{}`",

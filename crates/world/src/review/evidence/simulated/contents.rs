@@ -31,7 +31,7 @@ impl<'w> Scene<'w> {
         }
     }
 
-    fn active_hsms(&self) -> impl Iterator<Item = &'w Hsm> + use<'w> {
+    pub(super) fn active_hsms(&self) -> impl Iterator<Item = &'w Hsm> + use<'w> {
         self.active_nodes().iter().map(Node::hsm)
     }
 

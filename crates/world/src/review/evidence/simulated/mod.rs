@@ -3,6 +3,7 @@
 mod clients;
 mod contents;
 mod guessing;
+mod holdings;
 mod network;
 mod secrets;
 
