@@ -1,5 +1,5 @@
-//! Measures the time and peak memory of `hsm-dojo init --from` for a cluster at AWS's limits, and at
-//! a tenth of them. See `docs/benchmarks.md`.
+//! Measures the time and peak memory of `hsm-dojo init --from` and `review --from` for a cluster at
+//! AWS's limits, and at a tenth of them. See `docs/benchmarks.md`.
 //!
 //! The target is linear growth: ten times the cluster should cost at most ten times as much.
 
@@ -28,6 +28,10 @@ use self::cost::Cost;
 const SIZES: [(usize, usize, usize); 2] = [(3, 102, 1_667), (28, 1_024, 16_666)];
 const MAX_RATIO: f64 = 10.0;
 const RUNS: usize = 5;
+const LINES: [&str; 2] = [
+    "init copy.json --from files --force",
+    "review --from files --markdown",
+];
 
 /// The attributes that the two halves of a key pair have in common.
 const PAIR_ATTRIBUTES: [&str; 3] = ["check-value", "ec-point", "modulus"];
@@ -42,30 +46,35 @@ fn main() {
         return;
     }
 
-    println!("HSMs  users   keys {:>9} {:>20}", "files", "import");
+    println!("HSMs  users   keys {:>9} {:>20}", "files", "cost");
     let [small, large] = SIZES.map(|(hsms, users, keys)| {
         let directory = tempfile::tempdir().unwrap();
         let files = directory.path().join("files");
         write_cluster(&files, hsms, users, keys);
-        let line = "init copy.json --from files --force";
-        let cost = Cost::median((0..RUNS).map(|_| Cost::measure(directory.path(), line)));
+        let sizes = fs::read_dir(files).unwrap();
+        let bytes: u64 = sizes.map(|it| it.unwrap().metadata().unwrap().len()).sum();
+        let megabytes = bytes as f64 / 1e6;
+        let costs = LINES.map(|line| {
+            let cost = Cost::median((0..RUNS).map(|_| Cost::measure(directory.path(), line)));
+            println!("{hsms:>4} {users:>6} {keys:>6} {megabytes:6.1} MB {cost}  {line}");
+            cost
+        });
 
         let status = run(directory.path(), "status copy.json");
         let counts = format!("users: {users}  keys: {keys}\n");
         assert_eq!(status.matches(&counts).count(), hsms, "{status}");
-
-        let sizes = fs::read_dir(files).unwrap();
-        let bytes: u64 = sizes.map(|it| it.unwrap().metadata().unwrap().len()).sum();
-        let megabytes = bytes as f64 / 1e6;
-        println!("{hsms:>4} {users:>6} {keys:>6} {megabytes:6.1} MB {cost}");
-        cost
+        let csv = run(directory.path(), "review --from files --csv");
+        assert_eq!(csv.lines().count(), keys + 1);
+        costs
     });
-    for (name, ratio) in [
-        ("time", large.millis / small.millis),
-        ("memory", large.megabytes / small.megabytes),
-    ] {
-        let verdict = if ratio <= MAX_RATIO { "" } else { "  MISSED" };
-        println!("{name} ratio: {ratio:.1}{verdict}");
+    for (line, (small, large)) in LINES.iter().zip(small.iter().zip(&large)) {
+        for (name, ratio) in [
+            ("time", large.millis / small.millis),
+            ("memory", large.megabytes / small.megabytes),
+        ] {
+            let verdict = if ratio <= MAX_RATIO { "" } else { "  MISSED" };
+            println!("{line}: {name} ratio {ratio:.1}{verdict}");
+        }
     }
 }
 
@@ -78,7 +87,9 @@ fn run(directory: &Path, line: &str) -> String {
         .output()
         .unwrap();
     let stderr = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{line}: {stderr}");
+    // The sample has a problem that must be fixed.
+    let expected = i32::from(line.starts_with("review"));
+    assert_eq!(output.status.code(), Some(expected), "{line}: {stderr}");
     String::from_utf8(output.stdout).unwrap()
 }
 

@@ -31,11 +31,11 @@ pub(crate) fn add_sample(page: &Page) {
 fn home_page_leads_to_a_report_and_a_copy_that_can_be_removed() {
     let page = Page::open("#/");
     page.click("Check it");
-    page.await_text("describe-clusters");
+    page.await_button("See a sample report");
     add_sample(&page);
     page.await_text("The cluster certificate expire");
     page.await_text("Evidence: clusters.json");
-    page.await_text("To check: ");
+    page.await_text("Check by hand");
     let id = cluster_id();
     assert!(!page.dump_storage().contains(&id));
 
@@ -48,8 +48,8 @@ fn home_page_leads_to_a_report_and_a_copy_that_can_be_removed() {
     page.await_text(&format!("Copy of {id}"));
 
     page.click("Check a cluster");
-    page.click("Remove the copy");
     assert!(!page.has_button("Download Markdown"));
+    page.click("Remove everything");
     page.click("Remove");
     page.wait_until("the copy to go", || !page.dump_storage().contains(&id));
     page.goto("#/sandbox/copy");
@@ -79,11 +79,11 @@ fn bad_file_is_named_as_text_and_loses_nothing() {
         let file = paths.find(|it| it.path().extension().is_some_and(|it| it == "md"))?;
         (fs::read_to_string(file.path()).ok()).filter(|text| text.contains("## Scope"))
     });
-    assert!(report.contains(r"\<img src=x\>.txt"), "{report}");
+    assert!(report.contains("| `clusters.json` |"), "{report}");
 
     page.emulate_paper();
-    page.await_text("Based on the files that you added on");
-    assert!(!page.text().contains("Save the files"));
+    page.await_text("Files and checksums");
+    assert!(!page.text().contains("Try a fix on a copy"));
     page.assert_no_errors();
 }
 
@@ -104,5 +104,29 @@ fn rehearsal_on_the_copy_waits_for_it_after_a_reload() {
     add_sample(&page);
     page.click("Rehearse a runbook");
     page.await_text(&starts_from);
+    page.click("Run the rest");
+    page.await_text("Every selected command succeeded");
+
+    page.goto("#/check");
+    page.click("Remove everything");
+    page.click("Remove");
+    page.await_button("See a sample report");
+    assert!(!page.dump_storage().contains(&cluster_id()));
+    page.assert_no_errors();
+}
+
+#[test]
+fn sample_report_takes_one_click_and_is_never_mixed_with_real_files() {
+    let page = Page::open("#/check");
+    page.click("See a sample report");
+    page.await_text("Sample: 5 problems to fix");
+    page.await_text("ca-2024");
+
+    page.click("Check your own cluster");
+    page.click("Read it");
+    page.await_text("Usage: bash check-cluster.sh");
+    page.click("Close");
+    add_sample(&page);
+    assert!(!page.text().contains("ca-2024"));
     page.assert_no_errors();
 }

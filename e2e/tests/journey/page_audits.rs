@@ -101,9 +101,17 @@ const SCENES: &[Scene] = &[
         setup: |page| page.await_text("Built-in runbooks"),
     },
     Scene {
-        name: "the commands that check a cluster",
+        name: "the steps that check a cluster",
         route: "#/check",
-        setup: |page| page.await_text("describe-clusters"),
+        setup: |page| page.await_button("See a sample report"),
+    },
+    Scene {
+        name: "the sample report",
+        route: "#/check",
+        setup: |page| {
+            page.click("See a sample report");
+            page.await_text("Files and checksums");
+        },
     },
     Scene {
         name: "a real cluster's review",

@@ -26,6 +26,8 @@ mod lessons {
 }
 mod native {
     mod broken_scripts;
+    #[cfg(target_os = "linux")]
+    mod check_script;
     mod client_directory;
     mod custom_ca;
     mod manual;

@@ -2,9 +2,11 @@
 
 use std::fs::{self, File};
 
+use dojo_base::bytes::to_hex;
 use dojo_import::{BYTES_MAX, FILES_MAX};
 use dojo_world::COPY_PASSWORD;
 use serde_json::Value;
+use sha2::{Digest, Sha256};
 
 use super::helpers::{assert_status, parse_json_lines, run_dojo};
 use crate::support::{
@@ -401,4 +403,46 @@ fn a_runbook_is_not_blamed_for_the_copys_made_up_passwords() {
 fn the_review_dates_the_newest_backup() {
     let title = finding(&imported(), "backups")["title"].to_string();
     assert_contains(&title, "The newest is from 2026-09-14");
+}
+
+#[test]
+fn review_reads_the_scripts_file_and_writes_nothing() {
+    let native = sample();
+    let before = native.file_names();
+    let review = |options: &[&str]| {
+        run_dojo(
+            &native,
+            &[&["review", "--from", "sample-collection.txt"], options].concat(),
+        )
+    };
+
+    let markdown = review(&["--markdown"]);
+    assert_status(&markdown, 1);
+    let digest = Sha256::digest(fs::read(native.path("sample-collection.txt")).unwrap());
+    assert_contains(&markdown.stdout, &to_hex(&digest));
+    assert_contains(&review(&["--csv"]).stdout, "\"ca-2024\",\"private\"");
+    for row in parse_json_lines(&review(&["--json"]).stdout) {
+        assert_eq!(row["cluster_id"], "cluster-jmabkl4s6ro");
+        assert!(row["as_of"].as_str().unwrap().starts_with("2026-09-14T"));
+    }
+    assert_status(&review(&["--csv", "--json"]), 2);
+    assert_eq!(native.file_names(), before);
+}
+
+#[test]
+fn runbook_prints_every_runbook_and_the_script_that_one_of_them_saves() {
+    let native = NativeEnv::new();
+    let print = |argument: &str| run_dojo(&native, &["runbook", argument]);
+    let list = run_dojo(&native, &["runbook"]).stdout;
+    assert_contains(&list, "build-a-cluster");
+    for line in list.lines() {
+        assert_contains(
+            &print(line.split(' ').next().unwrap()).stdout,
+            "# Runbook: ",
+        );
+    }
+    let script = fs::read_to_string(root().join("static/runbooks/check-cluster.sh")).unwrap();
+    assert_eq!(print("--script").stdout, script);
+    assert_contains(&print("review-cluster").stdout, &script);
+    assert_status(&print("no-such-runbook"), 2);
 }

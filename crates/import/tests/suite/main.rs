@@ -8,10 +8,12 @@
     reason = "tests may use files, clocks, and environment variables, unlike the simulator"
 )]
 
+mod collection;
 mod example;
 mod files;
 mod lab;
 mod planted;
+mod report;
 mod review;
 
 use dojo_test_lab as support;

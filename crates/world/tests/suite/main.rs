@@ -8,6 +8,7 @@
     reason = "tests may use files, clocks, and environment variables, unlike the simulator"
 )]
 
+mod key_checks;
 mod probe;
 mod resilience;
 mod review;

@@ -152,9 +152,10 @@ fn build_restore_and_tear_down(region: &str, mode: &str) {
     }
     if region == INSTANCE_REGION {
         follow("check-a-cluster", region, mode, &native);
-        let status = run("hsm-dojo init copy.json --from cluster-*-check > /dev/null
-            hsm-dojo review copy.json --json > review.json || echo $?
-            jq -r 'select(.check == \"second-admin\").status' review.json");
+        let status = run(
+            "hsm-dojo review --from cluster-*-check --json > review.json || echo $?
+            jq -r 'select(.check == \"second-admin\").status' review.json",
+        );
         // The exit status says that the files didn't decide every check.
         assert_eq!(status, "3\npassed\n");
     }

@@ -106,7 +106,7 @@ impl<T: Terminals> Reader<T> {
         if !step.is_for_each_owner {
             return self.perform_once(step);
         }
-        if ["list-own-keys", "save-owner-keys"].contains(&step.id.as_str()) {
+        if ["list-own-keys", "collect-as-owner", "save-owner-keys"].contains(&step.id.as_str()) {
             self.find_owners();
         }
         let mut output = String::new();
@@ -145,6 +145,7 @@ impl<T: Terminals> Reader<T> {
         name: &str,
         role: &str,
     ) -> Result<String, String> {
+        name.clone_into(&mut self.user);
         let mut step = step.clone();
         let values = Values::from([("KEY_OWNER".into(), name.into())]);
         for entry in &mut step.entries {

@@ -1,7 +1,7 @@
 //! The state that each built-in runbook starts from.
 
 use dojo_base::console::Effect;
-use dojo_lab::{Driver, FIRST_TERMINAL, course};
+use dojo_lab::{Driver, FIRST_TERMINAL};
 use dojo_runbook::{Runbook, Values};
 
 use crate::Terminal;

@@ -204,7 +204,7 @@ impl Drift {
     }
 }
 
-fn order_key(hsm: &Hsm) -> Key {
+pub(super) fn order_key(hsm: &Hsm) -> Key {
     Key::clone(
         hsm.keys()
             .iter()

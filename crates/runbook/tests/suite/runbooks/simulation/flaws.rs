@@ -1,11 +1,14 @@
 //! The ways to give a cluster each of the readiness review's findings.
 
+use std::rc::Rc;
+
+use dojo_base::crypto::keys::Algorithm;
 use dojo_cluster::hsm::UserType;
 use dojo_world::Preset;
 
 use super::{
     LAST_HSM,
-    drift::Drift,
+    drift::{Drift, order_key},
     operator::{CLI, Operator},
 };
 use crate::support::{Terminal, clusters::ClusterPlan};
@@ -29,6 +32,9 @@ pub(super) enum Flaw {
     SharedAdminPassword,
     PredictablePassword,
     KeyQuorumWithoutApprovers,
+    /// Two keys with one label, which can be exported and can both wrap and decrypt.
+    LooseKeys,
+    RetiredAlgorithm,
     Drifted(Drift),
     /// The account has only [`ClusterPlan::DANGEROUS`].
     BadlyBuilt,
@@ -50,7 +56,9 @@ impl Flaw {
     ];
 
     /// The flaws that one cluster can have together, in an order that works.
-    pub(super) const MISTAKES: [Self; 17] = [
+    pub(super) const MISTAKES: [Self; 19] = [
+        Self::LooseKeys,
+        Self::RetiredAlgorithm,
         Self::ReadableClientKey,
         Self::SharedAdminPassword,
         Self::PredictablePassword,
@@ -109,6 +117,21 @@ impl Flaw {
                  --share-crypto-users refunds --manage-key-quorum-value 2 \
                  --use-key-quorum-value 2",
             ),
+            Self::LooseKeys => {
+                let line = "key generate-symmetric aes --key-length-bytes 32 --label loose \
+                            --attributes wrap=true decrypt=true";
+                operator.cli("orders", line);
+                operator.cli("orders", line);
+            }
+            // CloudHSM CLI can't generate a Triple DES key.
+            Self::RetiredAlgorithm => operator.change_production(|cluster| {
+                for hsm in cluster.hsms_mut() {
+                    let mut key = order_key(hsm);
+                    (key.handle, key.label) = (102, "legacy".to_owned());
+                    Rc::make_mut(&mut key.material).algorithm = Algorithm::Des3;
+                    assert!(hsm.put_key(&Rc::new(key)));
+                }
+            }),
             Self::Drifted(drift) => drift.apply(operator, LAST_HSM),
             Self::BadlyBuilt => {
                 operator.start_over(&ClusterPlan::DANGEROUS.commands());

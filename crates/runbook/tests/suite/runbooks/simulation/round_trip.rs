@@ -1,14 +1,17 @@
 //! Follows "Check a cluster" on clusters with problems, imports the files, and compares the copy's
 //! review with the original's.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    convert::identity,
+};
 
 use dojo_cluster::{hsm::UserType, secret::Salt};
 use dojo_import::{ImportError, Importer};
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_world::{
     World,
-    review::{Finding, Review},
+    review::{Finding, Need, Review},
 };
 
 use super::{
@@ -47,26 +50,26 @@ fn review(world: &World) -> Findings {
     findings.into_iter().collect()
 }
 
-/// Follows the runbook to its end, deleting a key list that fails its check as the step advises.
-fn follow(operator: &mut Operator, id: &str) {
+/// Has each key owner run the script, or log in interactively if it skips them for having MFA.
+fn add_keys(operator: &mut Operator, admin_output: &str) {
+    let runbook = find(CHECK);
+    let step = |id| runbook.steps().find(|step| step.id == id).unwrap();
     let hsm = promises::clusters(operator.world()).next().unwrap().nodes()[0].hsm();
     let owners: Vec<_> = (hsm.users().iter())
-        .filter(|user| user.user_type() == UserType::Cu && user.name() != "kmsuser")
+        .filter(|user| user.user_type() == UserType::Cu)
         .map(|user| user.name().to_owned())
-        .filter(|name| !operator.reader.absent.contains(name.as_str()))
         .collect();
-    for step in find(CHECK).steps().skip(3) {
-        let reader = &mut operator.reader;
-        if step.is_for_each_owner {
-            for name in &owners {
-                if reader.perform_as(step, name, "crypto-user").is_err() {
-                    reader.type_lines(&format!("rm {id}-check/{name}.keys"));
-                }
-            }
-        } else if reader.perform(step).is_err() && step.id == "save-admin-keys" {
-            reader.type_lines(&format!("rm {id}-check/admin-list.keys"));
+    let reader = &mut operator.reader;
+    if admin_output.contains("has MFA") {
+        _ = reader.perform(step("save-admin-keys"));
+    }
+    for name in owners {
+        let result = reader.perform_as(step("collect-as-owner"), &name, "crypto-user");
+        if result.is_err_and(|output| output.contains("has MFA")) {
+            _ = reader.perform_as(step("save-owner-keys"), &name, "crypto-user");
         }
     }
+    reader.perform(step("save-backup-copies")).unwrap();
 }
 
 /// Returns the files, and the world as the runbook found it once the client used the right cluster.
@@ -78,14 +81,16 @@ fn save_files(operator: &mut Operator) -> (Files, World) {
     values.insert("OTHER_REGION".into(), "us-east-1".into());
 
     let mut before = operator.world().clone();
-    for step in find(CHECK).steps().take(3).skip(1) {
-        let result = operator.reader.perform(step);
-        if result.is_err_and(|output| output.contains("FAIL: client")) {
+    let mut output = String::new();
+    for step in find(CHECK).parts[0].steps.iter().skip(1) {
+        output = operator.reader.perform(step).unwrap_or_else(identity);
+        if output.contains("Didn't use CloudHSM CLI") {
             operator.configure(&id, "us-west-2");
             before = operator.world().clone();
+            output = operator.reader.perform(step).unwrap_or_else(identity);
         }
     }
-    follow(operator, &id);
+    add_keys(operator, &output);
 
     let listing = (operator.reader).type_lines(&format!("printf '%s\\n' {id}-check/*"));
     let files = listing.lines().filter_map(|path| {
@@ -124,7 +129,8 @@ fn differences(world: &World, files: &Files, original: &Findings, copy: &Finding
     let mut nodes = production.nodes().iter();
     let has_unseen_hsm = nodes.any(|node| !node.faults().is_reachable());
     // CloudHSM CLI can't start if the only HSM in its configuration is down.
-    let has_no_client = has_unseen_hsm && !files.contains_key("hsm-info.json");
+    let mut texts = files.values().map(|bytes| String::from_utf8_lossy(bytes));
+    let has_no_client = has_unseen_hsm && texts.all(|text| !text.contains("\"serial-number\""));
     let mut problems = Vec::new();
     for (check, old) in original {
         let new = &copy[check];
@@ -156,16 +162,46 @@ fn differences(world: &World, files: &Files, original: &Findings, copy: &Finding
     problems
 }
 
-/// Lists each way to damage one file: its name, and the length to keep unless it's removed.
-fn damage(files: &Files) -> Vec<(&String, Option<usize>)> {
-    let mut all = Vec::new();
-    for (name, bytes) in files {
-        // A transcript that ends between two responses still has only valid JSON.
-        let ends = (2..bytes.len().saturating_sub(1)).filter(|&end| bytes[..end].ends_with(b"\n}"));
-        let lengths = ends.chain([0, bytes.len() / 2]).map(Some);
-        all.extend(lengths.chain([None]).map(|length| (name, length)));
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Damage {
+    Missing(String),
+    Truncated(String, usize),
+    /// This `command:` line's command fails whenever the script runs it.
+    Failed(String),
+}
+
+impl Damage {
+    fn all(files: &Files) -> BTreeSet<Self> {
+        let mut all = BTreeSet::new();
+        for (name, bytes) in files {
+            // A transcript that ends between two responses still has only valid JSON.
+            let ends = 2..bytes.len().saturating_sub(1);
+            let ends = ends.filter(|&end| bytes[..end].ends_with(b"\n}"));
+            let lengths = ends.chain([0, bytes.len() / 2]);
+            all.extend(lengths.map(|length| Self::Truncated(name.clone(), length)));
+            all.insert(Self::Missing(name.clone()));
+            let text = String::from_utf8_lossy(bytes);
+            let commands = text.lines().filter(|line| line.starts_with("command: "));
+            all.extend(commands.map(|line| Self::Failed(line.to_owned())));
+        }
+        all
     }
-    all
+
+    fn apply(&self, files: &mut Files) {
+        match self {
+            Self::Missing(name) => _ = files.remove(name),
+            Self::Truncated(name, length) => files.get_mut(name).unwrap().truncate(*length),
+            Self::Failed(line) => {
+                for bytes in files.values_mut() {
+                    let text = String::from_utf8_lossy(bytes);
+                    if let Some((start, rest)) = text.split_once(&format!("{line}\n")) {
+                        let rest = rest.replacen("\nstatus: ", "\nstatus: 1", 1);
+                        *bytes = format!("{start}{line}\n{rest}").into_bytes();
+                    }
+                }
+            }
+        }
+    }
 }
 
 /// Describes everything that goes wrong in a round trip, trying every `stride`th kind of damage.
@@ -179,17 +215,14 @@ fn round_trip(mut operator: Operator, first: usize, stride: usize) -> Vec<String
         Err(error) => problems.push(format!("the import failed: {error}")),
     }
 
-    let damage = damage(&files).into_iter();
-    for (name, length) in damage.skip(first % stride).step_by(stride) {
+    let all = Damage::all(&files).into_iter();
+    for damage in all.skip(first % stride).step_by(stride) {
         let mut files = files.clone();
-        match length {
-            Some(length) => files.get_mut(name).unwrap().truncate(length),
-            None => _ = files.remove(name),
-        }
+        damage.apply(&mut files);
         // An import that's rejected passes nothing.
         for (check, new) in import(&files, after).unwrap_or_default() {
             if original[&check].is_problem() && new.status == ReviewStatus::Passed {
-                problems.push(format!("{check} passes with {name} cut to {length:?}"));
+                problems.push(format!("{check} passes with {damage:?}"));
             }
         }
     }
@@ -220,27 +253,23 @@ fn heavy_each_kind_of_drift_survives_an_import() {
 }
 
 #[test]
-fn the_runbook_saves_every_file_for_a_healthy_cluster() {
+fn heavy_the_runbook_leaves_a_healthy_cluster_needing_no_more_data() {
     let start = production();
-    let (expected, _) = save_files(&mut start.clone());
-    for name in ["admin-list.keys", "orders.keys", "cloudhsm-pkcs11.cfg"] {
-        assert!(expected.contains_key(name), "{name}");
-    }
     for drift in [
         Drift::OwnerMfa,
         Drift::AdminMfa,
-        Drift::OneHsm,
         Drift::Quorum,
         Drift::ClientSettings,
     ] {
         let mut operator = start.clone();
         drift.apply(&mut operator, super::LAST_HSM);
-        let (files, _) = save_files(&mut operator);
-        assert!(
-            files.keys().eq(expected.keys()),
-            "{drift:?}: {:?}",
-            files.keys()
-        );
+        let (files, before) = save_files(&mut operator);
+        let findings = import(&files, &before).unwrap();
+        let undecided: Vec<_> = (findings.values())
+            .filter(|finding| finding.need == Some(Need::Data))
+            .map(|finding| &finding.title)
+            .collect();
+        assert!(undecided.is_empty(), "{drift:?}: {undecided:?}");
     }
 }
 
