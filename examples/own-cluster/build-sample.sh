@@ -4,7 +4,7 @@
 set -euo pipefail
 password=Sample-Passw0rd
 export AWS_EC2_METADATA_DISABLED=true AWS_REGION=us-west-2
-hsm-dojo init cluster.json --preset empty-account --seed 7
+hsm-dojo init cluster.json --preset empty-account --seed "${HSM_DOJO_SEED:-7}"
 hsm-dojo install bin --state cluster.json --aws
 PATH=$PWD/bin:$PATH
 [[ $(command -v aws) == "$PWD/bin/aws" ]]

@@ -144,7 +144,7 @@ fn heavy_final_result_has_the_review_from_the_moment_of_completion() {
     let mut result = learner.result("Learner");
     assert_eq!(
         result.attempts[0].claim.review_summary().unwrap(),
-        "19 passed, 3 skipped, 2 warnings (Admin quorum, Mutual TLS)"
+        "19 passed, 7 skipped, 2 warnings (Admin quorum, Mutual TLS)"
     );
     assert!(matches!(verdict(&result.write()), Verdict::Verified(_)));
 

@@ -107,11 +107,11 @@ fn review_reports_the_certificate_with_its_evidence_and_the_skipped_checks() {
         .collect::<Vec<_>>()
         .join(" ");
     for expected in [
-        "of the 24 checks",
-        "imported on 20",
+        "of the 28 checks",
+        "a real cluster as of 20",
         "Must fix The cluster certificate",
         "Evidence: clusters.json",
-        "Skipped Password strength: ",
+        "By hand Password strength: ",
         &format!("To check: {}", passwords["fix"].as_str().unwrap()),
     ] {
         assert_contains(&text, expected);
@@ -249,8 +249,8 @@ fn options_that_define_the_environment_are_rejected() {
 #[test]
 fn unusable_files_are_rejected() {
     for (script, message) in [
-        ("rm -r files", "can't read the directory"),
-        ("rm -r files; touch files", "can't read the directory"),
+        ("rm -r files", "can't read it: No such file"),
+        ("rm -r files; touch files", "`files` is empty"),
         ("rm files/*; mkdir files/old", "there are no files"),
         ("rm files/clusters.json", "describe-clusters"),
         ("head -c 300 files/users.json > files/cut", "cut"),
@@ -392,11 +392,11 @@ fn a_runbook_is_not_blamed_for_the_copys_made_up_passwords() {
         "copy",
         "--dry-run",
     ];
-    assert_contains(&run_dojo(&native, &rehearse).stderr, COPY_PASSWORD);
+    assert_status(&run_dojo(&native, &rehearse), 0);
     let other = ["--set", "password=Another-1"];
     let output = run_dojo(&native, &[&rehearse[..], &other].concat());
     assert_status(&output, 3);
-    assert_contains(&output.stdout, "README.txt");
+    assert_contains(&output.stdout, COPY_PASSWORD);
 }
 
 #[test]

@@ -23,10 +23,10 @@ fn dangerous_cluster_fails_with_a_risk_and_a_fix_for_each_finding() {
     for expected in [
         "but it isn't ready for production (8 to fix, 4 warnings,\n6 passed).\n",
         "(hsm2m.medium, FIPS mode)\n",
-        "Must fix  An HSM is in a public subnet\n          Risk: `public-a`",
+        "Must fix   An HSM is in a public subnet\n           Risk: `public-a`",
         "Fix (requires a new cluster): Create a new cluster",
-        "            aws ec2 revoke-security-group-ingress --group-id sg-",
-        "Passed    Backups are kept for 90 days\n",
+        "             aws ec2 revoke-security-group-ingress --group-id sg-",
+        "Passed     Backups are kept for 90 days\n",
     ] {
         assert!(
             text.stdout.contains(expected),
@@ -38,7 +38,7 @@ fn dangerous_cluster_fails_with_a_risk_and_a_fix_for_each_finding() {
     let json = run_dojo(&native, &["review", "state.json", "--json"]);
     assert_status(&json, 1);
     let rows = parse_json_lines(&json.stdout);
-    assert_eq!(rows.len(), 24);
+    assert_eq!(rows.len(), 28);
     assert_eq!(rows[0]["check"], "private-subnets");
     assert_eq!(rows[0]["status"], "must-fix");
     assert_eq!(rows[0]["needs_new_cluster"], false);
@@ -165,7 +165,7 @@ fn certificate_that_has_expired_in_real_life_must_be_fixed() {
         ],
     );
 
-    let expected = "Must fix  The CA certificate has expired";
+    let expected = "Must fix   The CA certificate has expired";
     assert!(
         run_dojo(&native, &["review", "state.json"])
             .stdout

@@ -165,10 +165,19 @@ pub(super) fn missing_configs(facts: &Facts) -> Option<Gap> {
 }
 
 pub(super) fn unprotected_clients(facts: &Facts) -> Part<Config> {
+    let skippers = (facts.clients.iter()).filter(|it| it.entry.skips_availability_check);
+    let (unprotected, others): (Vec<_>, Vec<_>) = skippers.partition(|it| it.is_for_cluster);
+    let doubt = others.first().map(|client| {
+        let file = config(facts, client).file;
+        Gap::manual(
+            format!(
+                "`{file}` turns off the key availability check, but might be for another cluster"
+            ),
+            "Find out which cluster that client uses. If it's this one, turn the check back on.",
+        )
+    });
     let clients = facts.clients.iter().filter(|client| client.is_for_cluster);
-    let unprotected = (clients
-        .clone()
-        .filter(|it| it.entry.skips_availability_check))
-    .map(|client| config(facts, client));
-    from_files(facts, clients.map(|it| it.file), unprotected).incomplete(missing_configs(facts))
+    let unprotected = unprotected.into_iter().map(|client| config(facts, client));
+    from_files(facts, clients.map(|it| it.file), unprotected)
+        .incomplete(missing_configs(facts).or(doubt))
 }

@@ -81,7 +81,7 @@ fn labels_stay_text_in_the_markdown_and_the_csv() {
             }
         }
         assert!(
-            labels.contains(&label.replace('\n', " ")),
+            labels.contains(&label.replace('\n', "^J")),
             "{label}: {labels:?}"
         );
         assert!(!report.keys_csv().contains("\"="), "{label}");

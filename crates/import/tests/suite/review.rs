@@ -43,7 +43,7 @@ fn the_description_alone_decides_four_checks() {
     let mut files = Files::example();
     files.0.retain(|name, _| name == "clusters.json");
     let review = Review::of(&files.import().unwrap().world);
-    assert_contains(&review.headline(), "4 of the 24 checks");
+    assert_contains(&review.headline(), "4 of the 28 checks");
     for (check, finding) in review.findings {
         if finding.status == NotApplicable {
             assert!(!finding.fix.is_empty(), "{check}");
@@ -257,7 +257,7 @@ fn a_rejected_file_changes_nothing() {
     let files = Files::example();
     let mut list = files.json("keys-invoices.json");
     list["data"]["matched_keys"][0]["key-reference"] = "0x00000000000fffff".into();
-    list["data"]["matched_keys"][4]["attributes"]["label"] = "contradiction".into();
+    list["data"]["matched_keys"][4]["key-reference"] = "not a number".into();
     let mut importer = Importer::default();
     for (name, bytes) in &files.0 {
         importer.add(name, bytes, None).unwrap();

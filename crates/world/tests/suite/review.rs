@@ -60,7 +60,15 @@ fn well_built_cluster_is_warned_only_about_optional_protections() {
     );
     assert_eq!(
         checks_with(&terminal, ReviewStatus::NotApplicable),
-        ["approvers", "keys-in-sync", "client-keys"]
+        [
+            "approvers",
+            "keys-in-sync",
+            "client-keys",
+            "key-export",
+            "key-purpose",
+            "key-algorithms",
+            "key-labels"
+        ]
     );
 }
 

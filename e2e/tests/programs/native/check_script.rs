@@ -17,12 +17,12 @@ const PASSWORDS: [(&str, &str); 4] = [
 ];
 
 /// Logs each call to CloudHSM CLI or jq, with the PIN that it got.
-const SPY: &str = r#"mv bin/cloudhsm-cli real/cloudhsm-cli
-for program in "$PWD/real/cloudhsm-cli" "$(command -v jq)"; do
+const SPY: &str = r#"mkdir spy
+for program in "$PWD/bin/cloudhsm-cli" "$(command -v jq)"; do
   printf '%s\n' '#!/bin/bash' \
     'echo "${0##*/} [${CLOUDHSM_PIN-}${password-}] ${*:1:3}" | head -n 1 >> calls' \
-    "exec $program \"\$@\"" > "bin/${program##*/}"
-  chmod +x "bin/${program##*/}"
+    "exec $program \"\$@\"" > "spy/${program##*/}"
+  chmod +x "spy/${program##*/}"
 done"#;
 
 struct Cluster {
@@ -54,13 +54,13 @@ impl Cluster {
     }
 
     fn spy(&self) {
-        self.native.bash_ok(&format!("mkdir real; {SPY}"));
+        self.native.bash_ok(SPY);
     }
 
     /// Runs the script at a terminal after `prefix`, and returns what it printed.
     fn collect(&self, prefix: &str, password_of: impl Fn(&str) -> &'static str) -> String {
         let start = format!(
-            r#"export HOME=$PWD PATH=$PWD/bin:$PATH AWS_EC2_METADATA_DISABLED=true
+            r#"export HOME=$PWD PATH=$PWD/spy:$PWD/bin:$PATH AWS_EC2_METADATA_DISABLED=true
             test "$(command -v aws)" = "$PWD/bin/aws" || exit
             {prefix} check-cluster.sh {}; echo "finished: $?""#,
             self.id
@@ -195,7 +195,7 @@ fn a_troubled_cluster_gets_one_try_for_each_user_who_is_safe_to_try() {
             "cloudhsm-cli [reports:Sample-Passw0rd] key list --verbose",
         ]
     );
-    assert_not_contains(&(cluster.file() + &output), "Passw0rd");
+    assert_not_contains(&(cluster.file() + output.as_str()), "Passw0rd");
     let review = cluster.review();
     let status = |check: &str| &review.iter().find(|row| row["check"] == check).unwrap()["status"];
     assert_eq!(status("hsm-health"), "must-fix");
@@ -246,11 +246,11 @@ fn mfa_users_and_kmsuser_are_never_asked_and_a_timeout_ends_a_login() {
     let cluster = Cluster::healthy();
     cluster.spy();
     cluster.native.bash_ok(
-        r#"real/cloudhsm-cli user list | jq '.data.users |= map(
+        r#"bin/cloudhsm-cli user list | jq '.data.users |= map(
           if .username == "bob" then .username = "kmsuser"
           elif .username != "alice" then .mfa = [{strategy: "token-sign", status: "enabled"}]
           else . end)' > users.json
-        sed -i '$i [[ $1 != user ]] || exec cat users.json; [[ -z $CLOUDHSM_PIN ]] || exit 124' bin/cloudhsm-cli"#,
+        sed -i '$i [[ $1 != user ]] || exec cat users.json; [[ -z $CLOUDHSM_PIN ]] || exit 124' spy/cloudhsm-cli"#,
     );
     let output = cluster.collect("bash", right_password);
 

@@ -13,7 +13,7 @@ use super::options::{FLAGS, Flag, Subcommand, TOOLS, TOPICS, Topic, Value, tool_
 const SUMMARY: &str = "a training simulator for AWS CloudHSM";
 
 /// The options shown on the overview page, in order. The rest are left out to save space.
-const COMMON_OPTIONS: [&str; 4] = ["list", "lesson", "drill", "preset"];
+const COMMON_OPTIONS: [&str; 3] = ["list", "lesson", "drill"];
 
 pub(crate) fn help(topic: Topic) -> String {
     let page = match topic {

@@ -19,7 +19,6 @@ const ERRORS: &[(&str, &str)] = &[
     ("degraded-hsm", "hsm-degraded"),
     ("git-bash-ca-subject", "openssl-subject"),
     ("git-bash-client-ca-subject", "openssl-subject"),
-    ("mistyped-instance-to-check", "ec2-request"),
     ("mistyped-test-password", "login-failure"),
     ("key-differs-in-production", "not-replicated"),
     ("miswritten-passphrase", "wrong-passphrase"),
@@ -34,6 +33,7 @@ const ERRORS: &[(&str, &str)] = &[
 
 /// The problems that show only as an ordinary user list, an empty list, or no output at all.
 const NO_ERROR: &[&str] = &[
+    "mistyped-cluster-to-check",
     "aws-cli-1",
     "cli-already-activated",
     "cli-interrupted",

@@ -178,7 +178,7 @@ fn a_mark_without_a_fingerprint_approves_the_steps_first_release() {
         ("tear-down", "reduce-permissions", true),
         ("tear-down", "take-inventory", true),
         ("back-up-and-restore", "configure-for-production", true),
-        ("tear-down", "preflight", false),
+        ("tear-down", "preflight", true),
         ("tear-down", "delete-hsms", true),
         ("tear-down", "wait-for-final-backup", true),
         ("tear-down", "delete-cluster", false),

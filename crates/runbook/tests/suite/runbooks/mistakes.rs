@@ -283,7 +283,7 @@ pub(super) const MISTAKES: &[(&str, &str, Mistake)] = &[
     (
         "create-check-directory",
         "create-check-directory",
-        Before("mkdir \"$CLUSTER_ID-check\""),
+        Typo("mkdir -m", "mkdir \"$CLUSTER_ID-check\"; mkdir -m"),
     ),
     ("collect-as-admin", "create-check-directory", Skip),
     ("collect-as-admin", "save-check-script", Skip),

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use dojo_base::bytes::to_hex;
 use dojo_lab::course::{self, Entry, practice::has_surprises};
 use dojo_machine::Flavour;
-use dojo_runbook::{Runbook, Secret, Terminal, Values};
+use dojo_runbook::{CHECK_SCRIPT, Runbook, Secret, Terminal, Values};
 use sha2::{Digest, Sha256};
 
 use super::{BUILD, CHECK, all_runbooks, learner::Learner, new_reader};
@@ -100,8 +100,9 @@ fn no_step_needs_two_peoples_passwords() {
         for step in runbook.steps() {
             assert!(step.secrets.len() <= 1, "{}", step.id);
             let is_the_owners = |secret: &&Secret| secret.placeholder == "<KeyOwnerPassword>";
-            if step.secrets.iter().any(is_the_owners) {
-                // An owner types their password into AWS's own tool, and never into a script.
+            // An owner types their password into AWS's own tool. The only exception is the collection
+            // script, whose handling of it is tested in real Bash.
+            if step.secrets.iter().any(is_the_owners) && step.id != "collect-as-owner" {
                 let mut code = step
                     .entries
                     .iter()
@@ -134,7 +135,7 @@ fn the_admins_name_is_a_value() {
     for runbook in all_runbooks() {
         let markdown = unmarked_markdown(&runbook, &Values::new());
         assert!(
-            !markdown.contains(":-"),
+            !markdown.replace(CHECK_SCRIPT, "").contains(":-"),
             "{} has a default that isn't declared",
             runbook.id
         );
@@ -230,6 +231,9 @@ fn the_policy_for_checking_a_cluster_allows_its_commands_and_only_reads() {
 
     let mut used = actions_in(&unmarked_markdown(&runbook, &Values::new()));
     used.insert("kms:describecustomkeystores".into());
+    let lists = regex_lite::Regex::new("for list in (.*); do").unwrap();
+    let lists = lists.captures(CHECK_SCRIPT).unwrap()[1].replace('-', "");
+    used.extend(lists.split(' ').map(|list| format!("ec2:describe{list}")));
     assert_eq!(used, allowed);
 }
 

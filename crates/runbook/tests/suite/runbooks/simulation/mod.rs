@@ -131,10 +131,9 @@ fn assert_safe(cases: impl Iterator<Item = (Option<u64>, Case)>) {
 #[test]
 fn heavy_every_runbook_for_an_active_cluster_has_the_preflight_and_finishes_on_a_healthy_one() {
     for runbook in all_runbooks() {
-        if runbook.id != BUILD && !runbook.id.starts_with("activate") {
-            // The round trip follows the read-only runbook, which mustn't stop at any drift.
-            let is_followed = RUNBOOKS.contains(&runbook.id.as_str()) || runbook == find(CHECK);
-            assert!(is_followed, "{}", runbook.id);
+        // The round trip follows the read-only runbook, whose script checks the client itself.
+        if runbook.id != BUILD && !runbook.id.starts_with("activate") && runbook != find(CHECK) {
+            assert!(RUNBOOKS.contains(&runbook.id.as_str()), "{}", runbook.id);
             let first: Vec<_> = runbook.steps().take(3).map(|step| &step.id).collect();
             assert_eq!(first, ["connect", "check-account", "preflight"]);
         }

@@ -255,12 +255,7 @@ fn heavy_each_kind_of_drift_survives_an_import() {
 #[test]
 fn heavy_the_runbook_leaves_a_healthy_cluster_needing_no_more_data() {
     let start = production();
-    for drift in [
-        Drift::OwnerMfa,
-        Drift::AdminMfa,
-        Drift::Quorum,
-        Drift::ClientSettings,
-    ] {
+    for drift in [Drift::Quorum, Drift::ClientSettings] {
         let mut operator = start.clone();
         drift.apply(&mut operator, super::LAST_HSM);
         let (files, before) = save_files(&mut operator);
@@ -270,6 +265,19 @@ fn heavy_the_runbook_leaves_a_healthy_cluster_needing_no_more_data() {
             .map(|finding| &finding.title)
             .collect();
         assert!(undecided.is_empty(), "{drift:?}: {undecided:?}");
+    }
+}
+
+#[test]
+fn heavy_users_with_mfa_save_their_keys_without_the_script() {
+    for (drift, file) in [
+        (Drift::OwnerMfa, "orders.keys"),
+        (Drift::AdminMfa, "admin-list.keys"),
+    ] {
+        let mut operator = production();
+        drift.apply(&mut operator, super::LAST_HSM);
+        let (files, _) = save_files(&mut operator);
+        assert!(String::from_utf8_lossy(&files[file]).contains("order-data"));
     }
 }
 
