@@ -4,7 +4,11 @@
 //! is the parent of the commands that it runs. A [`Console`](crate::console::Console) that holds a
 //! record adds each effect and event to the command that caused it. A record is never saved.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    any::Any,
+    collections::{BTreeMap, BTreeSet},
+    rc::Rc,
+};
 
 use crate::{console::Effect, event::ToolEvent};
 
@@ -62,6 +66,8 @@ pub struct Command {
     pub words: Vec<String>,
     /// The variables that were assigned before the words, with their expanded values.
     pub assignments: Vec<(String, String)>,
+    /// The names of all the variables that the command set, as `read` does.
+    pub variables: Vec<String>,
     /// The files after `<`.
     pub inputs: Vec<String>,
     /// The files after `>` or `>>`.
@@ -79,12 +85,14 @@ pub struct Command {
     pub check: Check,
     /// With [`Check::And`], the name of the command after the `&&`, if it has one.
     pub guarded: String,
-    /// Whether another command comes next no matter what, as in `A; B`.
-    pub is_followed: bool,
+    /// The compiled script that this is part of, which only the shell can read, and its index there.
+    pub step: Option<(Rc<dyn Any>, usize)>,
     /// Whether `set -e` was on.
     pub exits_on_error: bool,
     /// The exit status. It's `None` for a tool's line, or for a command that hasn't ended.
     pub status: Option<i32>,
+    /// Whether the shell's status was 0 afterward. Unlike `status`, this is set for a header.
+    pub is_true: bool,
     /// The events that the command reported.
     pub events: Vec<ToolEvent>,
     /// The start of what the command printed on the terminal. It's dropped after a success.
@@ -251,6 +259,7 @@ impl Record {
         };
         while let Some((_, index)) = process.open.pop_if(|(own, _)| *own >= depth) {
             let command = &mut self.commands[index];
+            command.is_true = status == 0;
             if !matches!(command.kind, Kind::Header | Kind::ToolLine) {
                 command.status = Some(status);
             }

@@ -1,10 +1,12 @@
 //! One command's words, whether they were read from a runbook or recorded by the shell.
 
+use std::collections::BTreeSet;
+
 use dojo_cluster::cloudhsm_cli::{Affects, CliCommand};
 use dojo_machine::Extension;
 use dojo_world::{Tool, option_values, probe::Component};
 
-use crate::spelling::is_near;
+use crate::{run::needs, spelling::is_near};
 
 /// The SDK 3 commands that take a user type, a username, and possibly a password, in that order.
 const USER_COMMANDS: [&str; 4] = ["loginHSM", "createUser", "changePswd", "deleteUser"];
@@ -251,6 +253,45 @@ impl Invocation {
         })
     }
 
+    /// Returns the user in the `CLOUDHSM_PIN` that this sets.
+    pub(crate) fn login(&self) -> Option<&str> {
+        let (_, pin) = self
+            .assignments
+            .iter()
+            .find(|(it, _)| it == "CLOUDHSM_PIN")?;
+        pin.split(':').next()
+    }
+
+    /// Returns the program and its subcommands.
+    pub(crate) fn operation(&self) -> Vec<&str> {
+        self.keywords()
+            .take_while(|it| !it.starts_with('-'))
+            .collect()
+    }
+
+    /// Returns the names and IDs of the users, keys, and AWS resources that this is about.
+    pub(crate) fn targets(&self) -> BTreeSet<String> {
+        let is_name =
+            |option: &str| option.ends_with("label") || option.ends_with("-id") || option == "-l";
+        let names = option_values(&self.words, is_name).chain(self.username());
+        let labels = self.selected_labels().map(|(_, label)| label);
+        names.chain(labels).map(str::to_owned).collect()
+    }
+
+    /// Returns `false` for a CloudHSM command that only logs in, looks something up, or uses a key.
+    pub(crate) fn is_change(&self) -> bool {
+        let is_lookup = regex!(r"^(describe|list|get)(-|[A-Z]|$)");
+        let is_tagging = self.has_any(&["tag-resource", "untag-resource"]);
+        is_tagging
+            || !(self.keywords().any(|it| is_lookup.is_match(it))
+                || needs::of_cloudhsm_command(self).is_empty())
+    }
+
+    /// Returns `true` for a program whose status 1 means "no".
+    pub(crate) fn is_comparison(&self) -> bool {
+        ["[", "[[", "cmp", "diff", "egrep", "grep", "test"].contains(&self.program())
+    }
+
     /// Returns the CloudHSM engine or provider, if this is an `openssl` command that loads one.
     pub(crate) fn openssl_module(&self) -> Option<Component> {
         if self.program() != "openssl" {
@@ -273,6 +314,7 @@ impl Invocation {
         self.started_tool().is_some()
             || program == "pkcs11-tool"
             || self.openssl_module().is_some()
+            || (program == "openssl" && self.mentions("pkcs11"))
             || program.starts_with("configure-")
             || path == "configure"
             || path.ends_with("configure.exe")

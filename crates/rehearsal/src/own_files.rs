@@ -20,6 +20,26 @@ impl Launch {
         scripts.collect()
     }
 
+    /// Takes [`Self::files`] back out of `world`, restoring any that `original` had.
+    pub fn remove_files(&self, world: &mut World, original: &World) {
+        let (machine, earlier) = (&mut world.instance, &original.instance.files);
+        for name in self.files.keys() {
+            let path = earlier.style().resolve(&machine.home, &format!("./{name}"));
+            // The runbook might have removed the file itself.
+            _ = machine.files.remove(&path);
+            if let Ok(old) = earlier.find(&path, &machine.user) {
+                let path = earlier.style().display(&path);
+                (machine.files).put(
+                    &path,
+                    old.contents.clone(),
+                    &old.owner,
+                    old.mode,
+                    old.modified,
+                );
+            }
+        }
+    }
+
     /// Writes each of [`Self::files`]. A script is made executable.
     pub(crate) fn put_files(&self, world: &mut World) -> Result<(), String> {
         let machine = &mut world.instance;

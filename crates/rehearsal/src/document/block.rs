@@ -32,7 +32,7 @@ pub(crate) struct Command {
 }
 
 impl Command {
-    pub(super) fn words(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn words(&self) -> impl Iterator<Item = &str> {
         regex!(r"[\w-]+")
             .find_iter(&self.text)
             .map(|word| word.as_str())

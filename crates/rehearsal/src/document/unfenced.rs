@@ -148,7 +148,8 @@ impl<'a> Finder<'a> {
                         .columns
                         .get(column)
                         .is_some_and(|it| it.contains("Command"));
-            for part in cell.split_inclusive("<br>") {
+            // The spaces keep each offset the same.
+            for part in cell.replace("\\`<br>`", "       ").split_inclusive("<br>") {
                 let start = offset + part.len() - part.trim_start().len();
                 if self.read_candidate(part.trim_end_matches("<br>").trim(), start, !is_procedure)
                     && let Some(step) = self.steps.last_mut()

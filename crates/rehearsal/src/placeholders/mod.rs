@@ -327,6 +327,11 @@ impl Placeholders {
     fn add_roles(&self, text: &str, target: Target, slots: &mut [Slot]) {
         let marked = marked(text, slots);
         let mut assign = |word: &str, role: Role| {
+            // A PIN is a username and then a password.
+            let pin = word
+                .split_once(':')
+                .filter(|(_, rest)| role == Role::Password && rest.contains('\0'));
+            let word = pin.map_or(word, |(_, password)| password);
             for index in markers(word) {
                 let Some(Slot { placeholder, .. }) = slots.get_mut(index) else {
                     continue;

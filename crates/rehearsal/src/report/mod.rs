@@ -4,10 +4,10 @@ pub(crate) mod changes;
 mod sections;
 mod verdict;
 
-use std::collections::BTreeMap;
+use std::{cell::OnceCell, collections::BTreeMap};
 
 use dojo_base::text::{MASK, escape_bidi, escape_control};
-use dojo_world::review::Review;
+use dojo_world::review::{self, Review};
 use serde::Serialize;
 
 pub use self::{
@@ -56,6 +56,7 @@ pub struct StepReport<'a> {
 pub struct Report<'a> {
     rehearsal: &'a Rehearsal,
     is_cloudhsm_only: bool,
+    new_findings: OnceCell<Vec<review::Finding>>,
     /// Every step, in order.
     pub steps: Vec<StepReport<'a>>,
     /// The number of steps with each status that occurs.
@@ -68,6 +69,7 @@ impl<'a> Report<'a> {
         let mut report = Self {
             rehearsal,
             is_cloudhsm_only: false,
+            new_findings: OnceCell::new(),
             steps: Vec::new(),
             totals: BTreeMap::new(),
         };
@@ -115,6 +117,12 @@ impl<'a> Report<'a> {
         }
     }
 
+    fn new_findings(&self) -> &[review::Finding] {
+        let before = self.rehearsal.starting_world();
+        (self.new_findings)
+            .get_or_init(|| review::new_findings(before, &self.rehearsal.final_world()))
+    }
+
     fn problems(&self) -> impl Iterator<Item = &Problem> {
         self.rehearsal.records().flat_map(|record| &record.problems)
     }
@@ -158,7 +166,7 @@ impl<'a> Report<'a> {
     pub fn to_markdown(&self, name: &str, preset: &str) -> String {
         let mut blocks = vec![
             format!("# Rehearsal of {}", escape(name)),
-            format!("**{}**", self.verdict().1),
+            format!("**{}**", escape(&self.verdict().1)),
             format!(
                 "Starting point: {preset}. HSM Dojo is a simulator and isn't affiliated with \
                  AWS or any other vendor. A real cluster can behave differently."

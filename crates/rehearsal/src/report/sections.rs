@@ -2,15 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use dojo_world::{
-    damage::Comparison,
-    review::{new_findings, status_label},
-};
+use dojo_world::{damage::Comparison, review::status_label};
 use serde::Serialize;
 
 use super::{Report, changes};
 use crate::{
-    Status,
+    Interface, Source, Status,
     run::{Problem, Subject},
     secrets,
 };
@@ -129,7 +126,7 @@ impl Report<'_> {
         let masked = |label, text: &str| item(label, self.rehearsal.mask(text));
         let changes = changes::between(before, after);
         let damage = Comparison::new(before, after).full();
-        let findings = new_findings(before, after).into_iter().map(|it| {
+        let findings = self.new_findings().iter().map(|it| {
             masked(
                 status_label(it.status),
                 &format!("{}. {}", it.title, it.fix),
@@ -170,6 +167,25 @@ impl Report<'_> {
         .filter(|(_, _, items)| !items.is_empty())
         .map(|(id, title, items)| Section { id, title, items })
         .collect()
+    }
+
+    /// Says what would make an inconclusive result definite.
+    pub(super) fn way_to_settle(&self) -> Option<String> {
+        let causes = self.root_causes();
+        let first = causes.iter().min_by_key(|it| it.section() == "unrelated")?;
+        let (line, status) = (first.problem.finding.line, first.problem.finding.status);
+        let is_command = self.rehearsal.launch().interface == Interface::Command;
+        let advice = match first.section() {
+            _ if status != Status::NotSimulated => format!("follow the advice for line {line}"),
+            "unrelated" if is_command && !self.is_cloudhsm_only => {
+                "add `--cloudhsm-only`".to_owned()
+            }
+            _ if self.rehearsal.source() != Source::Runbook => {
+                "run the script with your own programs, under `hsm-dojo run`".to_owned()
+            }
+            _ => format!("remove line {line}, or replace it with a command that the lab has"),
+        };
+        Some(format!("To settle it, {advice}."))
     }
 
     fn root_causes(&self) -> Vec<RootCause<'_>> {

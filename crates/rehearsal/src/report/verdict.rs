@@ -1,6 +1,8 @@
 //! Counts a rehearsal's CloudHSM commands and states its result.
 
 use dojo_base::text::pluralize;
+use dojo_lesson::ReviewStatus;
+use dojo_world::review::Finding;
 use serde::Serialize;
 
 use super::{Report, Verdict};
@@ -55,6 +57,12 @@ impl Report<'_> {
             }
         }
         tally
+    }
+
+    /// Returns the must-fix review findings that the runbook has caused.
+    pub fn new_harm(&self) -> &[Finding] {
+        let findings = self.new_findings();
+        &findings[..findings.partition_point(|it| it.status == ReviewStatus::MustFix)]
     }
 
     /// Returns the overall result, and a few sentences that state it.
@@ -117,6 +125,20 @@ impl Report<'_> {
             )
         };
         sentences.extend(conclusion.map(str::to_owned));
+        if verdict == Verdict::Succeeded {
+            let harm: Vec<_> = self.new_harm().iter().map(|it| &*it.title).collect();
+            let (count, titles) = (
+                pluralize(harm.len(), "problem"),
+                self.rehearsal.mask(&harm.join(". ")),
+            );
+            sentences.extend(
+                (!harm.is_empty()).then(|| {
+                    format!("But the runbook causes {count} that must be fixed: {titles}.")
+                }),
+            );
+        } else if verdict == Verdict::Inconclusive && !has(Status::ToDo) {
+            sentences.extend(self.way_to_settle());
+        }
         if verdict == Verdict::Succeeded && (has(Status::Manual) || has(Status::Skipped)) {
             sentences.push("Manual and skipped steps weren't tested.".to_owned());
         }

@@ -42,6 +42,16 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         {
             self.state.trap = Some(self.trace.source.clone());
         }
+        match call.program() {
+            "set" if call.has("+e") || call.has("-e") => {
+                self.state.tolerates_errors = call.has("+e")
+            }
+            "trap" => self.state.tolerates_errors |= call.has("ERR"),
+            "" | "export" if let Some(user) = call.login() => {
+                self.state.login = Some(user.to_owned())
+            }
+            _ => {}
+        }
         if let Some(passphrase) = call
             .option("-passout")
             .and_then(|it| it.strip_prefix("pass:"))
@@ -95,6 +105,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if rejection.is_some_and(|it| coach::is_always_wrong(it) && it.program != "openssl") {
             return found;
         }
+        found.extend((site.tool.or(call.started_tool())).map(|_| Need::Contents));
         let searched = needs::paths(call).filter(|_| call.program() == "grep");
         let users = needs::users(call, &tree[index].events).chain(searched);
         found.extend(users.map(|name| Need::User(name.to_lowercase())));
@@ -217,8 +228,15 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 
     /// Records a success. What the command wrote is only as reliable as what it read.
-    pub(super) fn report_success(&mut self, site: &Site, call: &Invocation, doubt: Option<usize>) {
-        self.set_status(site, Status::Ran);
+    pub(super) fn report_success(&mut self, call: &Invocation, doubt: Option<usize>) {
+        if doubt.is_some()
+            && let Some((_, path)) = call.copied()
+        {
+            let written = needs::of_other_program(call)
+                .into_iter()
+                .chain([needs::file(path)]);
+            self.state.ledger.set_gaps(doubt, written);
+        }
         for need in needs::replaced_by(call) {
             // A tool is running and logged in, whatever its files were.
             let is_sound = matches!(need, Need::RunningTool | Need::Login)

@@ -4,8 +4,16 @@ use std::rc::Rc;
 
 use dojo_lab::{Input, ReplayRunner};
 
-use super::{StepRun, Trace, Unrun};
+use super::{State, StepRun, Trace, Unrun};
 use crate::{Source, Status, Stop, document::Command};
+
+impl State {
+    /// Returns `true` if nothing has changed, and no failure explains that.
+    pub(super) fn has_skipped_every_change(&self) -> bool {
+        let mut problems = self.ledger.records().flat_map(|record| &record.problems);
+        !self.has_changed && problems.all(|it| it.finding.status != Status::Failed)
+    }
+}
 
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Handles a statement that would have ended the shell. `doubt` is a line that could be why.

@@ -1,7 +1,10 @@
 //! Says why a command failed.
 
 use dojo_base::{console::TIME_SKIPPED, event::Rejection, reason::Reason, record::ROOT};
-use dojo_cluster::service::{KMS_USER, KeyStore};
+use dojo_cluster::{
+    hsm::is_valid_user_name,
+    service::{KMS_USER, KeyStore},
+};
 use dojo_lab::{ReplayRunner, course::Scene};
 
 use super::{Need, StepRun, coach, needs, site::Site, tree::Tree};
@@ -9,6 +12,9 @@ use crate::{Source, Status, document::STRAY_OPTION};
 
 const POWERSHELL: &str = "The lab simulates only a little of PowerShell, so this may work on a real \
     machine. To test the script there, use `hsm-dojo install`.";
+
+const GUESSED: &str =
+    "The rehearsal guessed that this block has commands. Label it `shell` or `output`.";
 
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Reports a failure that might not be the runbook's fault. Returns `false` if it is.
@@ -24,12 +30,17 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .events
             .iter()
             .any(|it| coach::copy_mistake(it).is_some());
-        if is_miscopied
+        if self.is_guess && !site.is_cloudhsm && rejection.is_some() && !is_miscopied {
+            self.report(site, Status::Inconclusive, GUESSED.to_owned());
+            return true;
+        } else if is_miscopied
+            || self.has_impossible_user(tree, index)
             || rejection.is_some_and(|it| coach::is_misspelled(it) || it.command.starts_with('-'))
         {
             return false;
         }
         let needs = self.needs(tree, index, site);
+        self.report_sources(&needs);
         if self.state.ledger.find_gap(&needs).is_some() {
             self.report_unless_caused(site, Status::Inconclusive, String::new(), &needs);
         } else if let Some(line) = doubt {
@@ -50,24 +61,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         true
     }
 
-    /// Points out a CloudHSM command that failed without stopping the script.
-    pub(super) fn report_handled(&mut self, tree: &Tree, index: usize, site: &Site) {
-        let attempts =
-            || (0..tree.calls.len()).filter(|at| tree.calls[*at].words == tree.calls[index].words);
-        let has_succeeded = attempts().any(|at| !tree.has_failed(at));
-        if !has_succeeded && attempts().count() > 1 && self.is_too_early(tree, index) {
-            let explanation = format!("Every attempt failed. {}", self.explain(tree, index));
-            self.report_unless_caused(site, Status::Failed, explanation, &[Need::Wait]);
-        } else if has_succeeded {
-            let text = format!(
-                "The command on line {} failed, and the script tried again.",
-                site.line
-            );
-            self.outcome.note(&text);
-        } else {
-            let text = "This command failed, and the script handles that.";
-            self.warn(site.line, &format!("{text} {}", self.explain(tree, index)));
-        }
+    fn has_impossible_user(&self, tree: &Tree, index: usize) -> bool {
+        needs::users(&tree.calls[index], &tree[index].events).any(|name| {
+            regex!(r"^\w[\w.-]*$").is_match(name)
+                && !is_valid_user_name(name)
+                && self.state.source.contains(name)
+        })
     }
 
     /// Returns `true` if `index` could have failed because a script didn't wait for AWS.
@@ -88,6 +87,11 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .is_some_and(|it| it.reason == Reason::CommandNotFound && it.command.starts_with('-'))
         {
             return STRAY_OPTION.to_owned();
+        }
+        if self.has_impossible_user(tree, index)
+            && rejection.is_some_and(|it| it.reason != Reason::BadUserName)
+        {
+            return "A username can have only letters, digits, and underscores, up to 31 characters.".to_owned();
         }
         let scene = Scene::new(self.state.lab.world(), self.session());
         let diagnosis = rejection

@@ -1,7 +1,7 @@
 //! Recognizes a failure that comes from something the rehearsal guessed or made up.
 
 use dojo_base::{event::Rejection, reason::Reason};
-use dojo_cluster::secret::Secret;
+use dojo_cluster::{hsm::is_valid_user_name, secret::Secret};
 use dojo_lab::ReplayRunner;
 use dojo_world::COPY_PASSWORD;
 
@@ -267,8 +267,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let cluster = self.state.lab.world().cluster.current();
         let (kind, name, value) = match tree.rejection(index)?.reason {
             Reason::UserMissing | Reason::LoginFailure => {
-                let name =
-                    needs::users(call, &tree[index].events).find(|it| !cluster.has_user(it))?;
+                let name = needs::users(call, &tree[index].events)
+                    .find(|it| !cluster.has_user(it) && is_valid_user_name(it))?;
                 let is_admin = call.option("--role") == Some("admin") || call.has("CO");
                 ("user", name, if is_admin { "admin" } else { "crypto-user" })
             }

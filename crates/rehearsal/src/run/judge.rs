@@ -1,8 +1,11 @@
 //! Decides what happened to each command in the record of a statement.
 
-use std::{collections::BTreeMap, rc::Rc};
+use std::rc::Rc;
 
-use dojo_base::record::{Check, Kind, ROOT};
+use dojo_base::{
+    reason::Reason,
+    record::{Check, Kind, ROOT},
+};
 use dojo_lab::ReplayRunner;
 
 use super::{
@@ -12,7 +15,7 @@ use super::{
     site::Site,
     tree::Tree,
 };
-use crate::{Source, Status, invocation::Invocation};
+use crate::{Source, Status, invocation::Invocation, syntax};
 
 /// The status of a command that was stopped with Ctrl-C.
 const INTERRUPTED: i32 = 130;
@@ -22,6 +25,8 @@ const INTERRUPTED: i32 = 130;
 struct Effects {
     /// Whether the command's failure, or a descendant's, is already accounted for.
     is_settled: bool,
+    /// Whether it's a CloudHSM command whose failure could still turn out to be harmless.
+    is_held: bool,
     /// The line that makes the command's results unreliable.
     doubt: Option<usize>,
     /// The line that makes its arguments or input unreliable.
@@ -37,8 +42,6 @@ struct Judgment<'r> {
     was_cut_short: bool,
     /// The latest failure that the script tested for, which explains an `exit 1` after it.
     last_handled: Option<usize>,
-    /// The failed CloudHSM commands that the script has handled without exiting.
-    handled: BTreeMap<usize, Site>,
     /// The line that makes the latest condition unreliable.
     condition_doubt: Option<usize>,
     /// Like `condition_doubt`, for any condition or list that decided what to run.
@@ -60,11 +63,7 @@ fn names_an_error(condition: &str, call: &Invocation) -> bool {
                 .any(|value| value.contains(it.trim_matches(['\'', '"'])))
         })
         .collect();
-    regex!(
-        r#"(?i)error_code": 1|exception\b|n't|\b(RET|CKR)_|\b(error|fail(s|ed|ure)?|denied|"#,
-        r"invalid|incorrect|disconnected|not|no|cannot|already|must)\b",
-    )
-    .is_match(&rest.join(" "))
+    syntax::names_an_error(&rest.join(" "))
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {
@@ -74,7 +73,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         self.trace.has_failed |= has_failed && !self.trace.is_ending;
         let earlier_problems = self.state.ledger.current.problems.len();
         let record = self.state.restart_record();
-        let tree = Tree::new(&record, self.status_test);
+        let mut tree = Tree::new(&record, self.is_tested, self.state.function_effects.clone());
+        tree.expected = self.expected;
         let secrets = Rc::make_mut(&mut self.state.secrets);
         for secret in record.secrets() {
             secrets.add(secret);
@@ -91,15 +91,18 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             tree,
             was_cut_short: record.was_cut_short() || self.trace.has_exited,
             last_handled: None,
-            handled: BTreeMap::new(),
             condition_doubt: None,
             flow_doubt: None,
         };
         for index in judgment.tree.post_order() {
             self.judge_command(&mut judgment, index);
         }
-        for (index, site) in &judgment.handled {
-            self.report_handled(&judgment.tree, *index, site);
+        self.excuse_failures(&judgment.tree);
+        self.state.function_effects = std::mem::take(&mut judgment.tree.functions);
+        // An interrupted statement could have gone on to set any variable that it names.
+        if self.trace.stopped.is_some() {
+            let names = needs::names(&self.trace.text);
+            self.state.ledger.set_gaps(Some(self.trace.line), names);
         }
 
         self.outcome.status = self.outcome.status.max(Status::Ran);
@@ -112,6 +115,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             tree,
             judgment.flow_doubt.or(doubt.filter(|_| is_unfinished)),
             doubt,
+            judgment.was_cut_short && !self.trace.has_failed && !self.trace.is_ending,
         );
         self.state
             .ledger
@@ -150,6 +154,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             tree.has_failed(index)
         };
         self.observe(tree, index, &site);
+        self.follow_failures(tree, index);
 
         let problem = if let Some(notice) = self.why_not_simulated(tree, index) {
             Some(self.report_untested(tree, index, site.clone(), &notice))
@@ -163,6 +168,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let tree = &judgment.tree;
         let call = &tree.calls[index];
         effects.is_settled = judgment.effects[index].is_settled || problem.is_some();
+        effects.is_held = judgment.effects[index].is_held;
         effects.doubt = problem.or(effects.doubt);
         if problem.is_none() && index != ROOT {
             let inputs = needs::inputs(call, &tree[index].source);
@@ -178,7 +184,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 .or(input_doubt)
                 .or(effects.doubt)
                 .or(is_guess.then_some(site.line));
-            self.report_success(&site, call, effects.doubt);
+            if !effects.is_held {
+                self.set_status(&site, Status::Ran);
+            }
+            self.report_success(call, effects.doubt);
         } else if problem.is_some() {
             // The problem might be reported on a command inside this one.
             self.state.ledger.set_gaps(problem, needs::assigned(call));
@@ -249,20 +258,22 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return None;
         }
 
-        let counts = if has_error || site.is_cloudhsm && index != ROOT {
+        let is_wrong = rejection.is_some_and(|it| {
+            // A script can check that the HSM rejects a short password.
+            (coach::is_always_wrong(it) && it.reason != Reason::BadPasswordLength)
+                || (outside::is_launch_failure(it) && self.expected.is_none())
+        });
+        let counts = if is_wrong {
+            true
+        } else if site.is_cloudhsm && index != ROOT {
+            judgment.effects[index].is_held = self.hold(tree, index, site, input_doubt);
+            !judgment.effects[index].is_held
+        } else if has_error {
             // A tool can report an error and still exit with 0, which no script would notice.
             !has_failed
-                || rejection.is_some_and(|it| {
-                    coach::is_always_wrong(it)
-                        || (outside::is_launch_failure(it) && self.expected.is_none())
-                })
-                || if site.is_cloudhsm {
-                    !tree.handles_failure(index)
-                } else {
-                    match tree.check(index) {
-                        Check::And => !tree.exits_on_error(index),
-                        check => check == Check::None,
-                    }
+                || match tree.check(index) {
+                    Check::And => !tree.exits_on_error(index),
+                    check => check == Check::None,
                 }
         } else {
             self.counts_without_error(judgment, index)
@@ -273,14 +284,6 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             {
                 judgment.last_handled = Some(index);
             }
-            if !site.is_cloudhsm || index == ROOT {
-                return None;
-            }
-            // The script might take another branch only because of what the lab lacks.
-            if self.report_if_in_doubt(tree, index, site, input_doubt) {
-                return Some(site.line);
-            }
-            judgment.handled.insert(index, site.clone());
             return None;
         }
 
@@ -289,7 +292,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         } else {
             culprit(judgment, index)
         };
-        judgment.handled.remove(&cause);
+        self.release(&self.site(tree, cause));
         let follows_condition = cause != index || passes_on_failure(&tree.calls[index]);
         let mut site = self.site(tree, self.caller_of_helper(tree, cause));
         let doubt = input_doubt
@@ -339,11 +342,24 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             // This failure didn't trigger `set -e`, so it only counts as the script's exit status.
             return index != ROOT || self.is_last_in_script;
         }
-        if index == ROOT && self.status_test.is_some() {
+        if index == ROOT && self.is_tested {
+            return false;
+        }
+        // These matter only as the exit status of a script, or of the check that ends a block.
+        let cause = culprit(judgment, index);
+        let is_held = judgment.effects[cause].is_held;
+        let is_answer = tree.calls[cause].is_comparison() && tree[cause].status == Some(1);
+        let is_check = self.state.read_as == Source::Runbook
+            && self.is_last_in_step
+            && is_answer
+            && !tree.calls[cause].has("-c");
+        if (is_held || is_answer)
+            && !passes_on_failure(&tree.calls[index])
+            && !(index == ROOT && (self.is_last_in_script || is_check))
+        {
             return false;
         }
         // `[ -f old ] && rm old` may do nothing, but a person reads `[ -f new ] && echo ok` as a check.
-        let cause = culprit(judgment, index);
         let is_test = ["[", "[[", "test"].contains(&tree.calls[cause].program());
         let is_report = ["echo", "printf"].contains(&&*tree[cause].guarded);
         let is_guard = tree[cause].check == Check::And
@@ -384,6 +400,10 @@ fn culprit(judgment: &Judgment, index: usize) -> usize {
     } else if passes_on_failure(&tree.calls[index]) {
         judgment.last_handled.unwrap_or(index)
     } else {
-        judgment.effects[index].culprit.unwrap_or(index)
+        // An `ERR` trap runs after the command that failed.
+        let trapped = judgment
+            .last_handled
+            .filter(|it| index == ROOT && judgment.effects[*it].is_held);
+        judgment.effects[index].culprit.or(trapped).unwrap_or(index)
     }
 }

@@ -9,6 +9,7 @@ mod chores;
 mod coach;
 mod copies;
 mod excerpt;
+mod excuses;
 mod exiting;
 mod explaining;
 mod files;
@@ -17,10 +18,11 @@ mod guesses;
 mod inputs;
 mod judge;
 mod ledger;
-mod needs;
+pub(crate) mod needs;
 mod outside;
 mod overview;
 mod proofreading;
+mod reactions;
 mod routing;
 mod site;
 mod state;
@@ -95,8 +97,14 @@ pub(crate) struct StepRun<'a, R> {
     /// The HSM tool that the current command is typed into.
     tool: Option<Tool>,
     is_last_in_script: bool,
-    /// The first line of the step's next command, if it tests how the current one ended.
-    status_test: Option<&'a str>,
+    first_line: usize,
+    is_last_in_step: bool,
+    /// Whether the step is only guessed to have commands.
+    is_guess: bool,
+    /// Whether the next command follows with no chance to wait for AWS.
+    is_pasted: bool,
+    /// Whether the next command tests how the current one ended.
+    is_tested: bool,
     /// The HSM tool that the commands that didn't run would have left open.
     unrun_tool: Option<Tool>,
     /// Whether the step's previous command left a tool waiting for input.
@@ -128,7 +136,11 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             trace: Trace::default(),
             tool: None,
             is_last_in_script: false,
-            status_test: None,
+            first_line: 0,
+            is_last_in_step: false,
+            is_guess: false,
+            is_pasted: false,
+            is_tested: false,
             unrun_tool: None,
             has_open_tool: false,
             made_up_value: None,
@@ -146,6 +158,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
     ) -> Result<Outcome, Stop> {
         self.output = earlier_output;
         self.expected = step.expected.as_deref();
+        (self.first_line, self.is_guess) = (step.line, step.is_guess);
         self.outcome.status = Status::Skipped;
         for _ in 0..if step.repeats { REPEATS_MAX } else { 1 } {
             self.state
@@ -155,11 +168,12 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 if self.is_past_exit(command) {
                     continue;
                 }
-                self.status_test = (step.commands.get(index + 1))
-                    .filter(|next| next.tests_status())
-                    .and_then(|next| next.text.lines().next());
+                let next = step.commands.get(index + 1);
+                self.is_last_in_step = next.is_none();
+                self.is_tested = next.is_some_and(Command::tests_status);
                 self.is_last_in_script = self.state.read_as != Source::Runbook
                     && command.line == self.state.overview.last_line;
+                self.plan_wait(step, command, next);
                 self.run_command(command, step).await?;
             }
             if self.is_continuing() {
@@ -171,9 +185,14 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 break;
             }
         }
+        if std::mem::take(&mut self.state.is_rushed) {
+            self.state.lab.wait_for_aws();
+        }
         if self.is_last_in_script || self.state.exit_line.is_some() {
             self.end_script().await?;
         }
+        let has_ended = self.state.exit_line.is_some() && self.state.read_as != Source::Runbook;
+        self.report_unexcused(has_ended || step.line == self.state.overview.last_step);
         self.check_output(step);
         self.state.lab.clear_undo_history();
         for span in &mut self.outcome.transcript.0 {
@@ -192,6 +211,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         for command in &step.commands {
             self.check_unrun_command(command, reason);
         }
+        self.report_unexcused(step.line == self.state.overview.last_step);
     }
 
     fn missing_output(&self) -> Option<&'a str> {

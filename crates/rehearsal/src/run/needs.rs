@@ -34,6 +34,8 @@ pub(crate) enum Need {
     RunningTool,
     Key,
     Quorum,
+    /// Anything on the HSMs, which another program changed through a tool's prompt.
+    Contents,
     /// A cluster or a related AWS resource, in the right state.
     Cluster,
     /// Time for AWS to finish, which a script may get from a program that the lab lacks.
@@ -57,7 +59,7 @@ impl Need {
             Self::Key => "a key",
             Self::Quorum => "a quorum key or token",
             Self::Wait => "a wait",
-            Self::Cluster => "a change to the cluster",
+            Self::Cluster | Self::Contents => "a change to the cluster",
             Self::Network | Self::SecurityGroup => "a change to the network",
             Self::Client => "a working client",
         }
@@ -70,6 +72,11 @@ pub(super) fn variables(text: &str) -> impl Iterator<Item = Need> {
     placeholders::variables(text).map(|name| Need::Variable(name.to_owned()))
 }
 
+/// Returns every word in `text` that could be a variable's name.
+pub(super) fn names(text: &str) -> impl Iterator<Item = Need> {
+    (regex!(r"\w+").find_iter(text)).map(|name| Need::Variable(name.as_str().to_owned()))
+}
+
 /// Returns what the results of `call` depend on. `source` is its text before expansion.
 pub(super) fn inputs(call: &Invocation, source: &str) -> Vec<Need> {
     let replaced = replaced_by(call);
@@ -80,6 +87,7 @@ pub(super) fn inputs(call: &Invocation, source: &str) -> Vec<Need> {
     variables(source)
         .chain(files)
         .chain(cluster.into_iter().flatten())
+        .chain(call.started_tool().map(|_| Need::Contents))
         .collect()
 }
 
@@ -252,7 +260,7 @@ pub(super) fn replaced_by(call: &Invocation) -> Vec<Need> {
 }
 
 /// Returns what a CloudHSM command would have supplied, apart from files and [`replaced_by`].
-pub(super) fn of_cloudhsm_command(call: &Invocation) -> Vec<Need> {
+pub(crate) fn of_cloudhsm_command(call: &Invocation) -> Vec<Need> {
     let words = call.words.iter().cloned();
     let name = Invocation {
         words: words

@@ -23,6 +23,8 @@ pub(super) struct Overview {
     pub preview: Preview,
     /// The line of the last command.
     pub last_line: usize,
+    /// The line of the last step.
+    pub last_step: usize,
 }
 
 impl Overview {
@@ -47,6 +49,7 @@ impl Overview {
         if document.read_as == Source::BashScript {
             as_written.end();
         }
+        overview.last_step = document.steps.last().map_or(0, |step| step.line);
         overview.uncalled = as_written.uncalled();
         overview.preview = with_values;
         overview

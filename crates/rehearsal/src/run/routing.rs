@@ -131,7 +131,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             // These would close the shell, or fail for the same reason that the tool isn't running.
             Target::Foreground
                 if !state.runs_tool(state.terminal)
-                    && ["quit", "exit", "logout"].contains(&command.text.trim())
+                    && ["quit", "exit", "logout"]
+                        .contains(&command.words().next().unwrap_or_default())
                     && state.ledger.find_gap(&[Need::RunningTool]).is_some() =>
             {
                 self.report_no_tool();

@@ -12,8 +12,10 @@ use dojo_machine::{Flavour, MachineId, files::FileError};
 use dojo_world::{Preset, World};
 
 use super::{
+    excuses::Pending,
     ledger::Ledger,
     overview::Overview,
+    reactions::Branch,
     routing::CLIENT_BASE,
     site::{Site, Written},
 };
@@ -75,6 +77,17 @@ pub(crate) struct State {
     /// The passwords that the runbook has typed, for login prompts that it doesn't answer.
     pub(super) passwords: Rc<BTreeSet<String>>,
     pub(super) passphrase: Option<String>,
+    pub(super) pending: Vec<Pending>,
+    pub(super) function_effects: BTreeMap<String, Branch>,
+    /// Whether `set +e` or an `ERR` trap is in effect.
+    pub(super) tolerates_errors: bool,
+    /// The user in the shell's own `CLOUDHSM_PIN`.
+    pub(super) login: Option<String>,
+    pub(super) has_changed: bool,
+    /// Whether a pasted block has gone on without waiting for AWS.
+    pub(super) is_rushed: bool,
+    /// The names and IDs that successful changes have had.
+    pub(super) targets: Rc<BTreeSet<String>>,
 }
 
 impl State {
@@ -135,6 +148,13 @@ impl State {
             timeouts: 0,
             passwords: Rc::new(setup.passwords),
             passphrase: None,
+            pending: Vec::new(),
+            function_effects: BTreeMap::new(),
+            tolerates_errors: false,
+            login: None,
+            has_changed: false,
+            is_rushed: false,
+            targets: Rc::default(),
         };
         // A list of commands in a text file is for copying, which loses the problem.
         let is_for_copying =
@@ -155,7 +175,15 @@ impl State {
 
     /// Starts a new record of the commands that run, and returns the previous one.
     pub(super) fn restart_record(&mut self) -> Record {
-        self.lab.restart_record(self.read_as.operator())
+        self.lab.restart_record(self.operator())
+    }
+
+    pub(super) fn operator(&self) -> Operator {
+        if self.is_rushed {
+            Operator::Script
+        } else {
+            self.read_as.operator()
+        }
     }
 
     /// Replaces the runbook's own Region, IDs, HSM IP addresses, and packages with the lab's.

@@ -1,14 +1,15 @@
 //! Answers questions about the shell's record of one statement.
 
-use std::{iter, ops::Index};
+use std::{collections::BTreeMap, iter, ops::Index};
 
 use dojo_base::{
     event::{Rejection, ToolEvent},
     record::{Check, Command, Kind, ROOT, Record},
 };
+use dojo_machine::{Route, function_body};
 use dojo_world::Tool;
 
-use super::coach;
+use super::{coach, reactions::Branch};
 use crate::{invocation::Invocation, syntax};
 
 /// The status of a program whose reader stopped early, as `head` does.
@@ -21,8 +22,10 @@ pub(super) struct Tree<'r> {
     pub children: Vec<Vec<usize>>,
     /// How each exit status is used, without regard to the command's ancestors.
     pub checks: Vec<Check>,
-    /// Whether the next statement starts by reading `PIPESTATUS`.
-    is_pipe_status_read: bool,
+    /// The most that each function does, including those from earlier statements.
+    pub functions: BTreeMap<String, Branch>,
+    /// The step's pass condition.
+    pub expected: Option<&'r str>,
 }
 
 impl Index<usize> for Tree<'_> {
@@ -34,15 +37,20 @@ impl Index<usize> for Tree<'_> {
 }
 
 impl<'r> Tree<'r> {
-    /// `status_test` is the next statement's first line, if that tests how this one ended.
-    pub(super) fn new(record: &'r Record, status_test: Option<&str>) -> Self {
+    /// `is_tested` is set if the next statement tests how this one ended.
+    pub(super) fn new(
+        record: &'r Record,
+        is_tested: bool,
+        functions: BTreeMap<String, Branch>,
+    ) -> Self {
         let commands = record.commands();
         let mut tree = Self {
             commands,
             calls: commands.iter().map(invocation).collect(),
             children: vec![Vec::new(); commands.len()],
             checks: commands.iter().map(|command| command.check).collect(),
-            is_pipe_status_read: status_test.is_some_and(|it| it.contains("PIPESTATUS")),
+            functions,
+            expected: None,
         };
         for (index, command) in commands.iter().enumerate().skip(1) {
             let only_prints = ["echo", "printf"].contains(&tree.calls[index].program());
@@ -52,9 +60,13 @@ impl<'r> Tree<'r> {
             {
                 tree.mark_status_read(command.parent);
             }
+            if command.kind == Kind::Definition {
+                let effect = tree.branch(&function_body(command));
+                tree.functions.insert(command.words[0].clone(), effect);
+            }
             tree.children[command.parent].push(index);
         }
-        if status_test.is_some() {
+        if is_tested {
             tree.mark_status_read(ROOT);
         }
         tree
@@ -93,75 +105,32 @@ impl<'r> Tree<'r> {
             .unwrap_or_default()
     }
 
-    /// Returns `true` if the script notices that the CloudHSM command at `index` has failed.
-    pub(super) fn handles_failure(&self, index: usize) -> bool {
-        for at in self.lineage(index) {
-            let parent = self[at].parent;
-            match self.checks[at] {
-                Check::Condition => return !(self[at].is_followed && self.is_ignored(at)),
-                Check::And if self.is_probe(at, index) => return true,
-                _ => {}
-            }
-            let is_lost = match self[at].kind {
-                // A test can go by the output instead of the exit status.
-                Kind::Substitution if !self.has_failed(parent) => {
-                    return self.check(at) == Check::Condition;
-                }
-                Kind::Stage => {
-                    !self.has_failed(parent)
-                        && !self.tests_stages(parent)
-                        && !self.tests_output(parent)
-                }
-                _ => parent != ROOT && self[parent].kind == Kind::Call && self.is_ignored(at),
-            };
-            if is_lost {
-                return false;
-            }
-        }
-        false
+    /// Returns the command whose status `$?` has when `index` starts, or else [`ROOT`].
+    pub(super) fn previous(&self, index: usize) -> usize {
+        let mut lineage = self
+            .lineage(index)
+            .filter(|at| self[*at].kind != Kind::Stage);
+        let found = lineage.find_map(|at| {
+            let siblings = &self.children[self[at].parent];
+            siblings[..siblings.partition_point(|it| *it < at)].last()
+        });
+        found.copied().unwrap_or(ROOT)
     }
 
-    /// Returns `true` if the `&&` after `at` makes a test or a retry of its descendant `index`.
-    fn is_probe(&self, at: usize, index: usize) -> bool {
-        let call = &self.calls[index];
-        let is_lookup = |word: &str| regex!(r"^(describe|list|get)(-|$)").is_match(word);
-        let mut later = index + 1..self.calls.len();
-        match &*self[at].guarded {
-            "continue" | "exit" | "return" => true,
-            // The next command is a group or an assignment.
-            "" if call.keywords().any(is_lookup) => true,
-            _ => later.any(|it| self.calls[it].words == call.words && !self.has_failed(it)),
-        }
+    /// Returns `index`, and if it's a pipeline, the commands in it.
+    pub(super) fn stages(&self, index: usize) -> impl Iterator<Item = usize> {
+        let stages = (self.children[index].iter()).filter(|at| self[**at].kind == Kind::Stage);
+        iter::once(index).chain(stages.flat_map(|at| self.children[*at].iter().copied()))
     }
 
-    /// Returns `true` if the command after `pipeline` reads the status of each stage.
-    fn tests_stages(&self, pipeline: usize) -> bool {
-        match self.next_sibling(pipeline) {
-            Some(next) => self[next].source.contains("PIPESTATUS"),
-            None => self.is_pipe_status_read,
-        }
+    /// Returns `true` if the status of `index` is an answer about its arguments or input.
+    pub(super) fn is_test(&self, index: usize) -> bool {
+        let call = &self.calls[self.stages(index).last().unwrap_or(index)];
+        call.is_comparison() || call.program() == "jq" || self[index].kind == Kind::Header
     }
 
-    fn next_sibling(&self, index: usize) -> Option<usize> {
-        let siblings = &self.children[self[index].parent];
-        let position = siblings.partition_point(|at| *at <= index);
-        siblings.get(position).copied()
-    }
-
-    /// Returns `true` if a stage of `pipeline` looks for something in its input.
-    fn tests_output(&self, pipeline: usize) -> bool {
-        let stages = self.children[pipeline].iter();
-        let mut calls = stages
-            .flat_map(|at| &self.children[*at])
-            .map(|at| &self.calls[*at]);
-        calls.any(|it| it.program() == "grep" || (it.program() == "jq" && it.has("-e")))
-    }
-
-    /// Returns `true` if the next command after `index` doesn't use its exit status.
-    fn is_ignored(&self, index: usize) -> bool {
-        self.next_sibling(index).is_some_and(|at| {
-            self.calls[at].words != ["return"] && !syntax::reads_status(&self[at].source)
-        })
+    pub(super) fn branch(&self, route: &Route) -> Branch {
+        Branch::of(route, &self.functions)
     }
 
     /// Returns `true` if `set -e` was on for `index`, or for the statement as a whole.
@@ -265,6 +234,11 @@ pub(super) fn invocation(command: &Command) -> Invocation {
             call.words.drain(..start.unwrap_or(0));
         }
         _ => {}
+    }
+    for name in &command.variables {
+        if !call.assignments.iter().any(|(other, _)| other == name) {
+            call.assignments.push((name.clone(), String::new()));
+        }
     }
     call
 }

@@ -31,6 +31,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         tree: &Tree,
         flow_doubt: Option<usize>,
         doubt: Option<usize>,
+        has_exited: bool,
     ) {
         if tree.rejection(ROOT).is_some() || self.trace.stopped.is_some() {
             return;
@@ -51,7 +52,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let preview = std::mem::take(&mut self.trace.preview);
         // The two lists are mostly in the same order.
         let mut next = 0;
-        let reason = flow_doubt.map_or(Unrun::Branch, Unrun::Doubt);
+        let certain = if has_exited {
+            Unrun::AfterExit
+        } else {
+            Unrun::Branch
+        };
+        let reason = flow_doubt.map_or(certain, Unrun::Doubt);
         let mut is_tool_unrun = false;
         for call in &preview {
             // Another branch could have given a variable another value.

@@ -9,6 +9,7 @@ use super::{
     StepRun, excerpt, proofreading::is_meant_for_cloudhsm, site::Site, unreached::runs_cloudhsm,
 };
 use crate::{
+    Status,
     document::{Command, Target, resembles_tool_command},
     secrets,
     syntax::{self, Call},
@@ -47,6 +48,16 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let site = self.written_site(call, tool);
         let text = match reason {
             Unrun::Doubt(line) => return self.report_dependent(&site, "a result", line),
+            Unrun::AfterExit if call.is_change() && self.state.has_skipped_every_change() => {
+                let text = "The script exits before it changes anything, so this never ran. Check \
+                            the test before the exit, or start from a cluster that needs the change.";
+                return self.report_unless_caused(
+                    &site,
+                    Status::Inconclusive,
+                    text.to_owned(),
+                    &[],
+                );
+            }
             Unrun::AfterExit => "This comes after an exit.",
             Unrun::Branch => "This is in a branch, loop, or trap that didn't run.",
             Unrun::OnRequest => "This is in a rollback, cleanup, or troubleshooting section.",

@@ -3,7 +3,7 @@
 use dojo_base::record::{Kind, ROOT};
 use dojo_lab::ReplayRunner;
 
-use super::{StepRun, coach, needs, outside, site::Site, tree::Tree};
+use super::{Need, StepRun, coach, needs, outside, site::Site, tree::Tree};
 use crate::Status;
 
 impl<R: ReplayRunner> StepRun<'_, R> {
@@ -57,6 +57,14 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             // Any other program might take these words for something else, such as an image name.
             site.is_certain = tree.calls[index].program() == "ssh";
             site.is_cloudhsm = true;
+            if wrapped
+                .iter()
+                .any(|it| it.has("interactive") || it.program().ends_with("_util"))
+            {
+                self.state
+                    .ledger
+                    .set_gaps(Some(site.line), [Need::Contents]);
+            }
             site.calls.extend(wrapped);
         }
         let variables: Vec<_> = needs::variables(&tree[index].source)

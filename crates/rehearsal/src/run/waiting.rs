@@ -1,12 +1,13 @@
-//! Notices a missing wait for AWS. A runbook gets a warning, since its reader would wait. A script
-//! has to wait for itself, so it gets an explanation when it fails.
+//! Notices a missing wait for AWS. Between a runbook's blocks, that's a warning, since its reader
+//! would wait. A script or a pasted block has to wait for itself, so it gets an explanation when it
+//! fails.
 
 use dojo_base::record::Operator;
 use dojo_cluster::cloudhsm_cli::Affects;
 use dojo_lab::ReplayRunner;
 
 use super::{Need, State, StepRun, needs, site::Site, tree::Tree};
-use crate::{Status, Step, invocation::Invocation};
+use crate::{Status, Step, document::Command, invocation::Invocation, syntax};
 
 const SLOW_OPERATIONS: [&str; 6] = [
     "create-cluster",
@@ -17,31 +18,54 @@ const SLOW_OPERATIONS: [&str; 6] = [
     "connect-custom-key-store",
 ];
 
+fn mentions_wait(texts: &[&str]) -> bool {
+    (texts.iter()).any(|text| regex!(r"(?i)\b(wait\w*|until|once|minutes)\b").is_match(text))
+}
+
+fn is_wait(call: &Invocation) -> bool {
+    call.program() == "sleep" || call.keywords().any(|word| word.starts_with("describe-"))
+}
+
 impl State {
     /// Counts an instruction such as "Wait until the HSM is active" as a wait.
     pub(crate) fn read_wait(&mut self, step: &Step) {
-        let cue = regex!(r"(?i)\b(wait\w*|until|once|minutes)\b");
-        if self.read_as.operator() == Operator::Person
-            && (cue.is_match(&step.title) || cue.is_match(&step.text))
+        if self.read_as.operator() == Operator::Person && mentions_wait(&[&step.title, &step.text])
         {
             self.unawaited = None;
         }
     }
 
-    /// Returns `true` if AWS hasn't finished something that a script started.
+    /// Returns `true` if AWS hasn't finished something that the runbook started.
     pub(super) fn is_aws_busy(&self) -> bool {
         let world = self.lab.world();
         let due = world
             .account()
             .and_then(|it| it.last_due_time().max(it.activation_due_time()));
-        self.read_as.operator() == Operator::Script && due.is_some_and(|it| it > world.clock)
+        self.operator() == Operator::Script && due.is_some_and(|it| it > world.clock)
     }
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {
+    /// Stops waiting after a slow `command`, unless `step` or its `next` command says to.
+    pub(super) fn plan_wait(&mut self, step: &Step, command: &Command, next: Option<&Command>) {
+        let waits = |next: &Command| {
+            syntax::functions(&next.text).next().is_none() && next.invocations().iter().any(is_wait)
+        };
+        self.is_pasted =
+            !(next.is_none_or(waits) || mentions_wait(&[&step.title, &step.text, &step.code]));
+        self.state.is_rushed |=
+            self.is_pasted && SLOW_OPERATIONS.iter().any(|it| command.text.contains(it));
+    }
+
     pub(super) fn expect_wait(&mut self, site: &Site, call: &Invocation, has_failed: bool) {
         let operation = SLOW_OPERATIONS.into_iter().find(|name| call.is_api(name));
-        if self.state.read_as.operator() == Operator::Script {
+        let is_same_paste = self
+            .state
+            .unawaited
+            .is_some_and(|(line, _)| line >= self.first_line);
+        if self.state.read_as.operator() == Operator::Script
+            || (self.state.is_rushed && is_same_paste)
+        {
             let activates =
                 call.affects(&[Affects::Activation]) || call.has_pair("changePswd", "PRECO");
             if let Some(name) = operation
@@ -52,9 +76,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             } else if asks_to_continue(call) {
                 self.note_possible_wait(site.line);
             }
-        } else if call.program() == "sleep"
-            || call.keywords().any(|word| word.starts_with("describe-"))
-        {
+        } else if is_wait(call) {
             self.state.unawaited = None;
         } else if call.is_cloudhsm() {
             // Several HSMs can be created or deleted at once.
@@ -93,7 +115,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
 
     /// Ends a statement. If a person typed it, this waits for AWS.
     pub(super) fn finish_waiting(&mut self, tree: &Tree) {
-        self.state.lab.finish_command(self.state.read_as.operator());
+        self.state.is_rushed &= self.is_pasted;
+        self.state.lab.finish_command(self.state.operator());
         if !self.state.is_aws_busy() {
             self.state.ledger.set_gaps(None, [Need::Wait]);
         }
@@ -131,8 +154,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     pub(super) fn missing_wait(&self) -> Option<String> {
         let (line, name) = self.state.unawaited.filter(|_| self.state.is_aws_busy())?;
         Some(format!(
-            "AWS was still working on `{name}` from line {line}, which takes minutes. Make the \
-             script poll until that's finished."
+            "AWS was still working on `{name}` from line {line}, which takes minutes. Poll \
+             until that's finished."
         ))
     }
 }

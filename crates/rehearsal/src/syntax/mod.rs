@@ -47,6 +47,15 @@ pub(crate) fn reads_status(text: &str) -> bool {
         .any(|it| text.contains(it))
 }
 
+/// Returns `true` if `text` has a word that error messages do.
+pub(crate) fn names_an_error(text: &str) -> bool {
+    regex!(
+        r#"(?i)error_code": 1|exception\b|n't|\b(RET|CKR)_|\b(error|fail(s|ed|ure)?|denied|"#,
+        r"invalid|incorrect|disconnected|not|no|cannot|already|must)\b",
+    )
+    .is_match(text)
+}
+
 /// Returns `true` if `script` has several commands, a function, or a here-document.
 pub(crate) fn is_compound(script: &str) -> bool {
     let parts = outline(script);
@@ -247,7 +256,8 @@ impl Reader {
                     && let Some(writer) = self.finished.last()
                 {
                     self.current.invocation.document = printed(writer);
-                    self.current.awaits_document = self.recipient == Some(self.finished.len() - 1);
+                    self.current.awaits_document = writer.program() == "cat"
+                        && self.recipient == Some(self.finished.len() - 1);
                 }
                 return operator.len();
             }

@@ -10,7 +10,7 @@ use std::{
 use dojo_world::Tool;
 use regex_lite::Captures;
 
-use super::{BRACKETS, invocations, outline, scripts, tool_command, trailing_command};
+use super::{BRACKETS, invocations, outline, printed, scripts, tool_command, trailing_command};
 use crate::{
     Document,
     document::Target,
@@ -78,6 +78,8 @@ pub(crate) struct Preview {
     functions: BTreeMap<String, Rc<[Invocation]>>,
     /// The commands in each of the user's own scripts, by file name.
     scripts: BTreeMap<String, Rc<[Invocation]>>,
+    /// The text that the runbook writes to each path, if this follows values.
+    files: BTreeMap<String, Rc<str>>,
     /// The script's own arguments.
     pub arguments: Vec<String>,
     /// The functions that have been called.
@@ -284,6 +286,9 @@ impl Preview {
         // The options of `sudo` come first, since its own name is left out.
         let is_launcher = call.is_launcher() || call.program().starts_with('-');
         let saves_script = self.follows_values && ["cat", "tee"].contains(&call.program());
+        if let Some(path) = call.outputs.first().filter(|_| self.follows_values) {
+            self.files.insert(path.clone(), printed(call).into());
+        }
         let start = usize::from([".", "bash", "sh", "source"].contains(&call.program()));
         let path = call.words.get(start);
         if let Some(body) = path.and_then(|it| self.scripts.get(file_name(it))).cloned() {
@@ -296,11 +301,11 @@ impl Preview {
                 },
             );
         } else if let Some(tool) = call.started_tool() {
-            let is_piped = call.document.is_empty();
-            let input: &str = if is_piped {
-                &scope.input
-            } else {
-                &call.document
+            let file = call.inputs.first().and_then(|path| self.files.get(path));
+            let input = match file {
+                Some(text) => text.clone(),
+                None if call.document.is_empty() => Rc::clone(&scope.input),
+                None => call.document.as_str().into(),
             };
             for line in input.lines() {
                 self.add_tool_line(tool, line, scope);

@@ -224,6 +224,7 @@ fn the_readers_own_keys_and_directories_are_not_mistakes_but_typos_are() {
 fn console_work_is_done_only_if_the_runbook_asks_for_it() {
     let steps = [
         block("aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids <subnet 1>
+# Wait for the cluster.
 aws cloudhsmv2 create-hsm --cluster-id <cluster ID> --availability-zone <zone 1>"),
         "1. Download the CSR in the console.\n".into(),
         block("openssl req -x509 -newkey rsa:2048 -nodes -keyout ca.key -subj /CN=Test -days 3652 -out customerCA.crt

@@ -56,6 +56,7 @@ const CASES: &[(&str, &[&str], Verdict)] = &[
         ADMIN,
         &[
             "@api create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-0123abcd",
+            "sleep 600",
             "@api create-hsm --cluster-id cluster-abcdefghijk --availability-zone us-west-2a",
         ],
         Succeeded,
@@ -64,7 +65,7 @@ const CASES: &[(&str, &[&str], Verdict)] = &[
         ADMIN,
         &[
             "@api describe-clusters > NAME.json",
-            "grep -q nothing NAME.json",
+            "jq -e .nothing NAME.json",
         ],
         Failed,
     ),

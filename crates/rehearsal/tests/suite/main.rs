@@ -6,6 +6,7 @@ mod built_in;
 mod callers;
 mod certificates;
 mod dependencies;
+mod handling;
 mod in_use;
 mod invariance;
 mod omissions;

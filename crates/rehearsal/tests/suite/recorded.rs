@@ -23,21 +23,21 @@ fn a_failure_counts_unless_the_script_tests_it() {
         (
             "if ! FAILS; then @cli user list; fi",
             Succeeded,
-            "the script handles that",
+            "nothing for it to do",
         ),
         (
             "add() { FAILS; }\nadd || true",
             Succeeded,
-            "the script handles that",
+            "nothing for it to do",
         ),
         (
             "FAILS && echo added\n@cli user list",
-            Failed,
+            Succeeded,
             "already exists",
         ),
         (
             "set -e\nFAILS && echo added\n@cli user list",
-            Failed,
+            Succeeded,
             "already exists",
         ),
         (
@@ -53,7 +53,7 @@ fn a_failure_counts_unless_the_script_tests_it() {
         (
             "FAILS\nif [ $? -ne 0 ]; then @cli user list; fi",
             Succeeded,
-            "the script handles that",
+            "nothing for it to do",
         ),
         ("FAILS\necho $?", Failed, "already exists"),
         ("FAILS | cat", Failed, "already exists"),
@@ -69,7 +69,11 @@ fn a_failure_counts_unless_the_script_tests_it() {
             Succeeded,
             "didn't run",
         ),
-        ("@cli user list && exit 0\nFAILS", Succeeded, "exits here"),
+        (
+            "@cli user list && exit 0\nFAILS",
+            Inconclusive,
+            "exits here",
+        ),
         (
             "set -e\nmain() {\n  kubectl get pods\n  @cli user list\n}\nmain",
             Succeeded,

@@ -95,7 +95,9 @@ const COMMANDS: [(&str, &str, &str); 14] = [
 
 #[test]
 fn heavy_a_typo_fails_wherever_it_is_and_a_correct_command_is_listed() {
-    let start = format!("TOOL={CLI}\nhsm() {{ $TOOL \"$@\"; }}\nhsm user list");
+    let start = format!(
+        "TOOL={CLI}\nhsm() {{ $TOOL \"$@\"; }}\nsudo /opt/cloudhsm/bin/configure-cli --log-level info\nhsm user list"
+    );
     let mut problems = Vec::new();
     for (place, (command, word, typo)) in PLACES
         .iter()

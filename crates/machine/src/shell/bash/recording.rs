@@ -8,6 +8,8 @@
 //! and ends with the input. It stays open after a failure would end it, with its traps still set, so
 //! that the caller can decide whether to continue.
 
+use std::rc::Rc;
+
 use dojo_base::{
     program::Outcome,
     record::{Check, Command, Kind},
@@ -33,7 +35,7 @@ pub(super) fn describe(context: &mut ProgramContext, change: impl FnOnce(&mut Co
 
 impl Shell {
     /// Records `step`, which the top frame is about to run, unless it's only flow control.
-    pub(super) fn record_step(&self, step: &Step, context: &mut ProgramContext) {
+    pub(super) fn record_step(&mut self, step: &Step, context: &mut ProgramContext) {
         let (Some(record), Some(frame)) = (context.console.record(), self.bash.frames.last())
         else {
             return;
@@ -54,16 +56,19 @@ impl Shell {
         command.function = function.and_then(|index| frames[index].function.clone());
         command.exits_on_error = self.bash.has_option('e');
         (command.check, command.guarded) = check(frame);
-        let next = frame.script.get(frame.next);
-        command.is_followed = matches!(next, Some(Step::Command(_) | Step::Pipeline(_)));
+        command.step = Some((Rc::new(Rc::clone(&frame.script)), frame.next - 1));
         record.begin(frames.len(), command);
+        self.bash.stored.get_or_insert_default();
     }
 
     /// Gives the commands that have just ended their exit status.
-    pub(super) fn record_status(&self, context: &mut ProgramContext) {
+    pub(super) fn record_status(&mut self, context: &mut ProgramContext) {
         if let Some(record) = context.console.record()
             && self.bash.substitutions.is_empty()
         {
+            if let Some((names, command)) = self.bash.stored.as_mut().zip(record.current_mut()) {
+                command.variables.append(names);
+            }
             // Depth 0 is for the process itself, whose traps might still run.
             record.finish(self.bash.frames.len().max(1), self.status);
         }
