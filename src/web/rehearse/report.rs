@@ -55,11 +55,11 @@ pub(super) fn finding_callout(finding: &Finding) -> Html {
 fn verdict_callout(report: &Report) -> Html {
     let (verdict, text) = report.verdict();
     let tone = match verdict {
-        Verdict::Succeeded => Tone::Success,
+        Verdict::Succeeded if report.new_harm().is_empty() => Tone::Success,
+        Verdict::Succeeded | Verdict::Inconclusive => Tone::Warning,
         Verdict::Failed => Tone::Danger,
-        Verdict::Inconclusive => Tone::Warning,
     };
-    html! { <Callout {tone}><p>{ text }</p></Callout> }
+    html! { <Callout {tone}><p>{ marked_up(&text) }</p></Callout> }
 }
 
 /// Renders the verdict once every step is finished.

@@ -4,11 +4,8 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use dojo_base::{
-    saved::{self, PROGRAM},
-    text_file::decode_text,
-};
-use dojo_lab::save::{SavedLab, is_world_document};
+use dojo_base::text_file::decode_text;
+use dojo_lab::save::state_file::read_world;
 use dojo_world::World;
 use yew::{platform::spawn_local, prelude::*};
 
@@ -19,9 +16,6 @@ use crate::web::{
     storage::RehearsalRecord,
     ui::{Button, DropZone, Variant},
 };
-
-const NOT_ONE_DOCUMENT: &str = "the web app opens only a small state file in the current format. \
-    Use hsm-dojo rehearse --state instead";
 
 pub(super) struct Given {
     /// A file name, or a phrase that can follow "starts from."
@@ -141,22 +135,4 @@ fn state_picker(handle: &Handle) -> Html {
         });
     };
     html! { <DropZone label="Open a state file" compact=true {on_files} /> }
-}
-
-/// Reads an exported lab, or a state file that's one JSON document.
-fn read_world(text: &str) -> Result<World, String> {
-    // A journal has a header line, and more documents after it.
-    let file = saved::parse(text)
-        .or_else(|_| saved::parse(text.lines().next().unwrap_or_default()))
-        .ok()
-        .filter(|file| file["program"] == PROGRAM)
-        .ok_or("it isn't an HSM Dojo state file, or it's incomplete")?;
-    if file["kind"] != "world" {
-        let lab = SavedLab::read_tree(&file).map_err(|error| error.to_string())?;
-        Ok(lab.world().clone())
-    } else if file["format"].as_u64().is_some_and(is_world_document) {
-        saved::from_value(&file["world"]).map_err(|error| format!("it's corrupted ({error})"))
-    } else {
-        Err(NOT_ONE_DOCUMENT.to_owned())
-    }
 }

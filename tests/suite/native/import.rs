@@ -4,7 +4,8 @@ use std::fs::{self, File};
 
 use dojo_base::bytes::to_hex;
 use dojo_import::{BYTES_MAX, FILES_MAX};
-use dojo_world::COPY_PASSWORD;
+use dojo_lab::save::state_file::read_world;
+use dojo_world::{COPY_PASSWORD, World};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
@@ -445,4 +446,41 @@ fn runbook_prints_every_runbook_and_the_script_that_one_of_them_saves() {
     assert_eq!(print("--script").stdout, script);
     assert_contains(&print("review-cluster").stdout, &script);
     assert_status(&print("no-such-runbook"), 2);
+}
+
+#[test]
+fn the_web_apps_reader_opens_a_copy_before_and_after_a_change() {
+    let native = imported();
+    let read = || read_world(&fs::read_to_string(native.path("copy")).unwrap()).unwrap();
+    let has_keys = |world: &World| {
+        world
+            .cluster
+            .current()
+            .nodes()
+            .iter()
+            .all(|it| it.hsm().keys().iter().count() > 0)
+    };
+    let before = read();
+    assert!(before.import.is_some() && has_keys(&before));
+
+    let output = run_dojo(
+        &native,
+        &["rehearse", "remove-admin.md", "--state", "copy", "--save"],
+    );
+    assert_status(&output, 0);
+    let conclusion = output
+        .stdout
+        .split("\n\n")
+        .next()
+        .unwrap()
+        .replace('\n', " ");
+    assert_contains(
+        &conclusion,
+        "must be fixed: A quorum has no spare approver.",
+    );
+    let users = |world: &World| world.cluster.current().nodes()[0].hsm().users().len();
+    assert_eq!(users(&read()), users(&before) - 1);
+
+    let text = fs::read_to_string(native.path("copy")).unwrap();
+    assert!(read_world(&text[..text.find("\n{\"devices").unwrap()]).is_err());
 }

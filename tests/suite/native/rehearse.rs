@@ -25,7 +25,8 @@ fn exit_status_tells_the_results_apart() {
 fn missing_values_are_all_listed_and_nothing_is_saved() {
     let output = NativeEnv::new().bash(
         "echo '    echo <team> {{PASSWORD}}' > r.md
-        hsm-dojo rehearse r.md --state lab --json; test -s lab && echo saved",
+        hsm-dojo init lab; cp lab before
+        hsm-dojo rehearse r.md --state lab --save --json; cmp lab before",
     );
     assert_eq!(
         output.stdout.lines().collect::<Vec<_>>(),
@@ -40,7 +41,8 @@ fn missing_values_are_all_listed_and_nothing_is_saved() {
 fn the_state_file_keeps_the_result_but_not_the_password() {
     let output = NativeEnv::new().bash(
         r"printf '    %s\n' 'loginHSM PRECO admin password' 'changePswd PRECO admin <New>' > r.md
-        hsm-dojo rehearse r.md --state lab --set new=Own-Passw0rd --json | tail -1
+        hsm-dojo init lab
+        hsm-dojo rehearse r.md --state lab --save --set new=Own-Passw0rd --json | tail -1
         hsm-dojo check lab 'state ACTIVE' > /dev/null && grep -c Own-Passw0rd lab",
     );
     assert_eq!(
@@ -63,11 +65,11 @@ fn windows_encodings_work() {
 }
 
 #[test]
-fn a_dry_run_reports_its_changes_without_saving_them() {
+fn by_default_it_reports_its_changes_without_saving_them() {
     let output = NativeEnv::new().bash(
         r"printf '    %s\n' 'loginHSM PRECO admin password' 'changePswd PRECO admin Own-Passw0rd' > r.md
         hsm-dojo init lab > /dev/null; cp lab before
-        hsm-dojo rehearse r.md --state lab --dry-run | grep -c 'INITIALIZED -> ACTIVE'
+        hsm-dojo rehearse r.md --state lab | grep -c 'INITIALIZED -> ACTIVE'
         cmp lab before && echo same",
     );
     assert_eq!(output.stdout, "1\nsame\n");
@@ -77,6 +79,7 @@ fn a_dry_run_reports_its_changes_without_saving_them() {
 fn options_decide_what_is_assumed_and_what_counts() {
     let output = NativeEnv::new().bash(
         r"printf '    %s\n' 'kubectl get pods' 'loginHSM CU app Own-Passw0rd' > r.md
+        hsm-dojo init lab --preset single
         for options in '' --cloudhsm-only '--assume user:app=absent' '--assume colour=red' \
             '--preset single --cloudhsm-only' '--preset single --state lab'; do
             hsm-dojo rehearse r.md $options > /dev/null; echo -n $?
@@ -289,7 +292,7 @@ fn only_the_state_option_selects_a_state_file() {
     assert_status(&rehearse("--dry-run"), 2);
     native.bash_ok("cmp lab before");
 
-    assert_eq!(rehearse("--state lab").stderr, "");
+    assert_eq!(rehearse("--state lab --save").stderr, "");
     native.bash_ok("hsm-dojo check lab 'state ACTIVE'");
 }
 
@@ -312,16 +315,38 @@ fn a_script_finds_the_users_files_in_the_home_directory() {
 }
 
 #[test]
-fn the_users_files_stay_in_a_state_file_unless_it_is_a_dry_run() {
+fn the_users_files_are_never_saved() {
     let native = NativeEnv::new();
-    native.write_file("r.md", "    cat pin.txt\n");
+    native.write_file("r.md", "    cat pin.txt notes.txt\n    touch made\n");
     native.write_file("pin.txt", "alice:Made-up-1\n");
-    native.bash_ok("hsm-dojo init lab; cp lab before");
-    let rehearse = "hsm-dojo rehearse r.md --state lab --file pin.txt";
-    native.bash_ok(&format!("{rehearse} --dry-run && cmp lab before"));
-    native.bash_ok(rehearse);
-    let saved = native.bash_ok("hsm-dojo --state lab <<< 'cat pin.txt'");
-    assert_contains(&saved, "alice:Made-up-1");
+    native.write_file("notes.txt", "Made-up-2\n");
+    native.bash_ok(
+        "hsm-dojo init lab; hsm-dojo --state lab <<< 'echo original > notes.txt'
+        hsm-dojo rehearse r.md --state lab --save --file pin.txt --file notes.txt",
+    );
+    let saved = native.bash_ok("hsm-dojo --state lab <<< 'ls ma*; cat notes.txt'");
+    assert_contains(&saved, "made\n");
+    assert_contains(&saved, "original");
+    assert_not_contains(&native.bash_ok("cat lab"), "Made-up");
+}
+
+#[test]
+fn saving_needs_a_state_file_that_exists() {
+    let native = NativeEnv::new();
+    native.write_file("r.md", "    pwd\n");
+    native.bash_ok("hsm-dojo init lab");
+    for (options, message) in [
+        ("--state lba", "lba: this state file is missing"),
+        ("--state lba --save", "lba: this state file is missing"),
+        ("--save", "--save needs --state"),
+        (
+            "--state lab --save --dry-run",
+            "can't be used with --dry-run",
+        ),
+    ] {
+        assert_rejected(&native, options, message);
+    }
+    assert!(!native.path("lba").exists());
 }
 
 #[test]

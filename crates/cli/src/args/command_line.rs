@@ -331,6 +331,7 @@ fn parse_subcommand(
             cloudhsm_only: is_set(matches, "cloudhsm-only"),
             root: is_set(matches, "root"),
             dry_run: is_set(matches, "dry-run"),
+            save: is_set(matches, "save"),
         },
     };
     Ok(Action::Command(command, Box::new(command_args)))

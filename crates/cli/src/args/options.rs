@@ -246,7 +246,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 45] = [
+pub(crate) const FLAGS: [Flag; 46] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -433,8 +433,8 @@ pub(crate) const FLAGS: [Flag; 45] = [
         "file",
         Value::File,
         REHEARSE,
-        "Copy one of your own files to the lab's home directory, under the same name. With \
-         --state, the copy is saved in the state file unless you add --dry-run",
+        "Copy one of your own files to the lab's home directory, under the same name. It's \
+         never saved in a state file",
     ),
     flag(
         "cloudhsm-only",
@@ -447,7 +447,13 @@ pub(crate) const FLAGS: [Flag; 45] = [
         "dry-run",
         Value::None,
         REHEARSE,
-        "With --state, don't change the state file",
+        "Don't change the state file. This is the default",
+    ),
+    flag(
+        "save",
+        Value::None,
+        REHEARSE,
+        "With --state, save the runbook's changes in the state file",
     ),
     flag(
         "cleanup",
@@ -587,6 +593,7 @@ pub(crate) struct RehearseOptions {
     pub cloudhsm_only: bool,
     pub root: bool,
     pub dry_run: bool,
+    pub save: bool,
 }
 
 /// The options that are specific to `hsm-dojo serve`.

@@ -229,6 +229,6 @@ pub(super) fn next_steps(state: &Path) -> String {
         "Next, review the copy, open a shell on it, or rehearse a runbook:\n\
          {CODE_INDENT}hsm-dojo review {file}\n\
          {CODE_INDENT}hsm-dojo --state {file}\n\
-         {CODE_INDENT}hsm-dojo rehearse RUNBOOK --state {file} --dry-run"
+         {CODE_INDENT}hsm-dojo rehearse RUNBOOK --state {file}"
     )
 }

@@ -3,6 +3,7 @@
 use std::{
     collections::BTreeMap,
     ffi::OsStr,
+    fs,
     path::{Path, PathBuf},
 };
 
@@ -72,7 +73,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         ..Plan::default()
     };
     let flavour = world_options.flavour;
-    let settings = settings(world_options, options.dry_run)?;
+    let settings = settings(world_options, &options)?;
     let assumptions = assumptions(&options.assumptions, flavour)?;
     let launch = Launch {
         name: Path::new(path)
@@ -108,10 +109,12 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         let mut handle = handle.with_old_records().with_backup_contents();
         let change = |lab: &mut Lab| {
             let rehearsal = play(Rehearsal::new(plan, lab.world().clone()))?;
-            lab.set_world(rehearsal.final_world());
+            let mut world = rehearsal.final_world();
+            launch.remove_files(&mut world, lab.world());
+            lab.set_world(world);
             Ok::<_, Failure>(rehearsal)
         };
-        if options.dry_run {
+        if !options.save {
             handle = handle.without_saving();
         }
         handle.try_update(&mut lab, change)?
@@ -140,14 +143,25 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
 
 /// Resolves the settings. Only `--state` selects a state file, because `HSM_DOJO_STATE` is often
 /// exported for the tools or the PKCS #11 library.
-fn settings(world_options: WorldOptions, dry_run: bool) -> Result<Settings, Failure> {
+fn settings(world_options: WorldOptions, options: &RehearseOptions) -> Result<Settings, Failure> {
     const IGNORED: &str = "A rehearsal ignores HSM_DOJO_STATE. To start from that file, add \
         --state \"$HSM_DOJO_STATE\"";
 
     let has_state_option = world_options.state.is_some();
     let mut settings = Settings::new(world_options, None)?;
-    if !has_state_option {
-        match (settings.state.take(), dry_run) {
+    if options.save && (options.dry_run || !has_state_option) {
+        return Err(Subcommand::Rehearse
+            .usage_error("--save needs --state, and can't be used with --dry-run"));
+    } else if let Some(path) = settings.state.as_ref().filter(|_| has_state_option) {
+        if !fs::metadata(path).is_ok_and(|file| file.len() > 0) {
+            let message = format!(
+                "{}: this state file is missing or empty. To create one, use hsm-dojo init.",
+                path.display()
+            );
+            return Err(Failure::Usage(escape_control(&message).into_owned()));
+        }
+    } else {
+        match (settings.state.take(), options.dry_run) {
             // The user expects a verdict on that file, so one on an inferred start would mislead.
             (Some(_), true) => return Err(Subcommand::Rehearse.usage_error(IGNORED)),
             (Some(_), false) => print_notice(&format!("{IGNORED}.")),

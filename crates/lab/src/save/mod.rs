@@ -2,6 +2,7 @@
 
 mod chunked;
 pub mod chunks;
+pub mod state_file;
 
 use std::{fmt, rc::Rc};
 

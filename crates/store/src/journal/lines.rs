@@ -7,6 +7,7 @@ use std::{
 };
 
 use dojo_lab::save::chunks::ChunkKey;
+pub(super) use dojo_lab::save::state_file::split_chunk_line;
 use serde::de::DeserializeOwned;
 
 use super::Error;
@@ -48,13 +49,6 @@ pub(crate) fn chunk_lines(bytes: &[u8], offset: u64) -> impl Iterator<Item = Chu
             })
         })
     })
-}
-
-/// Returns the key and the JSON text of the chunk on `line`, or `None` if it isn't a chunk line.
-pub(super) fn split_chunk_line(line: &str) -> Option<(&str, &str)> {
-    line.strip_prefix("{\"key\":\"")?
-        .strip_suffix("}\n")?
-        .split_once("\",\"chunk\":")
 }
 
 pub(crate) fn parse_line<T: DeserializeOwned>(line: &[u8]) -> Result<T, Error> {

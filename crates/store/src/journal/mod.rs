@@ -84,7 +84,7 @@ const LOG_CHUNKS_KEPT: usize = 512;
 pub(super) const LOG_CHUNKS_MAX: usize = 1 << 20;
 /// The minimum growth before a file is compacted, so that small files aren't rewritten constantly.
 const GROWTH_BYTES_MIN: u64 = 1 << 20;
-const FOOTER_START: &[u8] = b"{\"devices\":";
+const FOOTER_START: &[u8] = dojo_lab::save::state_file::FOOTER_START.as_bytes();
 
 /// Selects the optional data to read from a journal. Users, keys, and the latest audit records are
 /// always read. Saving preserves any data that wasn't read.

@@ -237,8 +237,8 @@ fn rehearse_description() -> Page {
              a shell script. The lab starts where the commands seem to, and the report lists those \
              assumptions. Use --set to make up any passwords. With --preset, the lab starts from \
              that preset, and assumptions only add to it. With --state, the rehearsal assumes \
-             nothing, starts from that state file, and saves its changes there. HSM_DOJO_STATE is \
-             ignored.",
+             nothing and starts from that state file, which changes only if you add --save. \
+             HSM_DOJO_STATE is ignored.",
         ),
         Block::text(
             "A Bash script runs as Bash would run the file, with the ARGUMENTS after --. Each --set \
