@@ -108,6 +108,7 @@ check_configuration() {
     if ($entries | length) > 1 or any($entries[]; (.cluster_id // $id) != $id)
       or ($hosts - $theirs) != $hosts then "lists another cluster"
     elif $entries[0].cluster_id == $id or ($hosts - $ours) != $hosts then "matches"
+    elif .[0] == null then "has no cluster ID, and AWS gave no addresses to compare"
     else "has neither the ID of this cluster nor a current HSM address" end
   ' "$work/cluster" "$work/addresses" "$etc/cloudhsm-cli.cfg" 2> /dev/null ||
     echo "is missing or unreadable"
@@ -217,6 +218,8 @@ fi
 
 if [[ -n $is_whole ]]; then
   echo "Saved $file. Nothing failed or was skipped."
+elif [[ $(< "$work/cluster") == null ]]; then
+  echo "Saved $file. A report also needs AWS's side, so check your credentials and AWS_REGION."
 else
   echo "Saved $file. The report will say what's missing from it."
 fi

@@ -162,7 +162,7 @@ impl Record<'_> {
     fn failure(&self, status: &str) -> String {
         let response = serde_json::from_str::<Value>(&self.output).unwrap_or_default();
         match response["data"].as_str().or(self.first_error) {
-            Some(message) => format!("failed with `{}`", plain(message)),
+            Some(message) => format!("failed with `{}`", plain(message.trim_end_matches('.'))),
             None => format!("failed with status {}", plain(status)),
         }
     }

@@ -284,8 +284,8 @@ fn choose<'a>(
 ) -> Result<Found<'a, aws::Cluster>, ImportError> {
     let Some(file) = clusters.files.first() else {
         return Err(ImportError::Other(
-            "None of the files describes a cluster. Add the output of `aws cloudhsmv2 \
-             describe-clusters --output json`."
+            "None of the files describes a cluster. Add the file that `check-cluster.sh` saves, or \
+             the output of `aws cloudhsmv2 describe-clusters --output json`."
                 .to_owned(),
         ));
     };

@@ -54,7 +54,7 @@ pub(super) fn render() -> Html {
                     <h2 class="card-title">{ "2. Run it on a client instance" }</h2>
                     <CopyableCode code={format!("bash {CHECK_SCRIPT_NAME} CLUSTER_ID")} />
                     <p class="muted">
-                        { "It needs AWS CLI version 2, jq, and CloudHSM CLI. It offers to log in once as an admin and as each key owner. Skip anyone who isn't there, and they can run it later. The " }
+                        { "It needs AWS CLI version 2 with credentials and a Region, jq, and CloudHSM CLI. It offers to log in once as an admin and as each key owner. Skip anyone who isn't there, and they can run it later. The " }
                         { link(&addresses::runbook_hash(CHECK_RUNBOOK), "runbook") }
                         { " also covers MFA and other Regions." }
                     </p>

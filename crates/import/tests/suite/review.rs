@@ -296,7 +296,7 @@ fn a_backup_passes_only_with_its_date() {
     assert_eq!(
         Files::example().finding(check).title,
         "The cluster had a backup when the files were saved. The newest is from 2026-09-14, 113 \
-         days before the import"
+         days before this review"
     );
     assert_eq!(
         created(json!("2027-01-05T12:00:00+00:00"))

@@ -394,7 +394,7 @@ pub(super) fn of_prose(text: &str) -> Vec<Need> {
         ),
         (
             regex!(
-                r"(?i)\b(csr|certs?|certificates?|(private|public) key|trust anchor|(a|the) file)\b"
+                r"(?i)\b(csr|certs?|certificates?|(private|public) key|trust anchor|package|(a|the) file)\b"
             ),
             Need::DescribedFiles,
         ),

@@ -56,7 +56,7 @@ fn describe_newest(created: LabTime, imported_at: Option<LabTime>) -> String {
     let newest = format!("The newest is from {}", created.format("%F"));
     match usize::try_from((imported_at.utc() - created.utc()).whole_days()) {
         Ok(days @ 1..) => format!(
-            "The cluster had a backup when the files were saved. {newest}, {} before the import",
+            "The cluster had a backup when the files were saved. {newest}, {} before this review",
             pluralize(days, "day")
         ),
         _ => format!("{TITLE}. {newest}"),

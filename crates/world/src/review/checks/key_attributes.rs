@@ -45,9 +45,16 @@ fn check(
             let title = format!("The key {} {}", key.mention(), wording.one);
             Problem::new(ReviewStatus::Warning, &key.reference.to_string(), title)
         };
-        let mut seen = BTreeSet::new();
-        let mentions = picked.iter().map(|key| key.mention());
-        let mentions = list(mentions.filter(|it| seen.insert(it.clone())));
+        let mut counts = BTreeMap::<_, usize>::new();
+        for key in &picked {
+            *counts.entry(key.mention()).or_default() += 1;
+        }
+        let mentions = list(picked.iter().filter_map(|key| {
+            Some(match counts.remove_entry(&key.mention())? {
+                (mention, 1) => mention,
+                (mention, count) => format!("{mention} ({count} keys)"),
+            })
+        }));
         let one = format!("A key {}", wording.one);
         let many = format!("keys {}", wording.many);
         inquiry.report(Issue {
@@ -121,7 +128,7 @@ pub(super) fn labels(inquiry: &Inquiry) -> Option<Otherwise> {
                use the wrong one.",
         fix: "Find out which key each application uses, and then give the others new labels. \
               Select a key by its `key-reference` when you change it.",
-        pass: "No label selects more than one key of a class",
+        pass: "No user can see two keys that have the same label and class",
     };
     check(inquiry, ambiguous, &wording)
 }
