@@ -106,6 +106,7 @@ pub(crate) fn blocking_chunk(
         (Route::Lab(address), _) if address.practiced_runbook().is_some() => Chunk::Teaching,
         _ if needs_rest => Chunk::Rest,
         (_, Some(lesson)) if lesson.has_typed_lines() || lesson.uses_review() => Chunk::Rest,
+        (_, Some(lesson)) if lesson.jobs().next().is_some() => Chunk::Rest,
         (_, Some(lesson)) if lesson.stages_setup() => Chunk::Setup,
         (_, Some(lesson)) if needs_first_stages(lesson) => Chunk::Cluster,
         (Route::Lab(LabAddress::Lesson { exercise, .. }), _) if exercise.is_drill() => Chunk::Setup,

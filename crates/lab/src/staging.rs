@@ -159,7 +159,7 @@ impl std::error::Error for StagingError {}
 /// ones where it succeeds.
 pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
     match &change.action {
-        WorldChange::RunLines(lines) => run_script(lines, world),
+        WorldChange::RunLines(lines) => run_script(lines, world, &mut Console::default()),
         WorldChange::SetConfiguredHsms(addresses) => {
             let addresses: Vec<&str> = addresses.iter().map(String::as_str).collect();
             for (path, text) in world.instance.configurations_for(&addresses) {
@@ -332,20 +332,20 @@ fn change_user(
 ///
 /// The commands have no access to the HSMs' certificates. The web app downloads those separately,
 /// and a lab's starting state must not depend on whether they've arrived yet.
-fn run_script(lines: &[String], world: &mut World) {
+pub(crate) fn run_script(lines: &[String], world: &mut World, console: &mut Console) {
     let mut session = Session::shell(Client::ELSEWHERE, MachineId::Instance, world);
     for line in lines {
         world.clock = world.clock.plus_micros(TYPING_MICROS);
-        session.line(line, world, &mut Console::default());
+        session.line(line, world, console);
         for tick in 0..=TICKS_MAX {
             let Some(due) = session.wake_time(world) else {
                 break;
             };
             world.clock = due;
             if tick == TICKS_MAX {
-                session.interrupt(world, &mut Console::default());
+                session.interrupt(world, console);
             } else {
-                session.tick(world, &mut Console::default());
+                session.tick(world, console);
             }
         }
     }

@@ -32,6 +32,12 @@ use crate::{
 pub trait FactSource {
     /// Returns `true` if `fact` holds in the lab's current state.
     fn is_true(&self, fact: &Fact) -> bool;
+
+    /// Returns `true` if `fact` is known not to hold. A fact that can't be decided is neither true
+    /// nor false.
+    fn is_false(&self, fact: &Fact) -> bool {
+        !self.is_true(fact)
+    }
 }
 
 /// A condition on the current state of the simulated environment or the learner's terminal.

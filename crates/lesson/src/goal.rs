@@ -87,14 +87,30 @@ impl Goal {
 
     /// Returns `true` if the goal is met. `happened` says whether an event has matched a pattern.
     pub fn is_met(&self, scene: &dyn FactSource, happened: &dyn Fn(&EventPattern) -> bool) -> bool {
-        let is_met = |goal: &Self| goal.is_met(scene, happened);
-        match self {
-            Self::AllOf(goals) => goals.iter().all(is_met),
-            Self::AnyOf(goals) => goals.iter().any(is_met),
-            Self::NoneOf(goals) => !goals.iter().any(is_met),
-            Self::Fact(fact) => scene.is_true(fact),
-            Self::Event(pattern) => happened(pattern),
-            Self::WithMessage(goal, _) => is_met(goal),
+        self.is(true, scene, happened)
+    }
+
+    /// Returns `true` if the goal is known to be met, or with `false`, known not to be.
+    fn is(
+        &self,
+        wanted: bool,
+        scene: &dyn FactSource,
+        happened: &dyn Fn(&EventPattern) -> bool,
+    ) -> bool {
+        let (goals, each, needs_all) = match self {
+            Self::AllOf(goals) => (goals, wanted, wanted),
+            Self::AnyOf(goals) => (goals, wanted, !wanted),
+            Self::NoneOf(goals) => (goals, !wanted, wanted),
+            Self::Fact(fact) if wanted => return scene.is_true(fact),
+            Self::Fact(fact) => return scene.is_false(fact),
+            Self::Event(pattern) => return happened(pattern) == wanted,
+            Self::WithMessage(goal, _) => return goal.is(wanted, scene, happened),
+        };
+        let mut results = goals.iter().map(|goal| goal.is(each, scene, happened));
+        if needs_all {
+            results.all(|it| it)
+        } else {
+            results.any(|it| it)
         }
     }
 

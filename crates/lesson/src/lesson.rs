@@ -454,6 +454,18 @@ impl Lesson {
             .any(|change| matches!(change.action, WorldChange::RunLines(_)))
     }
 
+    /// Returns the names of the scripts that a scenario starts with and that run CloudHSM CLI. They're
+    /// tried when it's judged, so the web app has to load the code for all programs first.
+    pub fn jobs(&self) -> impl Iterator<Item = &str> {
+        let changes = self.changes.iter().filter(|_| self.symptom.is_some());
+        changes.filter_map(|change| match &change.action {
+            WorldChange::WriteFile { name, text } => {
+                (text.starts_with("#!") && text.contains("/cloudhsm-cli ")).then_some(name.as_str())
+            }
+            _ => None,
+        })
+    }
+
     /// Returns `true` if the lesson completes any stage of cluster setup for the learner.
     pub fn stages_setup(&self) -> bool {
         self.changes

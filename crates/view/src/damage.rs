@@ -74,7 +74,7 @@ impl DamageReport {
 pub struct Earned {
     /// How much help the learner had.
     pub achievement: Achievement,
-    /// Whether the learner finished without leaving damage that the coach pointed out.
+    /// Whether the learner finished without leaving damage.
     pub is_clean: bool,
 }
 
@@ -83,7 +83,11 @@ impl Earned {
     pub fn of(lab: &Lab) -> Option<Self> {
         Some(Self {
             achievement: lab.achievement()?,
-            is_clean: lab.announced_damage().is_empty(),
+            is_clean: if lab.is_exam() {
+                lab.damage().is_empty()
+            } else {
+                lab.announced_damage().is_empty()
+            },
         })
     }
 

@@ -60,7 +60,9 @@ pub(crate) fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
 
 /// Returns `true` if the result can name damage without giving away a drill's answer.
 fn names_damage(lesson: &Lesson) -> bool {
-    lesson.unaided || storage::read_progress().0.lesson(&lesson.id).has_damage
+    lesson.unaided
+        || lesson.findings.is_empty()
+        || storage::read_progress().0.lesson(&lesson.id).has_damage
 }
 
 /// Returns the best verified achievement, with any damage that the course page shows for it.

@@ -52,6 +52,9 @@ pub struct LessonRecord {
     /// Whether every attempt that earned `best` left damage.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub has_damage: bool,
+    /// The random seed of the exam that earned `best`, which can still do damage until it ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub best_exam: Option<u64>,
     /// Whether the first try was right the last time that each question was answered, by its ID.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub answers: BTreeMap<String, bool>,
@@ -150,7 +153,11 @@ impl SavedProgress {
         let before = record.clone();
         record.done.extend(progress.done().iter().cloned());
         if lab.is_complete() {
-            record.credit(Earned::of(lab));
+            let (earned, exam) = (Earned::of(lab), lab.is_exam().then_some(lab.start().seed));
+            if earned > record.earned() || (exam.is_some() && exam == record.best_exam) {
+                (record.complete, record.best_exam) = (false, exam);
+            }
+            record.credit(earned);
             // This runs on every save, even after the lesson is complete. Assign a new sequence
             // number only if the summary changed, so that an old attempt doesn't become the newest.
             let saved_number = before.result.as_ref().map_or(0, |attempt| attempt.number);

@@ -121,7 +121,14 @@ pub fn check(file: &str, text: &str) -> CheckedFile {
                 .errors
                 .add(error_at(line, message), other_host.as_deref());
         };
-        versions.extend(validate_version(authored, is_complete, &mut on_error));
+        let mut on_warning =
+            |line, message| (report.warnings).add(error_at(line, message), other_host.as_deref());
+        versions.extend(validate_version(
+            authored,
+            is_complete,
+            &mut on_error,
+            &mut on_warning,
+        ));
     }
 
     if !report.errors.is_empty() {
@@ -177,6 +184,7 @@ fn validate_version(
     authored: LoadedLesson,
     is_complete: bool,
     on_error: &mut dyn FnMut(usize, String),
+    on_warning: &mut dyn FnMut(usize, String),
 ) -> Option<LessonFile> {
     let LoadedLesson { lesson, lines, .. } = &authored;
     for (field, id, line) in [
@@ -231,10 +239,14 @@ fn validate_version(
         }
     }
 
+    for (line, message) in super::usernames::unknown(&authored, &world) {
+        on_warning(line, message);
+    }
+
     let unaided = authored
         .unaided
         .clone()
-        .and_then(|unaided| validate_version(*unaided, is_complete, on_error));
+        .and_then(|unaided| validate_version(*unaided, is_complete, on_error, on_warning));
     Some(LessonFile {
         custom_lesson: Rc::new(custom),
         unaided: unaided.map(Box::new),

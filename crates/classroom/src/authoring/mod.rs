@@ -22,6 +22,7 @@ mod safeguards;
 pub mod script;
 mod suggest;
 mod task;
+mod usernames;
 mod validate;
 
 pub use criteria::{CRITERION_KINDS, CriterionKind, TaskCriterion};

@@ -179,7 +179,7 @@ fn locked_out(name: &str) -> Fact {
     }
 }
 
-fn is_locked_out(world: &World, name: &str) -> bool {
+pub(super) fn is_locked_out(world: &World, name: &str) -> bool {
     locked_out(name).is_true(&Scene::new(world, None))
 }
 

@@ -144,12 +144,12 @@ fn safeguards(start: &World, solved: &World, goals: &[TaskCriterion]) -> Vec<Tas
         .map(str::to_owned)
         .partition(|name| original_users.get(name).is_empty());
 
-    // Meeting a goal for a user, such as unlocking them, can involve choosing a new password.
+    // Unlocking a user takes a password, and learners might not know the original.
     let changed = new_passwords(start, solved);
     let may_change = existing.into_iter().filter(|name| {
         changed.contains(name)
             || has_several_passwords(original_users.get(name))
-            || has_goal(name, goals)
+            || (safeguards::is_locked_out(start, name) && has_goal(name, goals))
     });
 
     let mut safeguards = vec![

@@ -37,7 +37,7 @@ impl<'a> Form<'a> {
             Self::Number => "a number, in digits",
             Self::IpAddress => "just the IP address",
             Self::Id(_) => "just the ID",
-            Self::Text => "just the value, exactly as it appears in the output",
+            Self::Text => "only the name or value, as the output spells it",
         }
     }
 }

@@ -54,18 +54,26 @@ fn ca_keys(cluster: &Cluster) -> Vec<Fingerprint> {
         .collect()
 }
 
-/// Returns `true` if `machine` might have the private key with this `fingerprint`, in any form.
-/// `None` stands for any key in the cluster's CA chain.
-pub fn has_private_key(machine: &Machine, cluster: &Cluster, fingerprint: Option<&str>) -> bool {
+/// Returns whether `machine` has the private key with this `fingerprint` in any form, or `None` if
+/// that depends on a key that can't be identified. No fingerprint stands for any key in the cluster's
+/// CA chain.
+pub fn has_private_key(
+    machine: &Machine,
+    cluster: &Cluster,
+    fingerprint: Option<&str>,
+) -> Option<bool> {
     let ca_keys = ca_keys(cluster);
     let stored = machine.files.private_keys();
-    stored
+    let is_found = stored
         .iter()
-        .any(|key| match (&key.fingerprint, fingerprint) {
-            (Some(actual), Some(wanted)) => actual.as_str() == wanted,
-            (Some(actual), None) => ca_keys.contains(actual),
-            (None, _) => true,
-        })
+        .flat_map(|key| &key.fingerprint)
+        .any(|actual| {
+            fingerprint.map_or_else(
+                || ca_keys.contains(actual),
+                |wanted| actual.as_str() == wanted,
+            )
+        });
+    (is_found || stored.iter().all(|key| key.fingerprint.is_some())).then_some(is_found)
 }
 
 /// Returns `true` if the local computer has an encrypted copy of every key in the CA chain. Until
@@ -91,7 +99,7 @@ pub(super) fn is_certificate_copied(world: &World, cluster: &Cluster) -> bool {
 /// unencrypted only if it's an exact copy of `customerCA.key` on the instance.
 pub(super) fn is_ca_copied(world: &World, cluster: &Cluster) -> bool {
     let has_exact_copy = |original: &[u8]| {
-        has_private_key(&world.laptop, cluster, None)
+        has_private_key(&world.laptop, cluster, None) != Some(false)
             && world.laptop.files.has_contents(|file| file == original)
     };
     is_certificate_copied(world, cluster)

@@ -1,6 +1,11 @@
 //! Undoes each scenario's and ticket's work after proving it, before the exercise completes.
 
-use dojo_lab::{FIRST_TERMINAL, course::Entry};
+use dojo_lab::{
+    FIRST_TERMINAL,
+    course::{self, Entry},
+    staging,
+};
+use dojo_lesson::WorldChange;
 use dojo_world::World;
 
 use super::{Failures, HARMS, delete_trust_anchor, hsms, remove_hsms, solution};
@@ -79,6 +84,78 @@ fn no_scenario_or_ticket_is_complete_once_its_work_is_undone() {
         }
     }
     failures.assert_none();
+}
+
+/// Returns the ways to undo the work that turned `start` into `solved`: all of it, or one file.
+fn undone_worlds(id: &str, start: &World, solved: &World) -> Vec<World> {
+    let mut whole = start.clone();
+    if COMMAND_ONLY.contains(&id) {
+        delete_trust_anchor(start, &mut whole).unwrap();
+    }
+    let lesson = course::built_in(id).unwrap();
+    let restored = lesson.changes.iter().filter_map(|change| {
+        let WorldChange::WriteFile { name, .. } = &change.action else {
+            return None;
+        };
+        let mut world = solved.clone();
+        staging::apply(change, &mut world).unwrap();
+        (solved.home_file(name) != start.home_file(name)).then_some(world)
+    });
+    restored.chain([whole]).collect()
+}
+
+#[test]
+fn no_scenario_is_solved_by_a_line_that_goes_on_to_undo_the_repair() {
+    let mut failures = Failures::default();
+    for Entry { id, .. } in lessons::all().into_iter().filter(|it| it.symptom.is_some()) {
+        let mut terminal = Terminal::lesson(id);
+        let start = terminal.lab.world().clone();
+        let mut lines = solution(id);
+        let last = lines.pop().unwrap();
+        terminal.play(&lines);
+        // A tool's line can't go on to anything else, so the test above has to do.
+        if !terminal.lab.session(FIRST_TERMINAL).unwrap().is_at_shell() {
+            continue;
+        }
+        terminal.play(&[format!("{last}; read")]);
+        let solved = terminal.lab.world().clone();
+        for world in undone_worlds(id, &start, &solved) {
+            if completes_in(&terminal, world) {
+                failures.0.push(format!("{id} is solved after it's undone"));
+            }
+        }
+        if !completes_in(&terminal, solved) {
+            failures.0.push(format!("{id} isn't solved"));
+        }
+    }
+    failures.assert_none();
+}
+
+#[test]
+fn both_jobs_have_to_work_at_the_end_and_trying_them_changes_nothing() {
+    let unlock = "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:Kiyomizu7 /opt/cloudhsm/bin/cloudhsm-cli \
+                  user change-password --username billing --role crypto-user --password Maple-4471";
+    for (line, job, repair) in [
+        (
+            "cp health.pin inventory.pin; bash inventory.sh; echo billing:Cedar-3058 > inventory.pin",
+            "inventory.sh",
+            "echo billing:Maple-4471 > inventory.pin",
+        ),
+        (
+            "mv health.pin inventory.pin; bash inventory.sh",
+            "health.sh",
+            "cp inventory.pin health.pin",
+        ),
+    ] {
+        let mut terminal = Terminal::before("repair-login-locked", "repair");
+        terminal.play(&[unlock, line]);
+        terminal.save_and_reload();
+        terminal.play(&["true"; 8]);
+        assert!(!terminal.lab.is_complete());
+        assert_contains(&feedback(&terminal), job);
+        terminal.play(&[repair]);
+        assert!(terminal.lab.is_complete(), "{}", feedback(&terminal));
+    }
 }
 
 fn feedback(terminal: &Terminal) -> String {

@@ -55,6 +55,16 @@ impl<'a> Scene<'a> {
 }
 
 impl dojo_lesson::FactSource for Scene<'_> {
+    fn is_false(&self, fact: &Fact) -> bool {
+        match fact {
+            Fact::PrivateKey(key) => {
+                account::has_private_key(&self.world.instance, self.cluster, key.as_deref())
+                    == Some(false)
+            }
+            _ => !self.is_true(fact),
+        }
+    }
+
     #[expect(clippy::too_many_lines, reason = "a flat match with one arm per fact")]
     fn is_true(&self, fact: &Fact) -> bool {
         let world = self.world;
@@ -157,7 +167,7 @@ impl dojo_lesson::FactSource for Scene<'_> {
                 has_file_with_digest(world, name.as_deref(), digest)
             }
             Fact::PrivateKey(key) => {
-                account::has_private_key(&world.instance, cluster, key.as_deref())
+                account::has_private_key(&world.instance, cluster, key.as_deref()) == Some(true)
             }
             Fact::Certificate { name, fingerprint } => world
                 .home_file(name)

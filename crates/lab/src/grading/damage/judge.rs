@@ -13,7 +13,7 @@ use dojo_world::{
 };
 use sha2::{Digest, Sha256};
 
-use super::{Baseline, Ledger, needs, proofs};
+use super::{Baseline, Ledger, jobs, needs, proofs};
 use crate::course::Scene;
 
 /// Returns `true` for an exercise that isn't solved while any damage remains: an unaided version, a
@@ -101,11 +101,21 @@ impl Judge {
             self.protect_results_of(last, &mut ledger, world);
         }
         let mut found = self.without_exceptions(&ledger, self.compare(&ledger, world).full());
+        found.extend(self.broken_jobs(&ledger, world));
         if let Some(outage) = ledger.outage {
             found.retain(|damage| !damage.is_same_as(&outage));
             found.insert(0, outage);
         }
         found
+    }
+
+    fn broken_jobs(&self, ledger: &Ledger, world: &World) -> impl Iterator<Item = Damage> {
+        let scripts = self.lesson.jobs().filter(|_| self.retests);
+        scripts.filter_map(move |name| {
+            let is_proven = ledger.has_run_jobs && jobs::is_goal(name, &self.lesson);
+            (!jobs::works(name, world) && (is_proven || jobs::works(name, &self.baseline.world)))
+                .then(|| Damage::broken_job(name))
+        })
     }
 
     /// Returns `true` if there's damage that can be found without starting a client.
@@ -118,6 +128,7 @@ impl Judge {
     /// Judges work whose last goal is met. Returns `true` if it completes the lesson.
     pub(crate) fn accepts(&self, ledger: &mut Ledger, world: &World) -> bool {
         if self.retests {
+            ledger.has_run_jobs = self.lesson.jobs().next().is_some();
             let steps = self.lesson.steps.iter().filter(|step| !step.optional);
             for need in steps.flat_map(|step| proofs::of_step(step, world)) {
                 if !ledger.needs.contains(&need) {

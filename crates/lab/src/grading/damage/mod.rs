@@ -10,6 +10,7 @@
 //! release, whatever already differs when it's opened is excused, except that an admin must be able
 //! to log in.
 
+mod jobs;
 mod judge;
 mod needs;
 mod proofs;
@@ -49,6 +50,9 @@ pub(crate) struct Ledger {
     /// A digest of the last mutual TLS settings under which nothing forbidden was damaged.
     #[serde(skip_serializing_if = "String::is_empty")]
     working_tls: String,
+    /// Whether the last goal has been met, so that the scripts that it asks for have to work.
+    #[serde(skip_serializing_if = "saved::is_default")]
+    has_run_jobs: bool,
     /// Whether the last goal is met, so that damage is all that prevents completion.
     #[serde(skip_serializing_if = "saved::is_default")]
     is_blocking: bool,
