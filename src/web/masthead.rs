@@ -22,6 +22,12 @@ pub(super) fn masthead(route: &Route, settings_dialog: Html) -> Html {
     let current = section(route);
     let links = SECTIONS.map(|(href, label)| {
         let is_current = current == Some(href);
+        let sandbox = match route {
+            _ if href != addresses::SANDBOX => None,
+            Route::Lab(address @ LabAddress::Sandbox { .. }) => Some(*address),
+            _ => super::storage::latest_sandbox(),
+        };
+        let href = sandbox.map_or_else(|| href.to_owned(), LabAddress::hash);
         html! { <a {href} aria-current={is_current.then_some("true")}>{ label }</a> }
     });
     html! {

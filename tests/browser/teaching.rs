@@ -64,15 +64,15 @@ async fn course_results_fill_one_table_and_gradebook() {
     let total = Course::find("operate-with-cmu").unwrap().lessons().len();
     for text in [
         "Unaided (unverified)",
-        "Score: pending, with 1 lesson to verify or override",
-        &format!("<img src=x>0 of {total}"),
-        &format!("AnnSaved by another version1 of {total}"),
+        "Pending",
+        &format!("<img src=x>Pending0 of {total}"),
+        &format!("1 of {total} completed"),
     ] {
         assert_contains(&page.text(".course-grades"), text);
     }
     assert!(page.find("main img").is_none());
     wait_for_text(&page, "Missed by 1 of 1").await;
-    let gradebook = download(&page, "Export gradebook").await;
+    let gradebook = download(&page, "Export course grades").await;
     assert_contains(&gradebook, r#""Completed","100","Completed (unverified)""#);
 
     page.click("Clear all").await;
@@ -87,12 +87,12 @@ async fn an_assigned_exam_decides_the_score_and_its_color() {
     let mut page = TestPage::fresh("#/instructors/results").await;
     choose_files(&page, &files);
     page.provide_certificates(certificates()).await;
-    wait_for_text(&page, "100%Guided practice on Linux").await;
+    wait_for_text(&page, "100%").await;
 
     page.click_element(EXAM).await;
-    assert_contains(&page.text(CELL), "Completed0%Assigned exam missing");
+    assert_contains(&page.text(CELL), "0%Missed the exam");
     assert!(!is_green(&page));
-    let gradebook = download(&page, "Export gradebook").await;
+    let gradebook = download(&page, "Export course grades").await;
     assert_contains(&gradebook, r#""a.json","missing-exam","","""#);
     page.click_element(EXAM).await;
     assert_contains(&page.text(CELL), "100%");
@@ -105,21 +105,13 @@ async fn an_assigned_exam_decides_the_score_and_its_color() {
     fill_field(&page, "Reason", "Oral exam").await;
     page.click("Apply override").await;
     page.click("All learners").await;
-    wait_for_text(&page, "Assigned exam missing (overridden)").await;
+    wait_for_text(&page, "doesn't apply to the course").await;
     assert!(page.find(&format!("{EXAM}:checked")).is_some());
-    assert!(!is_green(&page));
+    assert_contains(&page.text(CELL), "0%Missed the exam");
 
-    page.click_element(&format!("{CELL} a")).await;
-    wait_for_text(&page, "All learners").await;
-    let label = page.text(".override-form");
-    let total = label
-        .split(|c: char| !c.is_ascii_digit())
-        .rfind(|it| !it.is_empty());
-    fill_field(&page, "Points", total.unwrap()).await;
-    page.click("Apply override").await;
-    page.click("All learners").await;
-    wait_for_text(&page, "100%Assigned exam missing (overridden)").await;
-    assert!(is_green(&page));
+    page.click_element(EXAM).await;
+    assert_contains(&page.text(CELL), "Overridden");
+    assert!(!is_green(&page));
 
     clear_results(&page).await;
     page.close().await;
@@ -127,25 +119,24 @@ async fn an_assigned_exam_decides_the_score_and_its_color() {
 
 #[wasm_bindgen_test]
 async fn a_learner_with_no_result_can_be_excused_from_an_assigned_exam() {
-    const EXCUSED: &str = "100%Assigned exam missing (overridden)";
+    const EXCUSED: &str = "ExcusedEdit";
     let course = Course::find("operate-with-cmu").unwrap();
     let file = |date| CourseResult::new("Flo", date, course).to_json().unwrap();
     let mut page = TestPage::fresh("#/instructors/results").await;
     page.provide_certificates(certificates()).await;
     choose_files(&page, &[("a.json", &file("2026-12-26T10:00:00.000Z"))]);
-    wait_for_text(&page, "Score: 0%").await;
+    wait_for_text(&page, "Flo0%").await;
     page.click_element(EXAM).await;
     assert_eq!(page.text(&format!("{CELL} a")), "Excuse");
 
     page.click_element(&format!("{CELL} a")).await;
     wait_for_text(&page, "All learners").await;
-    fill_field(&page, "Points", "100").await;
-    fill_field(&page, "Reason", "Out sick").await;
+    fill_field(&page, "Reason for the excuse", "Out sick").await;
     let enter = keydown_event("Enter", |_| ());
     page.get(".override-form input")
         .dispatch_event(&enter)
         .unwrap();
-    wait_for_text(&page, "You changed the grade to 100 of 100").await;
+    wait_for_text(&page, "Excused: Out sick").await;
     page.click("All learners").await;
     wait_for_text(&page, EXCUSED).await;
     assert!(
@@ -157,13 +148,13 @@ async fn a_learner_with_no_result_can_be_excused_from_an_assigned_exam() {
     clear_results(&page).await;
     choose_files(&page, &[("b.json", &file("2026-12-27T10:00:00.000Z"))]);
     wait_for_text(&page, EXCUSED).await;
-    assert_contains(&download(&page, "Export gradebook").await, "Out sick");
+    assert_contains(&download(&page, "Export course grades").await, "Out sick");
 
     page.click_element(&format!("{CELL} a")).await;
-    wait_for_text(&page, "Remove override").await;
-    page.click("Remove override").await;
+    wait_for_text(&page, "Remove excuse").await;
+    page.click("Remove excuse").await;
     page.click("All learners").await;
-    wait_for_text(&page, "Score: 0%").await;
+    wait_for_text(&page, "Missed the exam").await;
     clear_results(&page).await;
     page.close().await;
 }
@@ -181,7 +172,7 @@ async fn clear_results(page: &TestPage) {
 #[wasm_bindgen_test]
 async fn assigned_exams_are_stored_exported_and_erased_like_overrides() {
     const ASSIGNED: &str = "0%Assigned exam missing";
-    const UNASSIGNED: &str = "100%Guided practice on Linux";
+    const UNASSIGNED: &str = "100%";
     let files = [("a.json", include_str!("../samples/course_result_1.json"))];
     let mut page = TestPage::fresh("#/instructors/results").await;
     page.provide_certificates(certificates()).await;
@@ -283,7 +274,7 @@ async fn class_results_are_verified_and_shown_but_not_stored() {
     assert_contains(&page.text(".class-table"), "<img src=x>");
     assert!(page.find("main img").is_none());
 
-    let grades = download(&page, "Export grades").await;
+    let grades = download(&page, "Export exercise grades").await;
     assert_contains(
         &grades,
         "\"'=Bob\",\"Create and manage users\",\"Incomplete\"",
@@ -291,7 +282,7 @@ async fn class_results_are_verified_and_shown_but_not_stored() {
 
     page.click("Details").await;
     wait_for_text(&page, "aws-cloudhsm>frobnicate").await;
-    let csv = download(&page, "Export full CSV").await;
+    let csv = download(&page, "Export all attempts").await;
     assert_contains(&csv, "\"'=Bob\",\"users\"");
     assert!(all_records().is_empty());
 
@@ -469,7 +460,7 @@ async fn override_needs_a_reason_and_is_exported_and_remembered() {
         wait_for_text(&page, message).await;
     }
     run_js("history.back()", &[]);
-    wait_for_text(&page, "Points overridden").await;
+    wait_for_text(&page, "Overridden").await;
 
     let (key, record) = all_records().remove(0);
     for points in [3, 4] {
@@ -485,7 +476,7 @@ async fn override_needs_a_reason_and_is_exported_and_remembered() {
             choose_files(&page, &files);
         }
         wait_for_text(&page, "2 of 2 files verified.").await;
-        for button in ["Export grades", "Export full CSV"] {
+        for button in ["Export exercise grades", "Export all attempts"] {
             let csv = download(&page, button).await;
             assert_eq!(
                 csv.matches(",\"4\",\"'=Oral exam\",\"4\",\"\"\r\n").count(),
@@ -522,14 +513,14 @@ async fn an_override_from_0_1_2_follows_its_attempt_until_another_is_graded() {
     page.provide_certificates(certificates()).await;
     for text in [continued, first.write()] {
         choose_files(&page, &[("a.json", &text)]);
-        wait_for_text(&page, "Points overridden").await;
+        wait_for_text(&page, "Overridden").await;
         assert!(!page.text("main").contains(REPLACED));
         clear_results(&page).await;
     }
 
     choose_files(&page, &[("b.json", &retried.write())]);
     wait_for_text(&page, REPLACED).await;
-    assert!(!page.text("main").contains("Points overridden"));
+    assert!(!page.text("main").contains("Overridden"));
     page.click("Remove override").await;
     assert!(!page.text("main").contains(REPLACED));
     assert!(!format!("{:?}", all_records()).contains("Oral exam"));

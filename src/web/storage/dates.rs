@@ -4,8 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use super::{BrowserStorage, fallback_store, keys::DATES_KEY};
-use crate::web::browser;
+use super::{
+    BrowserStorage, fallback_store,
+    keys::{DATES_KEY, LAB_PREFIX},
+};
+use crate::web::{addresses::LabAddress, browser};
 
 /// ISO 8601 timestamps in UTC, by storage key. They sort chronologically as strings.
 #[derive(Default)]
@@ -34,4 +37,17 @@ impl Dates {
         dates.retain(|key, _| storage.length(key) > 0);
         _ = storage.write(DATES_KEY, &fallback_store::serialize(&dates));
     }
+}
+
+/// Returns the sandbox that was saved most recently, apart from a real cluster's copy.
+pub(crate) fn latest_sandbox() -> Option<LabAddress> {
+    let Dates(dates) = Dates::read(&BrowserStorage::open().ok()?);
+    let mut latest = ("", None);
+    for (key, date) in &dates {
+        let address = key.strip_prefix(LAB_PREFIX).and_then(LabAddress::from_name);
+        if matches!(address, Some(LabAddress::Sandbox { .. })) && date.as_str() > latest.0 {
+            latest = (date, address);
+        }
+    }
+    latest.1
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use dojo_classroom::results::{AttemptEntry, GradeOverride, ResultFile, StoredOverride};
+use serde::{Deserialize, Serialize};
 
 use super::{fallback_store, keys::OVERRIDE_PREFIX};
 
@@ -68,5 +69,40 @@ pub(crate) fn save_lesson_override(id: &str, grade: Option<&GradeOverride>) {
     match grade {
         Some(grade) => fallback_store::replace(&lesson_key(id), grade),
         None => fallback_store::remove(&lesson_key(id)),
+    }
+}
+
+/// Returns `true` if the graded attempt's override is from when one could stand in for an exam.
+pub(crate) fn has_older_override(result: &ResultFile) -> bool {
+    fallback_store::read::<StoredOverride>(&key(result, result.graded()))
+        .is_some_and(|stored| !stored.is_only_for_attempt)
+}
+
+#[derive(Serialize, Deserialize)]
+struct Excuse {
+    reason: String,
+}
+
+fn excuse_key(id: &str) -> String {
+    format!("{OVERRIDE_PREFIX}excuse.{id}")
+}
+
+/// Reads the reason for each excused lesson, by its override's ID.
+pub(crate) fn excuses() -> BTreeMap<String, String> {
+    let prefix = excuse_key("");
+    let read = |key: &String| {
+        let excuse: Excuse = fallback_store::read(key)?;
+        Some((key.strip_prefix(&prefix)?.to_owned(), excuse.reason))
+    };
+    fallback_store::keys(&prefix)
+        .iter()
+        .filter_map(read)
+        .collect()
+}
+
+pub(crate) fn save_excuse(id: &str, reason: Option<String>) {
+    match reason {
+        Some(reason) => fallback_store::replace(&excuse_key(id), &Excuse { reason }),
+        None => fallback_store::remove(&excuse_key(id)),
     }
 }

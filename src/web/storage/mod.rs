@@ -67,6 +67,7 @@ pub(crate) use custom_lessons::{
     all_custom_lessons, custom_lesson_address, remove_custom_lesson, save_handout,
     shared_exam_minutes,
 };
+pub(crate) use dates::latest_sandbox;
 pub(crate) use draft::DraftId;
 pub use draft::TaskStart;
 pub(crate) use exam_session::ExamSession;
@@ -74,7 +75,8 @@ pub(crate) use export::{EXPORT_WARNING, with_attempts};
 pub use export::{export_everything, lab_file};
 pub(crate) use fallback_store::{in_memory, write_text};
 pub(crate) use grade_overrides::{
-    any_grade_override, grade_override, lesson_overrides, save_grade_override, save_lesson_override,
+    any_grade_override, excuses, grade_override, has_older_override, lesson_overrides, save_excuse,
+    save_grade_override, save_lesson_override,
 };
 pub(crate) use import::unreadable_labs;
 pub use import::{Contents, import, read_file};

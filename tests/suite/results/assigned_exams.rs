@@ -259,6 +259,7 @@ fn an_override_is_shown_only_where_it_decides_the_score() {
     for checked in &mut class.results {
         if checked.result.exercise == GUIDED {
             checked.grade_override = Some(GradeOverride {
+                hundredths: 0,
                 points: checked.result.total_points().unwrap(),
                 reason: "=Oral exam".to_owned(),
             });
@@ -267,15 +268,78 @@ fn an_override_is_shown_only_where_it_decides_the_score() {
     let report = report(&class);
     assert_eq!(
         report.rows[1].lessons[0].source_label().unwrap(),
-        "Assigned exam missing (overridden)"
+        "Assigned exam missing"
     );
+    assert_eq!(report.rows[1].lessons[0].unused_overrides.len(), 1);
     assert_eq!(
         scores(&results::course_gradebook_csv(&[report]), LESSON),
         [
             "0,assigned-exam,activate-linux-unaided,",
-            "100,missing-exam,,'=Oral exam"
+            "0,missing-exam,,"
         ]
     );
+}
+
+#[test]
+fn a_skipped_exam_is_pending_until_the_instructor_decides() {
+    let files = [ana(), cy()];
+    for (options, score) in [
+        (&[][..], ",practice,activate-linux,"),
+        (&["--exam", UNAIDED], "0,missing-exam,,"),
+        (&["--no-exam", UNAIDED], "100,practice,activate-linux,"),
+    ] {
+        let (_, gradebook, errors) = verify(&files, &[options, &["--gradebook"]].concat());
+        assert_eq!(scores(&gradebook, LESSON)[1], score);
+        assert_eq!(
+            rows(&gradebook)[1]["Course (%)"].is_empty(),
+            options.is_empty()
+        );
+        assert_eq!(errors.contains("--no-exam"), options.is_empty(), "{errors}");
+    }
+    let (status, ..) = verify(&files, &["--exam", UNAIDED, "--no-exam", UNAIDED]);
+    assert_eq!(status, 2);
+}
+
+#[test]
+fn every_table_and_export_has_the_same_scores() {
+    let gus = file(COURSE, "Gus", [solved("users", 6)]);
+    let files = [ana(), cy(), gus];
+    let mut class = open(&files);
+    assign(&mut class, UNAIDED);
+    let gradebook = |class: &Submissions| results::course_gradebook_csv(&[report(class)]);
+    let (_, printed, _) = verify(&files, &["--gradebook", "--exam", UNAIDED]);
+    assert_eq!(scores(&printed, LESSON), scores(&gradebook(&class), LESSON));
+
+    let before = report(&class);
+    let id = |row: usize| before.rows[row].lessons[0].lesson_override.id.clone();
+    let grade = GradeOverride::parse("55", "Oral exam", 100).unwrap();
+    class.lesson_overrides.insert(id(0), grade);
+    class.excuses.insert(id(2), "Out sick".to_owned());
+    class.share_lesson_overrides();
+    assert_eq!(
+        scores(&gradebook(&class), LESSON),
+        [
+            "55,assigned-exam,activate-linux-unaided,Oral exam",
+            "0,missing-exam,,",
+            ",missing-exam,,Out sick"
+        ]
+    );
+    let excused = &report(&class).rows[2];
+    assert_eq!(excused.lessons[0].label(), "Excused");
+    assert_eq!(excused.percent(), Some(100 / (before.rows[2].total() - 1)));
+    assert_eq!(excused.lessons[0].warnings, []);
+
+    let exercises = results::ExerciseSummary::all(&class.results);
+    let exam = exercises.iter().find(|it| it.id == UNAIDED).unwrap();
+    let total = class.total_points(exam.grades[0].index);
+    let points = (55.0 * total as f64 / 100.0).to_string();
+    let by_exercise = results::gradebook_csv(&class.results, exam);
+    assert_eq!(rows(&by_exercise)[0]["Final points"], points);
+    let attempts = results::csv(&class.results);
+    let attempt = rows(&attempts)
+        .into_iter()
+        .find(|row| row["exercise"] == UNAIDED);
+    assert_eq!(attempt.unwrap()["final_points"], points);
 }
 
 #[test]

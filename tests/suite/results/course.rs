@@ -301,6 +301,7 @@ fn single_results_join_the_row_and_the_first_exam_or_its_override_decides() {
     assert!(class.skipped(&ClassReport::new(&class.results)).is_empty());
 
     class.results[1].grade_override = Some(GradeOverride {
+        hundredths: 0,
         points: first.attempts[0].claim.score().1,
         reason: "Oral exam".to_owned(),
     });

@@ -49,6 +49,7 @@ fn reporting_completion(mut file: CourseResult) -> CourseResult {
 
 fn grade(points: usize) -> GradeOverride {
     GradeOverride {
+        hundredths: 0,
         points,
         reason: "Excused".to_owned(),
     }

@@ -106,6 +106,12 @@ impl Grade {
             .or(self.points)
     }
 
+    /// Formats [`Self::final_points`], along with any part of a point.
+    pub fn final_points_text(&self) -> Option<String> {
+        let overridden = self.grade_override.as_ref().map(GradeOverride::points_text);
+        overridden.or_else(|| Some(self.points?.to_string()))
+    }
+
     /// Returns the number of safeguards that were broken in the graded attempt.
     pub fn broken_safeguards(&self) -> usize {
         GoalResult::count_broken(&self.goals)

@@ -13,6 +13,9 @@ const REASON_CHARS_MAX: usize = 500;
 pub struct GradeOverride {
     /// The points that count instead of the computed ones.
     pub points: usize,
+    /// Any part of a point beyond those, from an override that was entered as a percentage.
+    #[serde(skip)]
+    pub hundredths: usize,
     /// The instructor's explanation, which is exported with the grade.
     pub reason: String,
 }
@@ -29,14 +32,51 @@ impl GradeOverride {
             .ok()
             .filter(|points| *points <= total)
             .ok_or_else(|| format!("Enter a whole number of points from 0 to {total}."))?;
-        let reason = reason.trim().to_owned();
-        match reason.chars().count() {
-            0 => Err("Enter a reason for the override.".to_owned()),
-            1..=REASON_CHARS_MAX => Ok(Self { points, reason }),
-            _ => Err(format!(
-                "The reason can't be longer than {REASON_CHARS_MAX} characters."
-            )),
+        let reason = parse_reason(reason)?;
+        Ok(Self {
+            points,
+            hundredths: 0,
+            reason,
+        })
+    }
+
+    /// Formats the points, as in `9` or `9.9`.
+    pub fn points_text(&self) -> String {
+        let text = format!("{}.{:02}", self.points, self.hundredths);
+        text.trim_end_matches('0').trim_end_matches('.').to_owned()
+    }
+
+    /// Returns the points as a percentage of `total`, rounded down.
+    pub fn percent_of(&self, total: usize) -> Option<usize> {
+        let hundredths = self
+            .points
+            .saturating_mul(100)
+            .saturating_add(self.hundredths);
+        Some(hundredths.checked_div(total)?.min(100))
+    }
+
+    /// Converts a percentage to the same score out of `total`.
+    pub(super) fn out_of(&self, total: usize) -> Self {
+        let hundredths = self.points.min(100).saturating_mul(total);
+        Self {
+            points: hundredths / 100,
+            hundredths: hundredths % 100,
+            reason: self.reason.clone(),
         }
+    }
+}
+
+/// Validates the reason that the instructor typed for an override or an excuse.
+///
+/// # Errors
+/// Returns a message for the instructor if it's blank or too long.
+pub fn parse_reason(text: &str) -> Result<String, String> {
+    match text.trim().chars().count() {
+        0 => Err("Enter a reason.".to_owned()),
+        1..=REASON_CHARS_MAX => Ok(text.trim().to_owned()),
+        _ => Err(format!(
+            "The reason can't be longer than {REASON_CHARS_MAX} characters."
+        )),
     }
 }
 
@@ -48,6 +88,9 @@ pub struct StoredOverride {
     /// What the ticket was worth. Records without this date from when it was worth one point.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     out_of: Option<usize>,
+    /// Whether this can't stand in for a missed exam. In older records, it did.
+    #[serde(default)]
+    pub is_only_for_attempt: bool,
 }
 
 impl StoredOverride {
@@ -65,6 +108,7 @@ impl StoredOverride {
             points: grade.points,
             reason: grade.reason.clone(),
             out_of: result.ticket_points,
+            is_only_for_attempt: true,
         }
     }
 
@@ -79,6 +123,7 @@ impl StoredOverride {
         };
         GradeOverride {
             points: result.ticket_points.map_or(self.points, scale),
+            hundredths: 0,
             reason: self.reason,
         }
     }

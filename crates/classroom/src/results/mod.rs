@@ -36,7 +36,7 @@ pub use course::{
 };
 pub use file::{AttemptEntry, DatedAttempt, ExamEnd, NAME_MAX, ParsedResult, ResultFile, VERSION};
 pub use grade::{Grade, GradeOutcome, grades};
-pub use grade_override::{GradeOverride, StoredOverride};
+pub use grade_override::{GradeOverride, StoredOverride, parse_reason};
 pub use related::{RelatedAttempt, other_versions};
 pub use remarks::remarks;
 pub use sample::sample_class;

@@ -3,7 +3,9 @@
 use dojo_lab::course::Achievement;
 use dojo_view::spreadsheet::write;
 
-use super::{AttemptEntry, CheckedResult, ExamEnd, ExerciseSummary, Grade, grades, remarks};
+use super::{
+    AttemptEntry, CheckedResult, ExamEnd, ExerciseSummary, Grade, GradeOverride, grades, remarks,
+};
 
 /// The column names. Instructors' scripts and spreadsheets depend on these.
 const HEADERS: [&str; 23] = [
@@ -104,9 +106,12 @@ pub fn gradebook_csv(results: &[CheckedResult], exercise: &ExerciseSummary) -> S
             number(grade.seconds),
             join(grade.warnings.iter().map(|warning| &*warning.message)),
             checked.file.clone(),
-            number(grade.grade_override.as_ref().map(|it| it.points)),
+            grade
+                .grade_override
+                .as_ref()
+                .map_or_default(GradeOverride::points_text),
             override_reason(grade),
-            number(grade.final_points()),
+            grade.final_points_text().unwrap_or_default(),
             grade.achievement.map_or("", Achievement::label).to_owned(),
         ]
     });
@@ -187,9 +192,12 @@ fn grade_cells(grade: &Grade, attempt: &AttemptEntry) -> [String; GRADE_HEADERS.
         join(grade.warnings.iter().map(|warning| &*warning.message)),
         number(grade.score.map(|_| grade.broken_safeguards())),
         number(grade.points),
-        number(grade.grade_override.as_ref().map(|it| it.points)),
+        grade
+            .grade_override
+            .as_ref()
+            .map_or_default(GradeOverride::points_text),
         override_reason(grade),
-        number(grade.final_points()),
+        grade.final_points_text().unwrap_or_default(),
         achievement.map_or("", Achievement::name).to_owned(),
     ]
 }

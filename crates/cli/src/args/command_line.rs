@@ -313,6 +313,9 @@ fn parse_subcommand(
         exams: raw_values(matches, "exam")
             .map(|id| lookup::exam(&id.to_string_lossy()))
             .collect::<Result<_, _>>()?,
+        optional_exams: raw_values(matches, "no-exam")
+            .map(|id| lookup::exam(&id.to_string_lossy()))
+            .collect::<Result<_, _>>()?,
         fail_on: parse_value(matches, "fail-on", lookup::failing_status)?,
         aws: is_set(matches, "aws"),
         allow_unsimulated: is_set(matches, "allow-unsimulated"),
@@ -578,7 +581,7 @@ mod tests {
             (_, "cluster-id") => ["cluster-aaaaaaaaaaa", "cluster-bbbbbbbbbbb"],
             (_, "listen") => ["127.0.0.1", "127.0.0.2"],
             (_, "ec2-endpoint") => ["http://127.0.0.1:1", "http://127.0.0.1:2"],
-            (_, "exam") => ["activate-linux", "activate-windows"],
+            (_, "exam" | "no-exam") => ["activate-linux", "activate-windows"],
             _ => ["1", "2"],
         };
         values.map(|value| format!("--{}={value}", flag.name))

@@ -246,7 +246,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 46] = [
+pub(crate) const FLAGS: [Flag; 47] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -512,6 +512,13 @@ pub(crate) const FLAGS: [Flag; 46] = [
         "Name an exercise that you assigned as an exam. In course grades, only that exam earns \
          points for its lesson",
     ),
+    repeatable(
+        "no-exam",
+        Value::Text("ID"),
+        Scope::Only(&[Some(Subcommand::Verify)]),
+        "Name an exercise that some learners took as an exam, although you didn't assign one. In \
+         course grades, the others keep their practice scores",
+    ),
     flag(
         "generate",
         Value::Choice("FORMAT", generate_format_names),
@@ -566,6 +573,8 @@ pub(crate) struct CommandArgs {
     pub gradebook: bool,
     /// The exercises that the instructor assigned as exams.
     pub exams: Vec<LessonVersion>,
+    /// The exercises that the instructor says weren't assigned as exams.
+    pub optional_exams: Vec<LessonVersion>,
     /// The least serious finding that makes `review` fail.
     pub fail_on: Option<ReviewStatus>,
     pub cluster_id: Option<String>,

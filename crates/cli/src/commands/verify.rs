@@ -37,6 +37,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         csv,
         gradebook,
         exams,
+        optional_exams,
         ..
     } = command_args;
     if operands.is_empty() {
@@ -50,15 +51,22 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
             Subcommand::Verify.usage_error("--gradebook can't be used with --json or --csv")
         );
     }
-    if !exams.is_empty() && (json || csv) {
+    if let Some(exam) = exams.iter().find(|it| optional_exams.contains(it)) {
+        let message = format!(
+            "--exam and --no-exam both name {}. Remove one of them",
+            exam.id()
+        );
+        return Err(Subcommand::Verify.usage_error(&message));
+    }
+    if exams.len() + optional_exams.len() > 0 && (json || csv) {
         return Err(Subcommand::Verify.usage_error(
             "--exam applies only to course grades, so it can't be used with --json or --csv",
         ));
     }
 
     let mut submissions = Submissions::default();
-    for &exam in &exams {
-        submissions.set_assigned_exam(exam, true);
+    for exam in exams.iter().chain(&optional_exams) {
+        submissions.set_assigned_exam(*exam, exams.contains(exam));
     }
     let mut has_unreadable_file = false;
     for path in operands.iter().map(Path::new) {
@@ -85,6 +93,9 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     let courses = CourseReport::all(&submissions, &grades);
     if !check_exams(&exams, &submissions, &courses) {
         return Ok(EXIT_FAILED);
+    }
+    if !json && !csv {
+        ask_about_exams(&submissions, &courses);
     }
     // A file that duplicates another one has no grade.
     let grades: BTreeMap<_, _> = grades.iter().map(|grade| (grade.index, grade)).collect();
@@ -163,6 +174,18 @@ fn check_exams(
         }
     }
     true
+}
+
+fn ask_about_exams(submissions: &Submissions, courses: &[CourseReport]) {
+    for (title, lesson) in courses.iter().flat_map(CourseReport::undecided_exams) {
+        if let Some(exam) = LessonVersion::all(lesson).find(|it| submissions.has_exam(*it)) {
+            let id = exam.id();
+            screen::print_notice(&format!(
+                "Only some learners took \"{title}\" as an exam. To score the others, add --exam {id} \
+                 if you assigned it, or --no-exam {id} if you didn't."
+            ));
+        }
+    }
 }
 
 /// Names the files that are duplicates or weren't verified, and explains each empty course

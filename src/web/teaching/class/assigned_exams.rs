@@ -8,8 +8,11 @@ use yew::prelude::*;
 
 use super::files;
 use crate::web::{
+    browser,
+    effects::after_render,
     elements::{group, text_element},
     storage::{self, BrowserStorage, OVERRIDE_PREFIX},
+    ui::{Button, Callout, Tone},
 };
 
 const HELP: &str = "Select the exercises that you assigned as exams. A learner who didn't submit \
@@ -38,14 +41,13 @@ pub(super) fn save(version: LessonVersion, is_assigned: bool) {
     storage::write_text(&key(version), saved::write(&choice));
 }
 
-/// Replaces the class's assigned exams with the saved ones.
+/// Applies the saved choices to the class.
 pub(super) fn load(class: &mut Submissions) {
     let lessons = COURSES.iter().flat_map(Course::lessons);
     for version in lessons.flat_map(LessonVersion::all) {
-        class.set_assigned_exam(
-            version,
-            read(&key(version)).is_some_and(|it| it.is_assigned),
-        );
+        if let Some(choice) = read(&key(version)) {
+            class.set_assigned_exam(version, choice.is_assigned);
+        }
     }
 }
 
@@ -57,6 +59,29 @@ fn read(key: &str) -> Option<Choice> {
     };
     let choice: Choice = saved::try_read(&text)?;
     (choice.format == FORMAT).then_some(choice)
+}
+
+/// Asks about each lesson that only some of the class took as an exam.
+pub(super) fn questions(class: &Submissions, report: &CourseReport) -> Html {
+    let question = |(title, lesson)| {
+        let answer = |label: &'static str, is_assigned| {
+            let taken: Vec<_> = LessonVersion::all(lesson)
+                .filter(|it| class.has_exam(*it))
+                .collect();
+            let onclick = move |_| {
+                files::set_assigned_exams(&taken, is_assigned);
+                after_render(|| browser::focus("main"));
+            };
+            html! { <Button {label} name={format!("{label}: {title}")} {onclick} /> }
+        };
+        html! {
+            <Callout tone={Tone::Warning} title={format!("Did you assign \"{title}\" as an exam?")}>
+                <p>{ "Only some learners took it as one. If you assigned it, the others get 0%. If not, they keep their practice scores." }</p>
+                <p class="row no-print">{ answer("It was assigned", true) }{ answer("It was optional", false) }</p>
+            </Callout>
+        }
+    };
+    report.undecided_exams().map(question).collect()
 }
 
 pub(crate) fn chooser(class: &Submissions, report: &CourseReport) -> Html {
@@ -91,7 +116,7 @@ pub(crate) fn chooser(class: &Submissions, report: &CourseReport) -> Html {
 
 fn checkbox(class: &Submissions, version: LessonVersion) -> Html {
     let checked = class.is_assigned_exam(version);
-    let onchange = move |_| files::set_assigned_exam(version, !checked);
+    let onchange = move |_| files::set_assigned_exams(&[version], !checked);
     html! {
         <label class="choice">
             <input type="checkbox" value={version.id()} {checked} {onchange} />

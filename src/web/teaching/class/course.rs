@@ -18,13 +18,6 @@ use crate::web::{
 /// How many missed questions are shown initially. The rest are collapsed.
 const VISIBLE_QUESTIONS: usize = 5;
 
-const LEGEND: &str = "Each lesson shows the learner's best achievement. The score comes from the \
-    exam that you assigned. If you didn't choose one, it comes from the learner's first exam, or \
-    else their best practice result. Watched lessons don't count as completed. Unverified \
-    progress has no recording to confirm it. A learner's score is pending until all of their work \
-    is verified or overridden. A lesson marked \
-    \"Added later\" wasn't in the learner's version of the course, so it doesn't affect their score.";
-
 pub(super) fn reports(class: &Rc<Class>) -> Html {
     let on_export = {
         let class = Rc::clone(class);
@@ -39,12 +32,12 @@ pub(super) fn reports(class: &Rc<Class>) -> Html {
                 <div class="exercise-header">
                     <h2>{ report.course.title }</h2>
                     <div class="row no-print">
-                        { primary_button("Export gradebook", on_export.clone()) }
+                        { primary_button("Export course grades", on_export.clone()) }
                     </div>
                 </div>
-                { assigned_exams::chooser(&class.files, report) }
+                { assigned_exams::questions(&class.files, report) }
                 { table(class, report) }
-                <p class="small-print">{ LEGEND }</p>
+                { assigned_exams::chooser(&class.files, report) }
                 { missed_questions(report) }
             </>
         }
@@ -53,11 +46,14 @@ pub(super) fn reports(class: &Rc<Class>) -> Html {
 }
 
 fn table(class: &Class, report: &CourseReport) -> Html {
-    let titles = ["Learner", "Completed"]
+    let titles = ["Learner", "Course score"]
         .into_iter()
         .chain(report.lessons.iter().copied());
     let headings = titles.map(|title| html! { <th scope="col">{ title }</th> });
-    let rows = report.rows.iter().map(|learner| row(class, learner));
+    let rows = report
+        .rows
+        .iter()
+        .map(|learner| row(class, report, learner));
     let name = format!("Grades for {}", report.course.title);
     html! {
         <div class="card flush course-grades" role="region" aria-label={name} tabindex="0">
@@ -69,59 +65,62 @@ fn table(class: &Class, report: &CourseReport) -> Html {
     }
 }
 
-fn row(class: &Class, learner: &CourseRow) -> Html {
-    let cells = learner.lessons.iter().map(|lesson| cell(class, lesson));
+fn row(class: &Class, report: &CourseReport, learner: &CourseRow) -> Html {
+    let lessons = report.lessons.iter().zip(&learner.lessons);
+    let cells = lessons.map(|(title, lesson)| cell(class, title, lesson));
+    let score = match learner.percent() {
+        Some(percent) => format!("{percent}%"),
+        None if learner.total() == 0 => "Excused".to_owned(),
+        None => "Pending".to_owned(),
+    };
     html! {
         <tr>
             <th scope="row">
                 <div>{ text_node(&escape_control(&learner.name)) }</div>
                 { for learner.warnings().map(warning) }
             </th>
-            <td>
-                <div>{ format!("{} of {}", learner.completed(), learner.total()) }</div>
-                <div class="muted">{ format!("Score: {}", learner.score_label()) }</div>
+            <td class="course-score">
+                <strong>{ score }</strong>
+                <div class="muted">{ format!("{} of {} completed", learner.completed(), learner.total()) }</div>
             </td>
             { for cells }
         </tr>
     }
 }
 
-fn cell(class: &Class, lesson: &LessonGrade) -> Html {
-    let label = lesson.label();
-    let mut children = vec![match lesson.result {
-        Some(index) => html! { <a href={details_hash(class, index)}>{ label }</a> },
-        None => text_element("div", "muted", &label),
-    }];
-    children.extend(
-        lesson
-            .score_label()
-            .map(|score| text_element("div", "", &score)),
-    );
-    let is_missing = lesson.source == Some(ScoreSource::MissingExam);
-    children.extend(lesson.source_label().map(|label| {
-        if lesson.grade_override.is_some() {
-            html! { <Badge {label} tone={Tone::Info} /> }
-        } else if is_missing {
-            html! { <Badge {label} tone={Tone::Warning} /> }
-        } else {
-            text_element("div", "muted", &label)
-        }
-    }));
+/// Shows a lesson's score, or why it has none. The result's details have the rest.
+fn cell(class: &Class, title: &'static str, lesson: &LessonGrade) -> Html {
+    let label = match lesson.score_label() {
+        Some(score) if !lesson.is_pending() => score,
+        _ if lesson.awaits_decision => "Pending".to_owned(),
+        _ => lesson.label(),
+    };
+    let is_missing = lesson.source == Some(ScoreSource::MissingExam) && lesson.is_counted;
+    let is_overridden = lesson.grade_override.is_some() && lesson.is_counted;
     // The labels already cover a result that wasn't verified and a missing exam.
     let is_labeled = |kind| match kind {
         WarningKind::NotVerified => lesson.percent.is_none(),
         WarningKind::NotAnExam => is_missing,
         _ => false,
     };
-    let warnings = lesson.own_warnings();
-    children.extend(warnings.filter(|kind| !is_labeled(*kind)).map(warning));
-    children.extend(lesson_score::form_link(lesson));
-    let has_full_score = lesson.percent == Some(100);
-    group(
-        "td",
-        if has_full_score { "is-earned" } else { "" },
-        children,
-    )
+    let warnings = lesson.own_warnings().filter(|kind| !is_labeled(*kind));
+    html! {
+        <td class={classes!((lesson.percent == Some(100)).then_some("is-earned"))} data-label={title}>
+            if let Some(index) = lesson.result {
+                <a href={details_hash(class, index)}>{ label }</a>
+            } else {
+                { text_element("div", "muted", &label) }
+            }
+            if is_overridden {
+                <Badge label="Overridden" tone={Tone::Info} />
+            }
+            if is_missing {
+                <Badge label="Missed the exam" tone={Tone::Warning} />
+            }
+            { for warnings.map(warning) }
+            { lesson_score::form_link(lesson) }
+        </td>
+    }
 }
 
 fn warning(kind: WarningKind) -> Html {

@@ -83,7 +83,7 @@ pub(crate) fn LearnerDetails(props: &LearnerDetailsProps) -> Html {
                 { for warnings.iter().map(|warning| text_element("p", "muted", &warning.message)) }
             }
             <OverrideForm
-                total={props.class.total_points(index)}
+                total={props.class.files.total_points(index)}
                 current={props.grade.grade_override.clone()}
                 on_change={move |grade| files::set_override(index, grade)}
             />

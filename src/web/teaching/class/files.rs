@@ -6,8 +6,8 @@
 use std::{cell::RefCell, cmp::Ordering, collections::BTreeMap, rc::Rc};
 
 use dojo_classroom::results::{
-    self, ClassReport, CourseReport, ExerciseSummary, GradeOverride, LessonVersion, ResultFile,
-    Submissions,
+    self, ClassReport, CourseReport, ExerciseSummary, GradeOverride, LessonGrade, LessonVersion,
+    ResultFile, ScoreSource, Submissions,
 };
 use dojo_lab::course::Exercise;
 use dojo_lesson::Lesson;
@@ -43,20 +43,10 @@ impl PartialEq for Class {
 }
 
 impl Class {
-    /// Returns what the exercise of the result at `index` is worth. A verified classmate's total is
-    /// preferred, because an unverified file can claim any number.
-    pub(super) fn total_points(&self, index: usize) -> usize {
-        let result = &self.files.results[index].result;
-        let verified = self
-            .files
-            .results
-            .iter()
-            .filter(|other| other.is_verified() && other.result.exercise == result.exercise);
-        verified
-            .map(|other| &other.result)
-            .chain([result])
-            .find_map(ResultFile::total_points)
-            .unwrap_or(0)
+    /// Returns the lesson that the result at `index` decides.
+    fn lesson_of(&self, index: usize) -> Option<&LessonGrade> {
+        let rows = self.courses.iter().flat_map(|course| &course.rows);
+        (rows.flat_map(|row| &row.lessons)).find(|lesson| lesson.graded_result() == Some(index))
     }
 
     fn new(files: Submissions, errors: Vec<String>, is_sample: bool) -> Self {
@@ -182,39 +172,70 @@ pub(super) fn remove(index: usize) {
     });
 }
 
-/// Sets or removes the instructor's own grade for the result at `index`.
-pub(crate) fn set_override(index: usize, grade: Option<GradeOverride>) {
+/// Applies a choice of the instructor's, and grades the class again. `choose` also learns whether to
+/// save the choice, which it doesn't for the sample class.
+fn regrade(choose: impl FnOnce(&mut Submissions, bool)) {
     let class = STORE.with_borrow(|store| Rc::clone(&store.class));
     let mut files = class.files.clone();
-    if class.is_sample {
-        files.results[index].grade_override = grade;
-    } else {
-        storage::save_grade_override(&files.results[index].result, grade.as_ref());
+    choose(&mut files, !class.is_sample);
+    if !class.is_sample {
         // Other files can have the same attempt.
-        load_overrides(&mut files);
+        load_choices(&mut files);
     }
     update(|store| {
         store.class = Rc::new(Class::new(files, class.errors.clone(), class.is_sample));
     });
 }
 
-/// Sets or removes the instructor's own score for one learner's lesson.
-pub(super) fn set_lesson_override(id: &str, grade: Option<GradeOverride>) {
+/// Sets or removes the instructor's own grade for the result at `index`.
+pub(crate) fn set_override(index: usize, grade: Option<GradeOverride>) {
     let class = STORE.with_borrow(|store| Rc::clone(&store.class));
-    let mut files = class.files.clone();
-    if !class.is_sample {
+    regrade(|files, saves| {
+        if let Some(lesson) = class.lesson_of(index) {
+            change_lesson_override(files, saves, &lesson.lesson_override.id, None);
+        }
+        if saves {
+            storage::save_grade_override(&files.results[index].result, grade.as_ref());
+        }
+        files.results[index].grade_override = grade;
+    });
+}
+
+/// Like [`set_override`], for a lesson that no result decides.
+pub(super) fn set_lesson_override(id: &str, grade: Option<GradeOverride>) {
+    regrade(|files, saves| change_lesson_override(files, saves, id, grade));
+}
+
+fn change_lesson_override(
+    files: &mut Submissions,
+    saves: bool,
+    id: &str,
+    grade: Option<GradeOverride>,
+) {
+    if saves {
         storage::save_lesson_override(id, grade.as_ref());
     }
     match grade {
         Some(grade) => files.lesson_overrides.insert(id.to_owned(), grade),
         None => files.lesson_overrides.remove(id),
     };
-    update(|store| {
-        store.class = Rc::new(Class::new(files, class.errors.clone(), class.is_sample));
+}
+
+/// Leaves a lesson out of one learner's course score, or with `None`, counts it again.
+pub(super) fn set_excuse(id: &str, reason: Option<String>) {
+    regrade(|files, saves| {
+        if saves {
+            storage::save_excuse(id, reason.clone());
+        }
+        match reason {
+            Some(reason) => files.excuses.insert(id.to_owned(), reason),
+            None => files.excuses.remove(id),
+        };
     });
 }
 
-fn load_overrides(files: &mut Submissions) {
+/// Applies the instructor's saved overrides, excuses, and assigned exams.
+fn load_choices(files: &mut Submissions) {
     // An override can be found through one file and apply to another.
     for checked in &files.results {
         storage::migrate::grade_overrides(&checked.result);
@@ -222,24 +243,56 @@ fn load_overrides(files: &mut Submissions) {
     for checked in &mut files.results {
         checked.grade_override = storage::grade_override(&checked.result);
     }
-}
-
-/// Applies the saved choices that don't belong to any one result.
-fn load_course_choices(files: &mut Submissions) {
     assigned_exams::load(files);
+    files.excuses = storage::excuses();
     files.lesson_overrides = storage::lesson_overrides();
+    keep_stand_ins(files);
+    files.share_lesson_overrides();
 }
 
-/// Records whether the instructor assigned `version` as an exam, and grades the class again.
-pub(super) fn set_assigned_exam(version: LessonVersion, is_assigned: bool) {
-    let class = STORE.with_borrow(|store| Rc::clone(&store.class));
-    let mut files = class.files.clone();
-    if !class.is_sample {
-        assigned_exams::save(version, is_assigned);
+/// Through 0.2.0, an override of practice replaced a missed exam. This moves each one that still
+/// would to its lesson, so that the score stays the same.
+fn keep_stand_ins(files: &mut Submissions) {
+    if !(files.results.iter()).any(|checked| storage::has_older_override(&checked.result)) {
+        return;
     }
-    files.set_assigned_exam(version, is_assigned);
-    update(|store| {
-        store.class = Rc::new(Class::new(files, class.errors.clone(), class.is_sample));
+    let courses = CourseReport::all(files, &results::grades(&files.results));
+    let rows = courses.iter().flat_map(|course| &course.rows);
+    for lesson in rows.flat_map(|row| &row.lessons) {
+        if lesson.source == Some(ScoreSource::MissingExam)
+            && lesson.lesson_override.grade.is_none()
+            && let Some(checked) = lesson.result.map(|index| &files.results[index])
+            && let Some(old) = checked.grade_override.clone()
+            && storage::has_older_override(&checked.result)
+            && let Some(points) = checked
+                .result
+                .total_points()
+                .and_then(|it| old.percent_of(it))
+        {
+            let (result, id) = (checked.result.clone(), &lesson.lesson_override.id);
+            change_lesson_override(
+                files,
+                true,
+                id,
+                Some(GradeOverride {
+                    points,
+                    ..old.clone()
+                }),
+            );
+            storage::save_grade_override(&result, Some(&old));
+        }
+    }
+}
+
+/// Records whether the instructor assigned each of `versions` as an exam.
+pub(super) fn set_assigned_exams(versions: &[LessonVersion], is_assigned: bool) {
+    regrade(|files, saves| {
+        for &version in versions {
+            if saves {
+                assigned_exams::save(version, is_assigned);
+            }
+            files.set_assigned_exam(version, is_assigned);
+        }
     });
 }
 
@@ -249,8 +302,7 @@ fn reload_overrides(event: &Event) {
     if key.is_some_and(|key| key.starts_with(storage::OVERRIDE_PREFIX)) {
         update(|store| {
             let mut files = store.class.files.clone();
-            load_overrides(&mut files);
-            load_course_choices(&mut files);
+            load_choices(&mut files);
             store.class = Rc::new(Class::new(files, store.class.errors.clone(), false));
         });
     }
@@ -340,8 +392,7 @@ fn finish_batch(outcomes: Vec<Result<Submissions, String>>, is_sample: bool) {
         }
         files.remove_repeats();
         if !is_sample {
-            load_overrides(&mut files);
-            load_course_choices(&mut files);
+            load_choices(&mut files);
         }
         store.class = Rc::new(Class::new(files, errors, is_sample));
     });

@@ -91,7 +91,7 @@ fn toolbar(class: &Rc<Class>, is_busy: bool) -> Html {
             />
             if has_results {
                 { button("Print", Callback::from(|_| browser::print())) }
-                { button("Export full CSV", on_export) }
+                { button("Export all attempts", on_export) }
                 <ConfirmButton
                     label="Clear all"
                     variant={Variant::Quiet}
@@ -309,7 +309,7 @@ fn exercise_header(class: &Rc<Class>, selected: usize, set_id: UseStateSetter<St
                 if exercises.len() > 1 {
                     { select("Exercise", options, onchange) }
                 }
-                { primary_button("Export grades", on_export) }
+                { primary_button("Export exercise grades", on_export) }
             </div>
         </div>
     }

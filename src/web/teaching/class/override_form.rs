@@ -24,7 +24,7 @@ pub(crate) struct OverrideFormProps {
 #[function_component]
 pub(crate) fn OverrideForm(props: &OverrideFormProps) -> Html {
     let (total, current) = (props.total, props.current.as_ref());
-    let points = use_state_eq(|| current.map(|it| it.points.to_string()).unwrap_or_default());
+    let points = use_state_eq(|| current.map(GradeOverride::points_text).unwrap_or_default());
     let reason = use_state_eq(|| current.map(|it| it.reason.clone()).unwrap_or_default());
     let error = use_state_eq(|| None);
 
@@ -41,17 +41,14 @@ pub(crate) fn OverrideForm(props: &OverrideFormProps) -> Html {
             },
         )
     };
-    let onkeydown = on_apply.filter_reform(|event: KeyboardEvent| {
-        let is_in_field = event.target_dyn_into::<HtmlInputElement>().is_some();
-        (event.key() == "Enter" && is_in_field && !event.is_composing()).then_some(())
-    });
-    let onkeydown = move |event| _ = onkeydown.emit(event);
+    let onkeydown = on_enter(&on_apply);
     let on_remove = props.on_change.reform(|_| None);
     let field = |label: &str, state: &UseStateHandle<String>| {
         let setter = state.setter();
         text_field(label, state, Callback::from(move |text| setter.set(text)))
     };
-    let summary = current.map(|GradeOverride { points, reason }| {
+    let summary = current.map(|grade| {
+        let (points, reason) = (grade.points_text(), &grade.reason);
         Feedback::new(
             Tone::Info,
             format!("You changed the grade to {points} of {total}: {reason}"),
@@ -76,4 +73,15 @@ pub(crate) fn OverrideForm(props: &OverrideFormProps) -> Html {
             </details>
         </>
     }
+}
+
+/// Returns a key handler that calls `submit` when Enter is pressed in a text field.
+pub(super) fn on_enter(submit: &Callback<()>) -> Callback<KeyboardEvent> {
+    let submit = submit.clone();
+    Callback::from(move |event: KeyboardEvent| {
+        let is_in_field = event.target_dyn_into::<HtmlInputElement>().is_some();
+        if event.key() == "Enter" && is_in_field && !event.is_composing() {
+            submit.emit(());
+        }
+    })
 }

@@ -21,7 +21,7 @@ pub(super) fn notice(class: &Class) -> Html {
     let lessons = rows.flat_map(|row| &row.lessons);
     let outranked = lessons.flat_map(|lesson| &lesson.unused_overrides);
     let outranked = outranked.map(|(index, grade)| {
-        let cause = "no longer applies to the course, because an exam now decides the lesson";
+        let cause = "doesn't apply to the course, because an exam decides the lesson";
         item(class, *index, grade, cause)
     });
     let items: Vec<_> = replaced.chain(outranked).collect();

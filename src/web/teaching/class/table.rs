@@ -130,8 +130,8 @@ fn row(grade: &Grade, class: &Class, on_select: &Callback<usize>) -> Html {
     let checked = &class.files.results[index];
     let name = escape_control(&checked.result.name);
     let score = grade
-        .final_points()
-        .map(|points| format!("{points} of {}", class.total_points(index)));
+        .final_points_text()
+        .map(|points| format!("{points} of {}", class.files.total_points(index)));
     let time = grade.seconds.map(dojo_view::format_stopwatch);
     // Completed would only repeat the result.
     let achievement = grade
@@ -168,7 +168,7 @@ fn row(grade: &Grade, class: &Class, on_select: &Callback<usize>) -> Html {
             <td>
                 <div class="row">
                     if grade.grade_override.is_some() {
-                        <Badge label="Points overridden" tone={Tone::Info} />
+                        <Badge label="Overridden" tone={Tone::Info} />
                     }
                     { for warnings }
                 </div>

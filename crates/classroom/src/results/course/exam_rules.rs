@@ -12,8 +12,8 @@ use crate::results::{
 pub(super) struct ExamRules {
     lesson: CourseLesson,
     assigned: Vec<LessonVersion>,
-    /// Whether anyone took a version of the lesson as an exam.
-    was_taken: bool,
+    /// Whether anyone took the lesson as an exam, and the instructor hasn't said if it was assigned.
+    pub is_undecided: bool,
 }
 
 impl ExamRules {
@@ -23,7 +23,8 @@ impl ExamRules {
             assigned: LessonVersion::all(lesson)
                 .filter(|version| submissions.is_assigned_exam(*version))
                 .collect(),
-            was_taken: LessonVersion::all(lesson).any(|version| submissions.has_exam(version)),
+            is_undecided: LessonVersion::all(lesson).any(|it| submissions.has_exam(it))
+                && !LessonVersion::all(lesson).any(|it| submissions.is_decided(it)),
         }
     }
 
@@ -61,7 +62,7 @@ impl ExamRules {
             .filter(|kind| !matches!(kind, WarningKind::NotAnExam | WarningKind::Retake))
             .collect();
         if source == Some(ScoreSource::MissingExam)
-            || (source == Some(ScoreSource::Practice) && self.was_taken)
+            || (source == Some(ScoreSource::Practice) && self.is_undecided)
         {
             warnings.push(WarningKind::NotAnExam);
         }

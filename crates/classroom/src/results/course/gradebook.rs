@@ -44,7 +44,10 @@ static SOURCE_FIELDS: [Field; 3] = [
     },
     Field {
         suffix: " (override)",
-        cell: |lesson| Some(lesson.grade_override.as_ref()?.reason.clone()),
+        cell: |lesson| {
+            (lesson.lesson_override.excuse.clone())
+                .or_else(|| Some(lesson.grade_override.as_ref()?.reason.clone()))
+        },
     },
 ];
 

@@ -17,7 +17,7 @@ pub struct LessonGrade {
     /// A better achievement that the learner's browser reports without a recording to confirm it.
     pub unverified: Option<Achievement>,
     /// The index of the result that decides the points: the first exam, or else the best practice.
-    /// If the assigned exam is missing, this result earns points only through an override.
+    /// If the assigned exam is missing, this result earns nothing.
     pub result: Option<usize>,
     /// The outcome of the result that decides the points.
     pub outcome: Option<GradeOutcome>,
@@ -34,14 +34,18 @@ pub struct LessonGrade {
     pub version: Option<LessonVersion>,
     /// The instructor's own grade, if it decides the points.
     pub grade_override: Option<GradeOverride>,
-    /// The overrides that don't count because an exam in another result decides the points, each
-    /// with its result's index.
+    /// The overrides that don't count because an exam decides the points, each with its result's
+    /// index.
     pub unused_overrides: Vec<(usize, GradeOverride)>,
     /// The instructor's score for the whole lesson. It takes priority over any result.
     pub lesson_override: LessonOverride,
     /// Whether the lesson counts toward the course percentage. It doesn't if it was added after the
-    /// learner's release, unless they submitted work for it or it has an assigned exam.
+    /// learner's release, unless they submitted work for it or it has an assigned exam. An excused
+    /// lesson never counts.
     pub is_counted: bool,
+    /// Whether the learner only practiced, others took an exam, and the instructor has yet to say
+    /// whether it was assigned.
+    pub awaits_decision: bool,
 }
 
 impl LessonGrade {
@@ -79,11 +83,18 @@ impl LessonGrade {
         let is_missing = source == Some(ScoreSource::MissingExam);
         let own_grade = lesson_override.grade.as_ref();
         let grade_override = own_grade
-            .or_else(|| deciding?.grade_override.as_ref())
+            .or_else(|| deciding.filter(|_| !is_missing)?.grade_override.as_ref())
             .cloned();
+        let is_excused = lesson_override.excuse.is_some();
+        let awaits_decision = rules.is_undecided
+            && source == Some(ScoreSource::Practice)
+            && own_grade.is_none()
+            && !is_excused;
         let unused_overrides = grades
             .iter()
-            .filter(|grade| first_exam.is_some_and(|(_, exam)| exam.index != grade.index))
+            .filter(|grade| {
+                is_missing || first_exam.is_some_and(|(_, exam)| exam.index != grade.index)
+            })
             .filter(|_| grade_override.is_none())
             .filter_map(|grade| Some((grade.index, grade.grade_override.clone()?)))
             .collect();
@@ -93,21 +104,24 @@ impl LessonGrade {
             unverified: None,
             result: deciding.map(|grade| grade.index),
             outcome: deciding.map(|grade| grade.outcome),
-            percent: if let Some(grade) = own_grade {
-                percent_of(grade.points, LessonOverride::TOTAL)
-            } else if is_missing && grade_override.is_none() {
+            percent: if is_excused || awaits_decision {
+                None
+            } else if let Some(grade) = own_grade {
+                grade.percent_of(LessonOverride::TOTAL)
+            } else if is_missing {
                 Some(0)
             } else {
                 deciding.and_then(|grade| percent(results, grade))
             },
             is_exam: first_exam.is_some(),
-            warnings: rules.warnings(source, results, grades),
+            warnings: rules.warnings(source.filter(|_| !is_excused), results, grades),
             source,
             version: deciding
                 .filter(|_| !is_missing)
                 .and_then(|grade| rules.version_of(&results[grade.index].result)),
             grade_override,
-            is_counted: is_covered || source.is_some() || own_grade.is_some(),
+            is_counted: !is_excused && (is_covered || source.is_some() || own_grade.is_some()),
+            awaits_decision,
             lesson_override,
         };
         if reported > achievement && !lesson.is_disputed() {
@@ -122,10 +136,17 @@ impl LessonGrade {
         self.achievement >= Some(Achievement::Completed)
     }
 
-    /// Returns `true` if the score depends on work that couldn't be verified, and the instructor
-    /// hasn't overridden it.
+    /// Returns the index of the result that an override of the lesson replaces.
+    pub fn graded_result(&self) -> Option<usize> {
+        self.result
+            .filter(|_| self.source != Some(ScoreSource::MissingExam))
+    }
+
+    /// Returns `true` if the score depends on work that couldn't be verified and isn't overridden,
+    /// or on [a decision](Self::awaits_decision).
     pub fn is_pending(&self) -> bool {
         match self.percent {
+            _ if !self.is_counted => false,
             None => self.result.is_some() || self.unverified.is_some(),
             // The recordings show only part of a lesson that the learner reports finishing.
             Some(..100) => {
@@ -154,6 +175,9 @@ impl LessonGrade {
 
     /// Describes the lesson's status, as in `Unaided` or `Completed (unverified)`.
     pub fn label(&self) -> String {
+        if self.lesson_override.excuse.is_some() {
+            return "Excused".to_owned();
+        }
         let recorded = match (self.outcome, self.achievement) {
             (Some(outcome), Some(best))
                 if outcome < GradeOutcome::NotVerified || self.percent.is_some() =>
@@ -182,6 +206,7 @@ impl LessonGrade {
     /// `Unaided exam (overridden)`.
     pub fn source_label(&self) -> Option<String> {
         let mut label = match self.source {
+            _ if self.lesson_override.excuse.is_some() => return None,
             None => {
                 return self
                     .grade_override
@@ -202,8 +227,10 @@ impl LessonGrade {
 fn percent(results: &[CheckedResult], grade: &Grade) -> Option<usize> {
     let result = &results[grade.index].result;
     let graded = result.graded()?;
-    if grade.grade_override.is_some() || graded.start.exam.is_some() {
-        return percent_of(grade.final_points()?, result.total_points()?);
+    if let Some(grade) = &grade.grade_override {
+        return grade.percent_of(result.total_points()?);
+    } else if graded.start.exam.is_some() {
+        return percent_of(grade.points?, result.total_points()?);
     }
     if grade.best_achievement >= Some(Achievement::Completed) {
         return Some(100);

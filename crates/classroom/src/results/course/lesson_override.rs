@@ -1,12 +1,12 @@
-//! An instructor's own score for one learner's lesson, which doesn't need a result to attach to.
+//! What an instructor has decided about one learner's lesson, which needs no result to attach to.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use dojo_base::{bytes::to_hex, saved};
 use dojo_lab::course::CourseLesson;
 use sha2::{Digest, Sha256};
 
-use super::submissions::LabKey;
+use super::{Submissions, submissions::LabKey};
 use crate::results::GradeOverride;
 
 /// Where one learner's score for a lesson can be overridden.
@@ -17,11 +17,20 @@ pub struct LessonOverride {
     pub id: String,
     /// The instructor's score, out of [`Self::TOTAL`], if they've set one.
     pub grade: Option<GradeOverride>,
+    /// The instructor's reason for leaving the lesson out of the learner's course score, if any.
+    pub excuse: Option<String>,
+    /// Every ID that the learner's lesson could be stored under.
+    aliases: Vec<String>,
 }
 
 impl LessonOverride {
     /// The points in a lesson's override are a percentage.
     pub const TOTAL: usize = 100;
+
+    /// Returns `true` if `id` refers to the same learner and lesson.
+    pub fn is_called(&self, id: &str) -> bool {
+        self.aliases.iter().any(|alias| alias == id)
+    }
 }
 
 /// The digests that identify a learner. Each covers one of their labs, so an override still applies
@@ -39,18 +48,17 @@ impl LearnerIds {
         Self(ids)
     }
 
-    pub(super) fn find(
-        &self,
-        lesson: CourseLesson,
-        overrides: &BTreeMap<String, GradeOverride>,
-    ) -> LessonOverride {
+    pub(super) fn find(&self, lesson: CourseLesson, class: &Submissions) -> LessonOverride {
+        let overrides = &class.lesson_overrides;
         let ids = || self.0.iter().map(|it| format!("{}.{it}", lesson.linux.id));
         let id = ids()
-            .find(|id| overrides.contains_key(id))
+            .find(|id| overrides.contains_key(id) || class.excuses.contains_key(id))
             .or_else(|| ids().next())
             .unwrap_or_default();
         LessonOverride {
             grade: overrides.get(&id).cloned(),
+            aliases: ids().collect(),
+            excuse: class.excuses.get(&id).cloned(),
             id,
         }
     }

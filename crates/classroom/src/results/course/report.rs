@@ -60,7 +60,7 @@ impl CourseRow {
     pub fn completed(&self) -> usize {
         self.lessons
             .iter()
-            .filter(|lesson| lesson.is_completed())
+            .filter(|lesson| lesson.is_counted && lesson.is_completed())
             .count()
     }
 
@@ -77,16 +77,22 @@ impl CourseRow {
     pub fn percent(&self) -> Option<usize> {
         let lessons = || self.lessons.iter();
         let sum: usize = lessons().filter_map(|lesson| lesson.percent).sum();
-        (!lessons().any(LessonGrade::is_pending)).then(|| sum / self.total().max(1))
+        sum.checked_div(self.total())
+            .filter(|_| !lessons().any(LessonGrade::is_pending))
     }
 
     /// Describes the percentage, or says why there isn't one.
     pub fn score_label(&self) -> String {
         if let Some(percent) = self.percent() {
             return format!("{percent}%");
+        } else if self.total() == 0 {
+            return "excused".to_owned();
         }
         let pending = self.lessons.iter().filter(|lesson| lesson.is_pending());
         let lessons = dojo_base::text::pluralize(pending.count(), "lesson");
+        if self.lessons.iter().any(|lesson| lesson.awaits_decision) {
+            return "pending until you say whether an exam was assigned".to_owned();
+        }
         format!("pending, with {lessons} to verify or override")
     }
 
@@ -112,6 +118,19 @@ struct Work<'a> {
 type Questions<'a> = BTreeMap<(usize, &'a str), MissedQuestion>;
 
 impl CourseReport {
+    /// Iterates over the lessons that someone's score [awaits a decision](LessonGrade::awaits_decision)
+    /// on, each with its title.
+    pub fn undecided_exams(&self) -> impl Iterator<Item = (&'static str, CourseLesson)> {
+        let lessons = self.lessons.iter().copied().zip(self.course.lessons());
+        lessons.enumerate().filter_map(|(position, lesson)| {
+            (self
+                .rows
+                .iter()
+                .any(|row| row.lessons[position].awaits_decision))
+            .then_some(lesson)
+        })
+    }
+
     /// Reports on each course that anyone submitted a course result for. `grades` must be the
     /// [`grades`](crate::results::grades) of [`Submissions::results`], in any order.
     pub fn all<'a>(
@@ -172,7 +191,7 @@ impl CourseReport {
                         .collect(),
                     lessons: (course.lessons().into_iter().enumerate())
                         .map(|(lesson, versions)| {
-                            let own = ids.find(versions, &submissions.lesson_overrides);
+                            let own = ids.find(versions, submissions);
                             let is_covered = work.covers(lesson, &class_files);
                             work.grade(lesson, is_covered, &rules[lesson], results, grades, own)
                         })

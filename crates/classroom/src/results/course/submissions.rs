@@ -12,10 +12,10 @@ use dojo_lab::{
 };
 use dojo_lesson::Lesson;
 
-use super::{CourseResult, LessonVersion};
+use super::{CourseReport, CourseResult, LessonVersion};
 use crate::results::{
     CheckedResult, ClassReport, GradeOverride, ParsedResult, ResultFile, check,
-    exam_warnings::graded_exam,
+    exam_warnings::graded_exam, grades,
 };
 
 /// The contents of any number of files, after verification.
@@ -25,8 +25,11 @@ pub struct Submissions {
     pub results: Vec<CheckedResult>,
     /// The instructor's own scores, by [`LessonOverride::id`](super::LessonOverride::id).
     pub lesson_overrides: BTreeMap<String, GradeOverride>,
+    /// The reason for each excused lesson, by the same IDs.
+    pub excuses: BTreeMap<String, String>,
     pub(super) courses: Vec<CourseFile>,
-    assigned_exams: BTreeSet<&'static str>,
+    /// Whether each exercise was assigned as an exam, if the instructor has said.
+    assigned_exams: BTreeMap<&'static str, bool>,
 }
 
 /// What a course result contains besides its results.
@@ -168,16 +171,49 @@ impl Submissions {
     /// Records whether the instructor assigned `version` as an exam. If a lesson has any assigned
     /// exams, a [`CourseReport`](super::CourseReport) takes its score only from those.
     pub fn set_assigned_exam(&mut self, version: LessonVersion, is_assigned: bool) {
-        if is_assigned {
-            self.assigned_exams.insert(version.id());
-        } else {
-            self.assigned_exams.remove(version.id());
+        self.assigned_exams.insert(version.id(), is_assigned);
+    }
+
+    /// Returns `true` if the instructor has said whether they assigned `version` as an exam.
+    pub(super) fn is_decided(&self, version: LessonVersion) -> bool {
+        self.assigned_exams.contains_key(version.id())
+    }
+
+    /// Gives each lesson's override to the result that it replaces, so that every table and export
+    /// has the same score. Call this after setting the results' own overrides.
+    pub fn share_lesson_overrides(&mut self) {
+        if self.lesson_overrides.is_empty() {
+            return;
         }
+        let courses = CourseReport::all(self, &grades(&self.results));
+        let rows = courses.iter().flat_map(|course| &course.rows);
+        for lesson in rows.flat_map(|row| &row.lessons) {
+            if let Some((index, grade)) = lesson
+                .graded_result()
+                .zip(lesson.lesson_override.grade.as_ref())
+            {
+                let total = self.total_points(index);
+                self.results[index].grade_override = Some(grade.out_of(total));
+            }
+        }
+    }
+
+    /// Returns what the exercise of the result at `index` is worth. A verified classmate's total is
+    /// preferred, because an unverified file can claim any number.
+    pub fn total_points(&self, index: usize) -> usize {
+        let result = &self.results[index].result;
+        let classmates = self.results.iter().filter(|other| other.is_verified());
+        let verified =
+            (classmates.map(|other| &other.result)).filter(|it| it.exercise == result.exercise);
+        verified
+            .chain([result])
+            .find_map(ResultFile::total_points)
+            .unwrap_or(0)
     }
 
     /// Returns `true` if the instructor [assigned](Self::set_assigned_exam) `version` as an exam.
     pub fn is_assigned_exam(&self, version: LessonVersion) -> bool {
-        self.assigned_exams.contains(version.id())
+        self.assigned_exams.get(version.id()) == Some(&true)
     }
 
     /// Returns `true` if anyone submitted a verified exam for `version`.
@@ -194,6 +230,7 @@ impl Submissions {
         self.results.extend(other.results);
         self.courses.extend(other.courses);
         self.lesson_overrides.extend(other.lesson_overrides);
+        self.excuses.extend(other.excuses);
         self.assigned_exams.extend(other.assigned_exams);
     }
 
