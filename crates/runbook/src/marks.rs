@@ -30,7 +30,8 @@ pub(super) fn digest(text: &str) -> String {
 
 impl Runbook {
     /// Returns the `marks` that are still valid for the `new` values, given that the reader checked
-    /// them with the `old` ones. Filling in a blank value changes nothing.
+    /// them with the `old` ones. Filling in a blank value changes nothing, and neither does
+    /// a malformed one.
     pub fn valid_marks(
         &self,
         marks: &BTreeSet<String>,
@@ -40,7 +41,7 @@ impl Runbook {
         let has_changed = |name: &str| {
             let [old, new] =
                 [old, new].map(|values| values.get(name).map_or("", |value| value.trim()));
-            !old.is_empty() && old != new
+            !old.is_empty() && old != new && !self.rejects(name, old) && !self.rejects(name, new)
         };
         if has_changed("CLUSTER_ID") || migrate::cluster_variable(self).is_some_and(has_changed) {
             return BTreeSet::new();
@@ -56,6 +57,12 @@ impl Runbook {
             marks.remove(&step.id);
         }
         marks
+    }
+
+    /// Returns `true` if `value` is malformed for the variable `name`.
+    pub fn rejects(&self, name: &str, value: &str) -> bool {
+        let mut variables = self.variables().into_iter();
+        variables.any(|it| it.name == name && it.assign(value, self.flavour).is_err())
     }
 
     /// Returns the values that the steps in `marks` were checked with, where the `new` ones differ.

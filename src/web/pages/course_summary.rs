@@ -104,19 +104,13 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
     let mut remaining = Vec::new();
     for standing in &standings {
         let next_steps = standing.next_steps();
-        if standing
-            .earned
-            .is_some_and(|it| it.achievement == Achievement::Unaided)
-        {
-            unaided.push(standing.item(Vec::new()));
-        } else if next_steps.is_empty() {
-            completed.push(standing.item(Vec::new()));
-        }
-        if standing.earned.is_none() {
-            remaining.push(standing.item(next_steps));
-        } else if !next_steps.is_empty() {
-            to_revisit.push(standing.item(next_steps));
-        }
+        let list = match standing.earned.map(|it| it.achievement) {
+            None => &mut remaining,
+            Some(Achievement::Unaided) => &mut unaided,
+            Some(_) if next_steps.is_empty() => &mut completed,
+            Some(_) => &mut to_revisit,
+        };
+        list.push(standing.item(next_steps));
     }
 
     let mut lead = format!(

@@ -32,7 +32,9 @@ fn import_note(review: &Review) -> Option<String> {
     let date = review.imported_at()?.format("%F at %H:%M UTC");
     let is_changed = review.findings.iter().any(|(_, it)| it.is_changed);
     Some(if is_changed {
-        format!("This isn't your real cluster. It's a copy from {date}, with the changes made here.")
+        format!(
+            "This isn't your real cluster. It's a copy from {date}, with the changes made here."
+        )
     } else {
         format!("Based on the files that you added on {date}.")
     })

@@ -117,7 +117,7 @@ fn after_surprise(
             html! { "The lab has everything that these steps should leave." }
         }
         (None, Outcome::Missed) => {
-            html! { "You reached the end, but the problem wasn't dealt with." }
+            html! { "You reached the end, but the problem wasn't handled safely." }
         }
         (None, _) => html! { "The job is done." },
     };

@@ -4,10 +4,11 @@ use dojo_lab::{
     Lab,
     course::{Progress, StepState},
 };
+use dojo_lesson::{Goal, plain_sentence};
 
 use super::{
     Surprise, first_missing, job,
-    tables::{Problem, Response},
+    tables::{Problem, Requirement, Response},
 };
 use crate::{Runbook, RunbookStep};
 
@@ -78,11 +79,13 @@ pub fn debrief<'a>(runbook: &'a Runbook, lab: &Lab) -> Option<Debrief<'a>> {
     let Some(problem) = surprise.problem() else {
         return Some(without_problem(stop, missing));
     };
+    let unhandled = (problem.handled.as_ref()).filter(|it| !job::is_met(it, &problem.id, lab));
     let encounter = Encounter {
         problem,
         step: find(&problem.noticed_by)?,
         stop,
-        is_handled: (problem.handled.as_ref()).is_none_or(|it| job::is_met(it, &problem.id, lab)),
+        is_handled: unhandled.is_none(),
+        unmet: unhandled.map_or_default(|it| describe_unmet(it, lab)),
         progress,
     };
     let outcome = encounter.outcome(missing.is_none());
@@ -97,7 +100,7 @@ pub fn debrief<'a>(runbook: &'a Runbook, lab: &Lab) -> Option<Debrief<'a>> {
             }
             _ => outcome.heading(),
         },
-        sections: encounter.sections(outcome),
+        sections: encounter.sections(outcome, missing.is_none()),
         turning_point: match outcome {
             Outcome::Missed => Some(encounter.step),
             Outcome::StoppedNeedlessly => stop,
@@ -105,6 +108,23 @@ pub fn debrief<'a>(runbook: &'a Runbook, lab: &Lab) -> Option<Debrief<'a>> {
             _ => None,
         },
     })
+}
+
+/// Names the parts of a requirement that aren't met, or else the requirement as a whole.
+fn describe_unmet(requirement: &Requirement, lab: &Lab) -> Vec<String> {
+    let parts = match &requirement.goal {
+        Goal::AllOf(parts) => parts.as_slice(),
+        _ => &[],
+    };
+    let unmet = parts.iter().filter(|part| !lab.production_meets(part));
+    let mut sentences: Vec<_> = unmet
+        .filter_map(Goal::first_message)
+        .map(plain_sentence)
+        .collect();
+    if sentences.is_empty() {
+        sentences.push(requirement.missing.clone());
+    }
+    sentences
 }
 
 fn without_problem<'a>(
@@ -143,6 +163,8 @@ struct Encounter<'a, 'p> {
     stop: Option<&'a RunbookStep>,
     /// Whether the problem was fixed or, where the advice is to stop, nothing was harmed.
     is_handled: bool,
+    /// What's still wrong, if it wasn't handled.
+    unmet: Vec<String>,
     progress: &'p Progress,
 }
 
@@ -186,23 +208,39 @@ impl Encounter<'_, '_> {
         }
     }
 
-    fn sections(&self, outcome: Outcome) -> Vec<(&'static str, String)> {
+    fn sections(&self, outcome: Outcome, is_job_done: bool) -> Vec<(&'static str, String)> {
         let mut sections = vec![
             ("What was hidden", format!("{}.", self.problem.title)),
             ("Which output showed it", self.evidence()),
             ("What you did", self.action(outcome)),
         ];
         let cost = self.problem.cost.clone();
+        // The cost is that of leaving the problem alone, which a learner who saw it may not have done.
+        let was_seen = self.progress.is_marked_failed(&self.step.id);
         sections.push(match outcome {
-            Outcome::Missed => ("On a real cluster", cost),
+            Outcome::Missed if !was_seen && !is_job_done => ("On a real cluster", cost),
             Outcome::StoppedNeedlessly => ("On a real cluster", COST_OF_STOPPING.to_owned()),
             _ => ("If you ignore it on a real cluster", cost),
         });
         if matches!(outcome, Outcome::Missed | Outcome::StoppedNeedlessly) {
-            let advice = self.step.on_failure.clone();
-            sections.extend(advice.map(|text| ("What the runbook advises", text)));
+            sections.extend(self.advice().map(|text| ("What the runbook advises", text)));
         }
         sections
+    }
+
+    /// Returns the part of the step's advice that's about this problem: from the sentence that has
+    /// it to the next one that starts another case.
+    fn advice(&self) -> Option<String> {
+        let text = self.step.on_failure.as_deref()?;
+        let Some(found) = text.find(&self.problem.advice) else {
+            return Some(text.to_owned());
+        };
+        let start = text[..found].rfind(". ").map_or(0, |at| at + 2);
+        let after = found + self.problem.advice.trim_end_matches('.').len();
+        let end = text[after..]
+            .find(". If ")
+            .map_or(text.len(), |at| after + at + 1);
+        Some(text[start..end].to_owned())
     }
 
     fn evidence(&self) -> String {
@@ -252,8 +290,7 @@ impl Encounter<'_, '_> {
         } else {
             format!("You checked off step {number} without marking it as failed.")
         }];
-        let unmet = self.problem.handled.as_ref().filter(|_| !self.is_handled);
-        sentences.extend(unmet.map(|it| it.missing.clone()));
+        sentences.extend(self.unmet.iter().cloned());
         if self.is_checked_off() && !self.ran_lookup() {
             sentences.push(NO_LOOKUP.to_owned());
         }

@@ -39,9 +39,17 @@ impl Draft {
         let mut values = self.record.values.clone();
         values.insert(name.to_owned(), value);
         let marked = &self.last_marked;
-        let checked = self
-            .runbook
-            .valid_marks(&marked.checked, &marked.values, &values);
+        // After a reload, a slip that's still in the field isn't what the steps were checked with.
+        let mut used = marked.values.clone();
+        for (name, value) in marked.replaced.values().flatten() {
+            if used
+                .get(name)
+                .is_some_and(|it| self.runbook.rejects(name, it))
+            {
+                used.insert(name.clone(), value.clone());
+            }
+        }
+        let checked = self.runbook.valid_marks(&marked.checked, &used, &values);
         if checked != self.record.checked {
             self.cleared_by = (checked != marked.checked).then_some(name);
         }
