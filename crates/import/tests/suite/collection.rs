@@ -109,7 +109,7 @@ fn an_owners_later_file_adds_their_keys_and_replaces_older_answers() {
         let files = only(first.clone()).with(name, second.clone());
         assert_contains(
             &files.finding(ReviewCheck::KeyExport).risk,
-            "`ca-2024`, `pan-dek`, and `kek`",
+            "`ca-2024`, `pan-dek` (2 keys), and `kek`",
         );
         let retention = files.finding(ReviewCheck::BackupRetention);
         assert_eq!(retention.title, "Backups are kept for 90 days");
