@@ -8,9 +8,14 @@ use dojo_classroom::{
     results::Verdict,
 };
 use dojo_lab::{Lab, course};
+use dojo_lesson::{Fact, Goal};
+use dojo_machine::{Flavour, files::Contents};
+use dojo_world::{Preset, World};
 
 use crate::support::{
-    self, effort,
+    self,
+    aws_shell::Shell,
+    effort,
     learner::{Learner, verdict},
     samples::named_sample,
 };
@@ -533,4 +538,34 @@ fn unknown_rejection_reason_is_a_warning_with_a_suggestion() {
             .message
             .ends_with(r#"(did you mean "login-failure"?)"#)
     );
+}
+
+#[test]
+fn a_username_that_only_a_goal_has_gets_a_warning() {
+    assert!(authoring::check("x", CLI_TEMPLATE).warnings.is_empty());
+    let text = CLI_TEMPLATE.replace(
+        r#"not = { fact = "user", name = "old_app""#,
+        r#"not = { fact = "user", name = "old_ap""#,
+    );
+    let (_, printed) = run_lesson_command(&text, &["check", "x.toml"]);
+    support::assert_contains(&printed, r#"the user "old_ap" isn't in the starting state"#);
+}
+
+#[test]
+fn a_key_that_cannot_be_identified_meets_neither_a_fact_nor_its_negation() {
+    let pem = Shell::new(Preset::ActiveCluster, Flavour::Linux).ok(
+        "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -aes256 -pass pass:Made-up-1",
+    );
+    let mut world = Preset::Single.world(Flavour::Linux, 1);
+    let has_key = Goal::Fact(Fact::PrivateKey(Some("ab".repeat(32))));
+    let verdicts = |world: &World| {
+        let scene = course::Scene::new(world, None);
+        [has_key.clone(), Goal::NoneOf(vec![has_key.clone()])]
+            .map(|goal| goal.is_met(&scene, &|_| false))
+    };
+    assert_eq!(verdicts(&world), [false, true]);
+
+    let (path, now) = ("/home/ec2-user/other.key", world.clock);
+    (world.instance.files).put(path, Contents::text(pem), "ec2-user", 0o600, now);
+    assert_eq!(verdicts(&world), [false, false]);
 }

@@ -391,3 +391,13 @@ fn copying_a_user_does_not_earn_the_point_for_their_new_password() {
     missed.retain(|criterion| !criterion.is_met(start, copied.lab.world()));
     assert_eq!(missed, [TaskCriterion::new("new-password", &["dan"])]);
 }
+
+#[test]
+fn a_password_that_the_instructor_left_alone_is_protected_even_if_its_user_has_a_goal() {
+    let start = prepared();
+    let share = "alice key share --filter attr.label=payroll --username bob --role crypto-user";
+    let reset = "admin user change-password --username bob --role crypto-user --password password3";
+    let (criteria, _) = capture(&start, &[share]);
+    assert!(meets_all(&start, &[share], &criteria));
+    assert!(!meets_all(&start, &[share, reset], &criteria));
+}
