@@ -44,11 +44,11 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         }
         match call.program() {
             "set" if call.has("+e") || call.has("-e") => {
-                self.state.tolerates_errors = call.has("+e")
+                self.state.tolerates_errors = call.has("+e");
             }
             "trap" => self.state.tolerates_errors |= call.has("ERR"),
             "" | "export" if let Some(user) = call.login() => {
-                self.state.login = Some(user.to_owned())
+                self.state.login = Some(user.to_owned());
             }
             _ => {}
         }
