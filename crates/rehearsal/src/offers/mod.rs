@@ -12,7 +12,8 @@ use dojo_world::{KEY_FILE, World};
 use self::usage::Role;
 use crate::placeholders::{Placeholder, key};
 
-enum Resource {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Resource {
     Fixed(&'static str),
     Cluster,
     Group,
@@ -33,14 +34,16 @@ enum Resource {
     KeyReference(Option<Class>),
     KeyStore,
     /// A made-up username, label, or tag. Any valid one behaves the same way.
-    Name(String),
+    Name,
     /// Any other made-up value, such as the name of a file that might not exist.
-    MadeUp(String),
+    MadeUp,
 }
 
 /// A resource that a placeholder seems to name.
 pub(crate) struct Offer {
     resource: Resource,
+    /// The value, if it's made up.
+    text: String,
     /// Which one of several, counting from 0.
     index: usize,
     /// Whether it belongs to a cluster that was restored from a backup.
@@ -87,16 +90,20 @@ impl Offer {
             )
             .is_match(name)
         };
-        let by_name = names().find_map(|name| Self::named(&key(name), &key(name)));
+        let by_name = names().find_map(|name| Self::named(&key(name)));
+        let offer = |resource| Some(Self::new(resource, &own));
         match placeholder.role {
             Some(Role::Unused) => Some(made_up()),
             // The option says whether a key is given by handle or by reference.
-            Some(role @ (Role::KeyReference | Role::KeyHandle | Role::WrappingKeyHandle)) => {
-                Self::named(&key(role.name()), &(own + role.name()))
+            Some(Role::Lab(Resource::KeyHandle(class))) => {
+                offer(Resource::KeyHandle(key_class(&own).or(class)))
             }
-            Some(role) => by_name
-                .or_else(|| Self::named(&key(role.name()), &own))
-                .or_else(|| Some(made_up())),
+            Some(Role::Lab(Resource::KeyReference(_))) => {
+                offer(Resource::KeyReference(key_class(&own)))
+            }
+            Some(Role::Lab(resource)) => by_name.or_else(|| offer(resource)),
+            Some(Role::Admin) => by_name.or_else(|| offer(Resource::Fixed("admin"))),
+            Some(_) => by_name.or_else(|| Some(made_up())),
             None => by_name.or_else(|| names().any(|name| is_free(name)).then(made_up)),
         }
     }
@@ -110,33 +117,25 @@ impl Offer {
         let own = key(placeholder.variable.as_ref().unwrap_or(&placeholder.name));
         let is_name = match role {
             Some(role) => matches!(role, Role::User | Role::Admin | Role::Label),
-            None => {
-                ["user", "officer", "label", "owner"]
-                    .iter()
-                    .any(|it| own.contains(it))
-                    && !own.contains("file")
-            }
+            None => regex!("user|officer|label|owner").is_match(&own) && !own.contains("file"),
         };
-        let resource = if placeholder.is_secret {
-            Resource::MadeUp(format!(
-                "Fetched-{}",
-                &value[value.len().saturating_sub(PASSWORD_SUFFIX_MAX)..]
-            ))
+        let (resource, text) = if placeholder.is_secret {
+            let suffix = &value[value.len().saturating_sub(PASSWORD_SUFFIX_MAX)..];
+            (Resource::MadeUp, format!("Fetched-{suffix}"))
         } else if is_name {
-            Resource::Name(value)
+            (Resource::Name, value)
         } else {
-            Resource::MadeUp(value)
+            (Resource::MadeUp, value)
         };
         Self {
-            resource,
-            index: 0,
-            is_restored: false,
+            text,
+            ..Self::new(resource, "")
         }
     }
 
     /// Returns `true` if a real value could make a command behave differently.
     pub(crate) const fn is_arbitrary(&self) -> bool {
-        matches!(self.resource, Resource::MadeUp(_))
+        matches!(self.resource, Resource::MadeUp)
     }
 
     /// Returns `true` if the lab picks one of several resources that aren't interchangeable.
@@ -148,18 +147,23 @@ impl Offer {
         )
     }
 
-    /// Finds the resource that `kind` names. The placeholder's `key` says which one of several.
-    fn named(kind: &str, key: &str) -> Option<Self> {
-        let is_restored = regex!("^(test|restored|standby)").is_match(key);
-        let index = [
-            regex!("second|2$|hsm2|(subnet|az|zone)b$"),
-            regex!("third|3$|hsm3|(subnet|az|zone)c$"),
-        ]
-        .iter()
-        .position(|pattern| pattern.is_match(key))
-        .map_or(0, |position| position + 1);
+    /// The placeholder's `key` says which one of several it is.
+    fn new(resource: Resource, key: &str) -> Self {
+        let is_second = regex!("second|2$|hsm2|(subnet|az|zone)b$").is_match(key);
+        let is_third = regex!("third|3$|hsm3|(subnet|az|zone)c$").is_match(key);
+        let later = [is_second, is_third].iter().position(|it| *it);
+        Self {
+            resource,
+            text: String::new(),
+            index: later.map_or(0, |position| position + 1),
+            is_restored: regex!("^(test|restored|standby)").is_match(key),
+        }
+    }
+
+    /// Finds the resource that a placeholder's `key` names.
+    fn named(key: &str) -> Option<Self> {
         let name = regex!("^(your|the|my|aws|cloud|test|restored|first|second|third|final)+|[123]")
-            .replace_all(kind, "");
+            .replace_all(key, "");
         let (_, resource) = [
             (
                 regex!("^(hsm)?(cluster|standby)(id|x+)?$"),
@@ -211,17 +215,13 @@ impl Offer {
         ]
         .into_iter()
         .find(|(pattern, _)| pattern.is_match(&name))?;
-        Some(Self {
-            resource,
-            index,
-            is_restored,
-        })
+        Some(Self::new(resource, key))
     }
 
     /// Returns the value if it doesn't depend on the lab, as with a made-up username.
     pub(crate) fn made_up_value(self) -> Option<String> {
         match self.resource {
-            Resource::Name(value) | Resource::MadeUp(value) => Some(value),
+            Resource::Name | Resource::MadeUp => Some(self.text),
             Resource::Fixed(value @ "admin") => Some(value.to_owned()),
             _ => None,
         }
@@ -238,11 +238,9 @@ impl Offer {
         let vpc = placement
             .filter(|it| it.region != REGION)
             .map_or(VPC, |it| &it.vpc);
-        let mut subnets = account
-            .network
-            .subnets
-            .iter()
-            .filter(|subnet| subnet.placement.vpc == vpc && !subnet.is_public());
+        let all_subnets = || account.network.subnets.iter();
+        let mut subnets =
+            all_subnets().filter(|subnet| subnet.placement.vpc == vpc && !subnet.is_public());
         let newest_key = |class: Option<Class>| {
             let keys = record?
                 .cluster
@@ -257,7 +255,7 @@ impl Offer {
             Resource::Fixed(value) if self.index == 0 => value.to_owned(),
             Resource::Region if self.index == 0 => region.to_owned(),
             Resource::Fixed(_) | Resource::Region => return None,
-            Resource::Name(ref value) | Resource::MadeUp(ref value) => value.clone(),
+            Resource::Name | Resource::MadeUp => self.text.clone(),
             Resource::KeyStore => account.key_stores.last()?.id.clone(),
             Resource::HsmType if world.era() == Era::Y2023 => "hsm1.medium".into(),
             Resource::HsmType => "hsm2m.medium".into(),
@@ -289,28 +287,17 @@ impl Offer {
                 .join(" "),
             Resource::Zone => {
                 let own = record.and_then(|record| record.subnets.get(self.index));
-                let subnet = account
-                    .network
-                    .subnets
-                    .iter()
-                    .find(|it| Some(&it.id) == own);
+                let subnet = all_subnets().find(|it| Some(&it.id) == own);
                 subnet.or_else(|| subnets.nth(self.index))?.zone.clone()
             }
             Resource::Backup => {
                 // A deleted cluster has no record, but its backups remain.
-                let id = records()
-                    .find(|record| record.source_backup().is_none())?
-                    .cluster
-                    .id();
-                account
-                    .backups
-                    .iter()
-                    .rfind(|backup| {
-                        (backup.cluster_id() != id) == self.is_restored
-                            && backup.source_id().is_none()
-                    })?
-                    .id
-                    .clone()
+                let original = records().find(|record| record.source_backup().is_none())?;
+                let backup = account.backups.iter().rfind(|backup| {
+                    (backup.cluster_id() != original.cluster.id()) == self.is_restored
+                        && backup.source_id().is_none()
+                });
+                backup?.id.clone()
             }
         })
     }

@@ -1,5 +1,9 @@
 //! Works out what a placeholder stands for from its position in a parsed command.
 
+use dojo_cluster::{hsm::Class, service::network::INSTANCE};
+use dojo_world::KEY_FILE;
+
+use super::Resource;
 use crate::{invocation::Invocation, placeholders::names_secret};
 
 /// What a placeholder's position implies about its value.
@@ -12,52 +16,8 @@ pub(crate) enum Role {
     Admin,
     File,
     Label,
-    ClientIp,
-    SshKey,
-    HsmIp,
-    ClusterId,
-    HsmId,
-    CustomStoreId,
-    HsmType,
-    BackupId,
-    Subnet,
-    Zone,
-    Region,
-    VpcId,
-    InstanceId,
-    KeyReference,
-    KeyHandle,
-    WrappingKeyHandle,
-}
-
-impl Role {
-    /// Returns what a placeholder with this role might be called, which [`super::Offer`] looks up.
-    pub(crate) const fn name(self) -> &'static str {
-        match self {
-            Self::Unused => "unused",
-            Self::Password => "password",
-            Self::User => "user",
-            Self::Admin => "admin",
-            Self::File => "file",
-            Self::Label => "label",
-            Self::ClientIp => "client IP",
-            Self::SshKey => "SSH key",
-            Self::HsmIp => "HSM IP",
-            Self::ClusterId => "cluster ID",
-            Self::HsmId => "HSM ID",
-            Self::CustomStoreId => "custom store ID",
-            Self::HsmType => "HSM type",
-            Self::BackupId => "backup ID",
-            Self::Subnet => "subnet",
-            Self::Zone => "zone",
-            Self::Region => "Region",
-            Self::VpcId => "VPC ID",
-            Self::InstanceId => "instance ID",
-            Self::KeyReference => "key reference",
-            Self::KeyHandle => "key handle",
-            Self::WrappingKeyHandle => "wrapping key handle",
-        }
-    }
+    /// One of the lab's own resources.
+    Lab(Resource),
 }
 
 /// Returns the role of each word of `invocation`.
@@ -82,19 +42,16 @@ pub(crate) fn roles(invocation: &Invocation, is_for_tool: bool) -> Vec<Option<Ro
         } else if word.starts_with("file://") || word.starts_with("fileb://") {
             Some(Role::File)
         } else if ["ssh", "scp"].contains(&program) && word.starts_with("ec2-user@") {
-            Some(Role::ClientIp)
+            Some(Role::Lab(Resource::ClientAddress))
         } else if name.is_empty() {
             operand_role(program, index)
         } else {
             option_role(program, name, is_for_tool)
         };
-        roles.push(role.map(|role| {
-            if role == Role::User && is_admin_login {
-                Role::Admin
-            } else {
-                role
-            }
-        }));
+        roles.push(match role {
+            Some(Role::User) if is_admin_login => Some(Role::Admin),
+            role => role,
+        });
         if word.starts_with('-') && !word.contains('=') {
             option = word;
         } else if !["--subnet-ids", "-a"].contains(&option) {
@@ -111,7 +68,9 @@ fn operand_role(program: &str, index: usize) -> Option<Role> {
             Role::User
         }
         ("registerQuorumPubKey", 3..) | ("mkdir" | "touch", 1..) => Role::File,
-        ("getKeyInfo" | "shareKey" | "getAttribute" | "setAttribute", 1) => Role::KeyHandle,
+        ("getKeyInfo" | "shareKey" | "getAttribute" | "setAttribute", 1) => {
+            Role::Lab(Resource::KeyHandle(None))
+        }
         _ => return None,
     })
 }
@@ -120,22 +79,24 @@ fn option_role(program: &str, option: &str, is_for_tool: bool) -> Option<Role> {
     Some(match (program, option) {
         ("loginHSM" | "pkcs11-tool", "-p") => Role::Password,
         ("loginHSM", "-s") | (_, "--username") => Role::User,
-        ("ssh" | "scp", "-i") => Role::SshKey,
-        (_, "-a" | "--cmu") if program.starts_with("configure") => Role::HsmIp,
-        (_, "--eni-ip") => Role::HsmIp,
-        (_, "--cluster-id" | "--cloud-hsm-cluster-id" | "clusterIds") => Role::ClusterId,
-        (_, "--hsm-id") => Role::HsmId,
-        (_, "--custom-key-store-id") => Role::CustomStoreId,
-        (_, "--hsm-type") => Role::HsmType,
-        (_, "--backup-id" | "--source-backup-id" | "backupIds") => Role::BackupId,
-        (_, "--subnet-ids" | "--subnet-id") => Role::Subnet,
-        (_, "--availability-zone") => Role::Zone,
-        (_, "--region") => Role::Region,
-        (_, "--vpc-id") => Role::VpcId,
-        (_, "--instance-id" | "--instance-ids") => Role::InstanceId,
-        (_, "key-reference" | "--key-reference") => Role::KeyReference,
-        (_, "-k" | "-o") if is_for_tool => Role::KeyHandle,
-        (_, "-w") if is_for_tool => Role::WrappingKeyHandle,
+        ("ssh" | "scp", "-i") => Role::Lab(Resource::Fixed(KEY_FILE)),
+        (_, "-a" | "--cmu") if program.starts_with("configure") => Role::Lab(Resource::HsmAddress),
+        (_, "--eni-ip") => Role::Lab(Resource::HsmAddress),
+        (_, "--cluster-id" | "--cloud-hsm-cluster-id" | "clusterIds") => {
+            Role::Lab(Resource::Cluster)
+        }
+        (_, "--hsm-id") => Role::Lab(Resource::HsmId),
+        (_, "--custom-key-store-id") => Role::Lab(Resource::KeyStore),
+        (_, "--hsm-type") => Role::Lab(Resource::HsmType),
+        (_, "--backup-id" | "--source-backup-id" | "backupIds") => Role::Lab(Resource::Backup),
+        (_, "--subnet-ids" | "--subnet-id") => Role::Lab(Resource::Subnet),
+        (_, "--availability-zone") => Role::Lab(Resource::Zone),
+        (_, "--region") => Role::Lab(Resource::Region),
+        (_, "--vpc-id") => Role::Lab(Resource::Vpc),
+        (_, "--instance-id" | "--instance-ids") => Role::Lab(Resource::Fixed(INSTANCE)),
+        (_, "key-reference" | "--key-reference") => Role::Lab(Resource::KeyReference(None)),
+        (_, "-k" | "-o") if is_for_tool => Role::Lab(Resource::KeyHandle(None)),
+        (_, "-w") if is_for_tool => Role::Lab(Resource::KeyHandle(Some(Class::Secret))),
         (_, "-l" | "-id") if is_for_tool => Role::Label,
         (_, "-f") if is_for_tool => Role::File,
         (_, "-out" | "-keyout" | "--path") => Role::File,
