@@ -32,6 +32,13 @@ pub(crate) struct Invocation {
 }
 
 impl Invocation {
+    pub(crate) fn new(words: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        Self {
+            words: words.into_iter().map(Into::into).collect(),
+            ..Self::default()
+        }
+    }
+
     /// Returns the program's name without its directory or `.exe`.
     pub(crate) fn program(&self) -> &str {
         self.words
@@ -114,6 +121,16 @@ impl Invocation {
             .any(|word| word.to_lowercase().contains(part))
     }
 
+    pub(crate) fn mentions_any(&self, parts: &[&str]) -> bool {
+        parts.iter().any(|part| self.mentions(part))
+    }
+
+    /// Returns `true` if any keyword starts with one of `prefixes`.
+    pub(crate) fn has_prefix(&self, prefixes: &[&str]) -> bool {
+        self.keywords()
+            .any(|word| prefixes.iter().any(|prefix| word.starts_with(prefix)))
+    }
+
     pub(crate) fn is_api(&self, operation: &str) -> bool {
         self.program() == "aws" && self.is_cloudhsm() && self.has(operation) && !self.has("help")
     }
@@ -186,11 +203,7 @@ impl Invocation {
             "--keypairgen",
             "--keygen",
         ];
-        self.affects(&[Affects::NewKey])
-            || self.has("--write-object")
-            || self
-                .keywords()
-                .any(|word| starts.iter().any(|start| word.starts_with(start)))
+        self.affects(&[Affects::NewKey]) || self.has("--write-object") || self.has_prefix(&starts)
     }
 
     /// Returns the source and destination of a command that copies or moves a file.
@@ -255,11 +268,13 @@ impl Invocation {
 
     /// Returns the user in the `CLOUDHSM_PIN` that this sets.
     pub(crate) fn login(&self) -> Option<&str> {
-        let (_, pin) = self
-            .assignments
-            .iter()
-            .find(|(it, _)| it == "CLOUDHSM_PIN")?;
-        pin.split(':').next()
+        self.assigned("CLOUDHSM_PIN")?.split(':').next()
+    }
+
+    /// Returns the first value that this gives to the variable `name`.
+    pub(crate) fn assigned(&self, name: &str) -> Option<&str> {
+        let (_, value) = self.assignments.iter().find(|(it, _)| it == name)?;
+        Some(value)
     }
 
     /// Returns the program and its subcommands.
@@ -307,10 +322,7 @@ impl Invocation {
     /// Returns `true` for the CloudHSM API, the HSM tools, and their configuration tools.
     pub(crate) fn is_cloudhsm(&self) -> bool {
         let program = self.program();
-        let path = self
-            .words
-            .first()
-            .map_or(String::new(), |path| path.to_lowercase());
+        let path = self.words.first().map_or_default(|it| it.to_lowercase());
         self.started_tool().is_some()
             || program == "pkcs11-tool"
             || self.openssl_module().is_some()

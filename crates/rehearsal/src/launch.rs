@@ -72,7 +72,7 @@ impl Launch {
         values: &Values,
     ) -> Self {
         let mut launch = self.with_passwords_restored(values);
-        let code = document.steps.iter().flat_map(|step| &step.commands);
+        let code = document.commands();
         let in_script = (placeholders.by_key.values())
             .filter(|it| document.read_as == Source::BashScript && !it.is_removed_password())
             .map(|it| it.name.as_str());

@@ -29,6 +29,7 @@ macro_rules! regex {
 }
 
 mod advice;
+mod contents;
 mod document;
 mod invocation;
 mod irreversible;

@@ -111,8 +111,8 @@ impl Document {
         }
         select(&mut tabs, era);
         super::mark_alternatives(&mut self.steps);
-        let commands = self.steps.iter().flat_map(|step| &step.commands);
-        let selected: BTreeSet<_> = commands
+        let selected: BTreeSet<_> = self
+            .commands()
             .filter(|it| !it.is_other_distribution)
             .filter_map(|it| it.distribution)
             .collect();

@@ -293,6 +293,10 @@ impl Document {
         Ok(document)
     }
 
+    pub(crate) fn commands(&self) -> impl Iterator<Item = &Command> {
+        self.steps.iter().flat_map(|step| &step.commands)
+    }
+
     /// Returns `true` if the first command, apart from assignments, connects to the instance.
     pub(crate) fn starts_locally(&self) -> bool {
         self.read_as != Source::BashScript

@@ -10,7 +10,10 @@ use dojo_cluster::{
 use dojo_world::{KEY_FILE, World};
 
 use self::usage::Role;
-use crate::placeholders::{Placeholder, key};
+use crate::{
+    contents,
+    placeholders::{Placeholder, key},
+};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Resource {
@@ -242,12 +245,8 @@ impl Offer {
         let mut subnets =
             all_subnets().filter(|subnet| subnet.placement.vpc == vpc && !subnet.is_public());
         let newest_key = |class: Option<Class>| {
-            let keys = record?
-                .cluster
-                .nodes()
-                .iter()
-                .flat_map(|node| node.hsm().keys());
-            keys.filter(|key| class.is_none_or(|class| key.class == class))
+            contents::keys(&record?.cluster)
+                .filter(|key| class.is_none_or(|class| key.class == class))
                 .max_by_key(|key| (key.created, key.handle))
                 .map(|key| key.handle)
         };

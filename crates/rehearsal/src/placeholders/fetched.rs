@@ -105,19 +105,11 @@ impl Placeholders {
 
     /// Makes each fetch in `text` print nothing and succeed, so that its placeholder is the value.
     pub(crate) fn silence_fetches(&self, text: &str) -> String {
-        let mut silenced = String::new();
-        let mut position = 0;
-        for Fetch { range, .. } in self.fetches(text) {
+        let silenced = self.fetches(text).into_iter().map(|Fetch { range, .. }| {
             let body = &text[range.start + 2..range.end];
-            silenced.extend([
-                &text[position..range.start],
-                "$( (",
-                body,
-                ") >/dev/null; true",
-            ]);
-            position = range.end;
-        }
-        silenced + &text[position..]
+            (range, format!("$( ({body}) >/dev/null; true"))
+        });
+        super::splice(text, silenced)
     }
 }
 

@@ -143,12 +143,7 @@ impl Placeholders {
         let assignment = regex!(
             r"\b(\w+)(?:[+:]?=| = )|\bfor (\w+)|\b(?:read|mapfile|local|declare|getopts|printf -v) ([^;\n]*)"
         );
-        for command in document
-            .steps
-            .iter()
-            .flat_map(|step| &step.commands)
-            .filter(|it| it.runs_on(flavour))
-        {
+        for command in document.commands().filter(|it| it.runs_on(flavour)) {
             all.learn_names(command);
             for found in assignment.captures_iter(&command.text) {
                 // `NAME=${NAME:?}` only passes on what the caller supplies.
@@ -474,18 +469,19 @@ impl Placeholders {
 
 /// Returns `text` with a numbered marker instead of each slot.
 fn marked(text: &str, slots: &[Slot]) -> String {
-    let mut marked = String::new();
+    let marker = |(index, slot): (_, &Slot)| (slot.range.clone(), format!("\0{index}\0"));
+    splice(text, slots.iter().enumerate().map(marker))
+}
+
+/// Replaces each range of `text`. The ranges must be in order and can't overlap.
+fn splice(text: &str, replacements: impl Iterator<Item = (Range<usize>, String)>) -> String {
+    let mut spliced = String::new();
     let mut position = 0;
-    for (index, slot) in slots.iter().enumerate() {
-        marked.extend([
-            &text[position..slot.range.start],
-            "\0",
-            &index.to_string(),
-            "\0",
-        ]);
-        position = slot.range.end;
+    for (range, replacement) in replacements {
+        spliced.extend([&text[position..range.start], &replacement]);
+        position = range.end;
     }
-    marked + &text[position..]
+    spliced + &text[position..]
 }
 
 /// Returns the index of each slot whose [marker](marked) is in `word`.
@@ -543,31 +539,22 @@ pub(crate) fn fill<'a>(
     slots: &[Slot],
     value_of: impl Fn(&Slot) -> Option<&'a str>,
 ) -> String {
-    let mut filled = String::new();
-    let mut position = 0;
-    for slot in slots.iter().filter(|slot| slot.form != Form::Use) {
-        let Some(value) = value_of(slot) else {
-            continue;
-        };
+    let replacements = slots.iter().filter_map(|slot| {
+        let value = value_of(slot).filter(|_| slot.form != Form::Use)?;
         let escaped = value.replace('\'', r"'\''");
         let is_plain = regex!(r"^(~/)?[\w.,:/=@+*-]*$").is_match(value);
-        filled += &text[position..slot.range.start];
-        filled += &match slot.quoting {
+        // Any other unquoted value may be several words on purpose, such as a list of subnets.
+        let is_one_word = slot.placeholder.is_secret
+            || slot.form == Form::Fetch
+            || slot.placeholder.variable.is_some();
+        let quoted = match slot.quoting {
             Quoting::Single => escaped,
             Quoting::Double if is_plain => value.replace("~/", "$HOME/"),
             Quoting::Double => format!("\"'{escaped}'\""),
-            // Any other unquoted value may be several words on purpose, such as a list of subnets.
-            Quoting::None
-                if !is_plain
-                    && (slot.placeholder.is_secret
-                        || slot.form == Form::Fetch
-                        || slot.placeholder.variable.is_some()) =>
-            {
-                format!("'{escaped}'")
-            }
+            Quoting::None if !is_plain && is_one_word => format!("'{escaped}'"),
             _ => value.to_owned(),
         };
-        position = slot.range.end;
-    }
-    filled + &text[position..]
+        Some((slot.range.clone(), quoted))
+    });
+    splice(text, replacements)
 }

@@ -9,7 +9,7 @@ use dojo_lab::ReplayRunner;
 
 use super::{StepRun, needs};
 use crate::{
-    Stop,
+    Stop, contents,
     document::Answer,
     invocation::Invocation,
     placeholders::{key, names_secret},
@@ -124,12 +124,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let world = self.state.lab.world();
         let is_current = |password: &&str| {
             let secret = Secret::new(&world.salt, password);
-            world
-                .cluster
-                .current()
-                .nodes()
-                .iter()
-                .flat_map(|node| node.hsm().users())
+            contents::users(world.cluster.current())
                 .any(|user| user.name().eq_ignore_ascii_case(name) && user.has_password(&secret))
         };
         self.state
@@ -158,8 +153,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if !needs::sets_password(call) {
             let current = self.current_password(named.unwrap_or("admin"));
             // A wrong guess mustn't count against the runbook, but a missing user does.
-            let cluster = self.state.lab.world().cluster.current();
-            if named.is_none_or(|name| current.is_none() && cluster.has_user(name)) {
+            if named.is_none_or(|name| current.is_none() && self.state.cluster().has_user(name)) {
                 self.trace.guessed_passwords.insert(index);
             }
             if let Some(password) = current {

@@ -45,9 +45,7 @@ fn of_cli(call: &Invocation, has_failed: bool) -> Vec<Topic<'_>> {
     if call.has_any(&["user", "login", "key", "crypto", "quorum", "mtls"]) {
         topics.push(Topic::Users);
     }
-    let is_listing = call
-        .keywords()
-        .any(|word| word == "list" || word.starts_with("list-") || word.starts_with("get-"));
+    let is_listing = call.has("list") || call.has_prefix(&["list-", "get-"]);
     if call.has("list-quorum-values")
         || (!is_listing
             && call.affects(&[

@@ -11,7 +11,7 @@ use super::{
     outside,
     tree::Tree,
 };
-use crate::{Status, Step, invocation::Invocation, placeholders, start::Guess};
+use crate::{Status, Step, contents, invocation::Invocation, placeholders, start::Guess};
 
 /// The errors that no argument's value could cause or prevent.
 const ABOUT_STATE: [Reason; 9] = [
@@ -119,9 +119,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let made_up = Secret::new(&world.salt, COPY_PASSWORD);
         let mut names = needs::users(&tree.calls[index], &tree[index].events);
         let name = names.find(|name| {
-            let nodes = world.cluster.current().nodes().iter();
-            let mut users = nodes.flat_map(|node| node.hsm().users());
-            users.any(|user| user.name() == *name && user.has_password(&made_up))
+            contents::users(world.cluster.current())
+                .any(|user| user.name() == *name && user.has_password(&made_up))
         })?;
         Some(format!(
             "This is a copy of a real cluster, so `{name}` has the made-up password \
@@ -264,11 +263,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
 
     fn missing<'t>(&self, tree: &'t Tree, index: usize) -> Option<Missing<'t>> {
         let call = &tree.calls[index];
-        let cluster = self.state.lab.world().cluster.current();
         let (kind, name, value) = match tree.rejection(index)?.reason {
             Reason::UserMissing | Reason::LoginFailure => {
                 let name = needs::users(call, &tree[index].events)
-                    .find(|it| !cluster.has_user(it) && is_valid_user_name(it))?;
+                    .find(|it| !self.state.cluster().has_user(it) && is_valid_user_name(it))?;
                 let is_admin = call.option("--role") == Some("admin") || call.has("CO");
                 ("user", name, if is_admin { "admin" } else { "crypto-user" })
             }
@@ -294,10 +292,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 
     fn has_key(&self, label: &str) -> bool {
-        let nodes = self.state.lab.world().cluster.current().nodes().iter();
-        nodes
-            .flat_map(|node| node.hsm().keys())
-            .any(|key| key.label == label)
+        contents::keys(self.state.cluster()).any(|key| key.label == label)
     }
 
     /// Returns the name of a placeholder whose made-up value `call` reads. A file that the runbook

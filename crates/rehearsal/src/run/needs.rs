@@ -261,13 +261,8 @@ pub(super) fn replaced_by(call: &Invocation) -> Vec<Need> {
 
 /// Returns what a CloudHSM command would have supplied, apart from files and [`replaced_by`].
 pub(crate) fn of_cloudhsm_command(call: &Invocation) -> Vec<Need> {
-    let words = call.words.iter().cloned();
-    let name = Invocation {
-        words: words
-            .take_while(|word| call.program() == "aws" || !word.starts_with("--"))
-            .collect(),
-        ..Invocation::default()
-    };
+    let is_in_name = |word: &&String| call.program() == "aws" || !word.starts_with("--");
+    let name = Invocation::new(call.words.iter().take_while(is_in_name));
     // Prefixes match the commands that have no record, such as SDK 3's and misspelled ones.
     let starts = |prefixes: &[&str]| {
         name.words

@@ -25,10 +25,7 @@ const PACKAGES: [(&str, &str); 6] = [
 /// Explains a rejection that only shows something to be missing from the lab.
 pub(super) fn missing_from_lab(rejection: &Rejection, call: &Invocation) -> Option<String> {
     let name = rejection.command.as_str();
-    let rejected = Invocation {
-        words: vec![name.to_owned()],
-        ..Invocation::default()
-    };
+    let rejected = Invocation::new([name]);
     let is_hsm_tool = (rejected.is_cloudhsm()
         || ["quit", "cloudhsm_cli"].contains(&name)
         || name.starts_with("/opt/cloudhsm/"))

@@ -32,7 +32,7 @@ impl Overview {
         let mut overview = Self::default();
         let mut with_values = Preview::with_values().with_scripts(document);
         let mut as_written = Preview::default().with_scripts(document);
-        for command in document.steps.iter().flat_map(|step| &step.commands) {
+        for command in document.commands() {
             overview.last_line = command.line;
             as_written.read(&command.text, command.target, None);
             for call in with_values.read(&command.text, command.target, None) {

@@ -6,7 +6,7 @@ use std::{
 };
 
 use dojo_base::record::{Operator, Record};
-use dojo_cluster::cloud::ClusterState;
+use dojo_cluster::cloud::{Cluster, ClusterState};
 use dojo_lab::{FIRST_TERMINAL, Lab, Start, TerminalId};
 use dojo_machine::{Flavour, MachineId, files::FileError};
 use dojo_world::{Preset, World};
@@ -214,6 +214,10 @@ impl State {
         let mut world = self.lab.world().clone();
         world.drop_lost_clients(|client| client.0 < CLIENT_BASE);
         world
+    }
+
+    pub(super) fn cluster(&self) -> &Cluster {
+        self.lab.world().cluster.current()
     }
 
     pub(super) fn is_linux(&self) -> bool {

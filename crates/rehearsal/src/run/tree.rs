@@ -187,11 +187,7 @@ impl<'r> Tree<'r> {
 }
 
 fn tool_of(command: &Command) -> Option<Tool> {
-    let program = Invocation {
-        words: command.words.iter().take(1).cloned().collect(),
-        ..Invocation::default()
-    };
-    program
+    Invocation::new(command.words.first())
         .started_tool()
         .filter(|_| command.kind == Kind::ToolLine)
 }

@@ -23,7 +23,7 @@ fn mentions_wait(texts: &[&str]) -> bool {
 }
 
 fn is_wait(call: &Invocation) -> bool {
-    call.program() == "sleep" || call.keywords().any(|word| word.starts_with("describe-"))
+    call.program() == "sleep" || call.has_prefix(&["describe-"])
 }
 
 impl State {

@@ -107,10 +107,7 @@ impl Passwords {
     }
 
     fn add_arguments(&mut self, arguments: &[String]) {
-        let call = Invocation {
-            words: arguments.to_vec(),
-            ..Invocation::default()
-        };
+        let call = Invocation::new(arguments);
         passwords_in(&call).for_each(|it| self.add_text(it));
         let is_option =
             |name: &str| name == "-p" || name.starts_with('-') && secrets::holds_password(name);

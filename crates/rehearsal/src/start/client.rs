@@ -53,7 +53,7 @@ fn installs(call: &Call, packages: &[&str]) -> bool {
         "rpm" | "dpkg" => call.has_any(&["-i", "-ivh", "--install"]),
         _ => call.mentions("msiexec"),
     };
-    is_installer && packages.iter().any(|package| call.mentions(package))
+    is_installer && call.mentions_any(packages)
 }
 
 pub(super) fn software(

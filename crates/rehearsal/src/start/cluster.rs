@@ -65,9 +65,7 @@ impl Phase {
                 .iter()
                 .any(|call| call.tool.is_some());
         let only_verifies = !script.any(|call| call.tool.is_some())
-            && script.any(|call| {
-                call.mentions("hardwarecertificate") || call.mentions(".hsmcertificate")
-            });
+            && script.any(|call| call.mentions_any(&["hardwarecertificate", ".hsmcertificate"]));
         let expects = |text: &str| {
             document.steps.iter().any(|step| {
                 !step.is_on_request && step.expected.as_ref().is_some_and(|it| it.contains(text))
@@ -128,11 +126,11 @@ fn needs_active_cluster(call: &Call) -> bool {
                 ])))
         || call.is_api("create-hsm")
         || call.is_api("delete-hsm")
-        || (call.is_cloudhsm() && (call.mentions("backup") || call.mentions("custom-key-store")))
+        || (call.is_cloudhsm() && call.mentions_any(&["backup", "custom-key-store"]))
 }
 
 fn infer_era(script: &Script, phase: Phase) -> Era {
-    let mentions = |parts: &[&str]| script.any(|call| parts.iter().any(|part| call.mentions(part)));
+    let mentions = |parts: &[&str]| script.any(|call| call.mentions_any(parts));
     let needs_recent_release = |call: &Call| {
         call.program() == "dnf"
             || call.program().contains("pkcs11")

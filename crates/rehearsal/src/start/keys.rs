@@ -18,6 +18,7 @@ use super::{
     script::{Call, Script},
     users,
 };
+use crate::contents;
 
 /// A command that selects a key.
 struct Use<'a> {
@@ -96,9 +97,7 @@ pub(super) fn assume(world: &mut World, script: &Script, decisions: &mut Decisio
         uses.entry(label).or_default();
     }
 
-    let nodes = world.cluster.current().nodes().iter();
-    let existing: BTreeSet<_> = nodes
-        .flat_map(|node| node.hsm().keys())
+    let existing: BTreeSet<_> = contents::keys(world.cluster.current())
         .map(|key| key.label.clone())
         .collect();
     for (label, uses) in uses.into_iter().take(SUBJECTS_MAX) {

@@ -21,13 +21,9 @@ pub(super) fn configures(call: &Call) -> bool {
 }
 
 fn profile(call: &Call) -> Option<&str> {
-    let variable = call
-        .assignments
-        .iter()
-        .find(|(name, _)| name == "AWS_PROFILE");
     call.option("--profile")
         .filter(|_| call.program() == "aws")
-        .or(variable.map(|(_, value)| value.as_str()))
+        .or(call.assigned("AWS_PROFILE"))
         .filter(|name| regex!(r"^\w[\w.@+-]*$").is_match(name))
 }
 

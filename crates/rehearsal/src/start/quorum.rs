@@ -41,8 +41,7 @@ fn approving_service(call: &Call) -> Option<Service> {
         None
     } else if sets_quorum(call) {
         Some(Service::Quorum)
-    } else if call.affects(&[Affects::Clients]) && !call.mentions("list-") && !call.mentions("get-")
-    {
+    } else if call.affects(&[Affects::Clients]) && !call.mentions_any(&["list-", "get-"]) {
         Some(Service::Cluster)
     } else {
         changes_user.then_some(Service::Users)

@@ -39,12 +39,9 @@ impl Ubuntu {
         decisions: &mut Decisions,
     ) -> Option<Self> {
         let found = document
-            .steps
-            .iter()
-            .flat_map(|step| &step.commands)
-            .filter(|it| {
-                flavour == Flavour::Linux && it.runs_on(flavour) && it.text.contains(".deb")
-            })
+            .commands()
+            .filter(|it| flavour == Flavour::Linux && it.runs_on(flavour))
+            .filter(|it| it.text.contains(".deb"))
             .find_map(|command| package().captures(&command.text))?;
         let texts = [
             "AWS's Ubuntu packages work like its Amazon Linux ones, which the lab installs instead.",

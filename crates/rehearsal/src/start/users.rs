@@ -16,6 +16,7 @@ use super::{
     script::{Call, Script},
 };
 use crate::{
+    contents,
     placeholders::key,
     spelling::{is_near, is_series},
 };
@@ -176,9 +177,7 @@ pub(super) fn assume(
         .iter()
         .enumerate()
         .filter(|(_, it)| is_valid_user_name(&it.name) && seen.insert(&it.name));
-    let nodes = world.cluster.current().nodes().iter();
-    let existing: BTreeSet<_> = nodes
-        .flat_map(|node| node.hsm().users())
+    let existing: BTreeSet<_> = contents::users(world.cluster.current())
         .filter(|user| user.user_type() != UserType::Au)
         .map(|user| user.name().to_lowercase())
         .collect();
@@ -309,20 +308,10 @@ fn decide_password(
     decisions: &mut Decisions,
 ) {
     let secret = Secret::new(&world.salt, password);
-    let copies = || {
-        world
-            .cluster
-            .current()
-            .nodes()
-            .iter()
-            .flat_map(|node| node.hsm().users())
-            .filter(|user| user.name().eq_ignore_ascii_case(name))
-    };
-    let Some(original) = copies()
-        .next()
-        .filter(|user| user.user_type() != UserType::Au)
-        .cloned()
-    else {
+    let cluster = world.cluster.current();
+    let copies = || contents::users(cluster).filter(|it| it.name().eq_ignore_ascii_case(name));
+    let first = copies().next().cloned();
+    let Some(original) = first.filter(|user| user.user_type() != UserType::Au) else {
         return;
     };
     let texts: [&str; 2] = [

@@ -89,10 +89,9 @@ fn outline(script: &str) -> Vec<Invocation> {
 pub(crate) fn tool_command(tool: Tool, line: &str) -> Invocation {
     let line = line.replace("\\\n", " ");
     let quoted = (tool == Tool::Cli).then(|| dojo_cluster::cloudhsm_cli::line::words(&line));
-    let words = quoted.and_then(Result::ok);
-    Invocation {
-        words: words.unwrap_or_else(|| line.split_whitespace().map(str::to_owned).collect()),
-        ..Invocation::default()
+    match quoted {
+        Some(Ok(words)) => Invocation::new(words),
+        _ => Invocation::new(line.split_whitespace()),
     }
 }
 
@@ -100,10 +99,7 @@ pub(crate) fn tool_command(tool: Tool, line: &str) -> Invocation {
 fn trailing_command(call: &Invocation) -> Option<Invocation> {
     (1..call.words.len()).find_map(|start| {
         let (before, words) = call.words.split_at(start);
-        let program = Invocation {
-            words: words[..1].to_vec(),
-            ..Invocation::default()
-        };
+        let program = Invocation::new(&words[..1]);
         let has_more = words.len() > 1 || !call.document.is_empty() || words[0].contains('/');
         if !has_more || words[0].contains(char::is_whitespace) {
             return None;
