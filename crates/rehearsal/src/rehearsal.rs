@@ -21,7 +21,6 @@ use crate::{
     placeholders::{self, Placeholders},
     run::{State, StepRecord, StepRun},
     saving::Passwords,
-    secrets,
     start::{Assumption, Choices, Inference, Setup},
 };
 
@@ -331,11 +330,8 @@ impl Rehearsal {
     }
 
     pub(crate) fn mask(&self, text: &str) -> String {
-        secrets::mask(
-            &self.state().secrets.mask(text),
-            &self.plan.values,
-            &self.placeholders,
-        )
+        let text = self.state().secrets.mask(text);
+        self.placeholders.mask(&text, &self.plan.values)
     }
 
     /// Returns the lab after the last finished step.
@@ -575,15 +571,16 @@ impl Rehearsal {
             action == Action::Skip,
         );
         state.read_wait(step);
+        let (placeholders, values) = (&self.placeholders, &self.plan.values);
         let mut outcome = if action == Action::Skip || step.commands.is_empty() {
-            StepRun::new(&mut state, runner, &self.placeholders, &self.plan.values).skip(step);
+            StepRun::new(&mut state, runner, placeholders, values, step).skip();
             outcome_without_running(step, action)
         } else if self.missing_values([index]).is_empty() {
             let step = &mut step.clone();
-            step.restore_passwords(&self.plan.values);
+            step.restore_passwords(values);
             step.expected = step.expected.as_ref().map(|text| state.translate(text));
-            StepRun::new(&mut state, runner, &self.placeholders, &self.plan.values)
-                .run(step, self.section_output(step))
+            StepRun::new(&mut state, runner, placeholders, values, step)
+                .run(self.section_output(step))
                 .await?
         } else {
             return Err(Stop::MissingValues);

@@ -3,6 +3,7 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use dojo_base::text::MASK;
+use dojo_runbook::Values;
 use dojo_world::{option_values, password_arguments};
 
 use crate::{
@@ -22,23 +23,21 @@ const BYTES_MAX: usize = 128;
 
 const QUOTES: [char; 2] = ['\'', '"'];
 
-/// Hides the passwords among `values`. A tool may quote just one word of a password in an error.
-pub(crate) fn mask(
-    text: &str,
-    values: &BTreeMap<String, String>,
-    placeholders: &Placeholders,
-) -> String {
-    let mut secrets: Vec<_> = values
-        .iter()
-        .filter(|(key, _)| placeholders.by_key.get(*key).is_some_and(|it| it.is_secret))
-        .flat_map(|(_, value)| value.rsplit(':').take(1).chain([value.as_str()]))
-        .flat_map(str::split_whitespace)
-        .filter(|word| !MASK.contains(word))
-        .collect();
-    secrets.sort_by_key(|secret| Reverse(secret.len()));
-    secrets
-        .iter()
-        .fold(text.to_owned(), |text, secret| text.replace(secret, MASK))
+impl Placeholders {
+    /// Hides the passwords among `values`. A tool's error may quote just one word of a password.
+    pub(crate) fn mask(&self, text: &str, values: &Values) -> String {
+        let mut secrets: Vec<_> = values
+            .iter()
+            .filter(|(key, _)| self.is_secret(key))
+            .flat_map(|(_, value)| value.rsplit(':').take(1).chain([value.as_str()]))
+            .flat_map(str::split_whitespace)
+            .filter(|word| !MASK.contains(word))
+            .collect();
+        secrets.sort_by_key(|secret| Reverse(secret.len()));
+        secrets
+            .iter()
+            .fold(text.to_owned(), |text, secret| text.replace(secret, MASK))
+    }
 }
 
 /// Hides the passwords in a command that never runs.
@@ -85,14 +84,10 @@ impl Secrets {
     /// Adds the passwords among the arguments and variables of a command that ran.
     pub(crate) fn add_used(&mut self, call: &Invocation) {
         for (text, role) in roles(call) {
-            self.insert(
-                text,
-                if role == Role::Password {
-                    Role::Used
-                } else {
-                    role
-                },
-            );
+            match role {
+                Role::Password => self.add(text),
+                _ => self.insert(text, role),
+            }
         }
     }
 

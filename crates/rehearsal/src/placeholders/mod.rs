@@ -286,12 +286,12 @@ impl Placeholders {
             .by_key
             .get(key)
             .filter(|_| !self.near_misses.contains(key))?;
-        Offer::of(placeholder)
-            .or_else(|| self.is_fetched(key).then(|| Offer::stand_in(placeholder)))
+        let is_fetched = self.fetched.values().any(|other| other == key);
+        Offer::of(placeholder).or_else(|| is_fetched.then(|| Offer::stand_in(placeholder)))
     }
 
-    pub(crate) fn is_fetched(&self, key: &str) -> bool {
-        self.fetched.values().any(|other| other == key)
+    pub(crate) fn is_secret(&self, key: &str) -> bool {
+        self.by_key.get(key).is_some_and(|it| it.is_secret)
     }
 
     pub(crate) fn in_command(&self, command: &Command) -> Vec<Slot> {

@@ -55,7 +55,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             // Only the same command can be asking for confirmation, unless a script does the asking.
             let repeated = last_password
                 .take()
-                .filter(|(asker, _)| *asker == index || call.program() == "read");
+                .filter(|(asker, _)| *asker == index || call.program() == "read")
+                .map(|(_, password)| password);
             let answer = if prompt.kind == PromptKind::Key {
                 "q".to_owned()
             } else if let Some(password) = self.password_of_named_user(&prompt, answers) {
@@ -64,10 +65,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             } else if let Some(index) = answers.iter().position(|answer| fits(answer, &prompt)) {
                 answers.remove(index).text
             } else if !prompt.echoes() {
-                repeated.map_or_else(
-                    || self.choose_password(index, &call),
-                    |(_, password)| password,
-                )
+                repeated.unwrap_or_else(|| self.choose_password(index, &call))
             } else if let Some(answer) = self.usual_answer(&prompt, is_openssl) {
                 answer.to_owned()
             } else {
@@ -143,11 +141,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .note("The runbook doesn't name the password, so the rehearsal supplied one.");
         if call.program() == "openssl" {
             self.trace.guessed_passwords.insert(index);
-            return self
-                .state
-                .passphrase
-                .clone()
-                .unwrap_or_else(|| "Rehearsal-passphrase".into());
+            let known = self.state.passphrase.as_deref();
+            return known.unwrap_or("Rehearsal-passphrase").to_owned();
         }
         let named = call.username();
         if !needs::sets_password(call) {

@@ -24,7 +24,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     pub(super) fn observe(&mut self, tree: &Tree, index: usize, site: &Site) {
         let call = &tree.calls[index];
         match tree[index].kind {
-            Kind::Definition => self.define_function(tree, index),
+            Kind::Definition => {
+                let source = self.source_of(tree, index).cloned().unwrap_or_default();
+                Rc::make_mut(&mut self.state.functions).insert(call.program().to_owned(), source);
+            }
             Kind::Simple | Kind::ToolLine => {
                 if irreversible::took_effect(&tree[index])
                     && let Some(reason) = irreversible::reason(call, site.tool.is_some())
@@ -36,17 +39,16 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             }
             _ => {}
         }
-        if call.program() == "trap"
-            && self.state.read_as == Source::BashScript
-            && !self.trace.is_ending
-        {
-            self.state.trap = Some(self.trace.source.clone());
-        }
         match call.program() {
             "set" if call.has("+e") || call.has("-e") => {
                 self.state.tolerates_errors = call.has("+e");
             }
-            "trap" => self.state.tolerates_errors |= call.has("ERR"),
+            "trap" => {
+                self.state.tolerates_errors |= call.has("ERR");
+                if self.state.read_as == Source::BashScript && !self.trace.is_ending {
+                    self.state.trap = Some(self.trace.source.clone());
+                }
+            }
             "" | "export" if let Some(user) = call.login() => {
                 self.state.login = Some(user.to_owned());
             }
@@ -61,10 +63,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if self.made_up_value.is_none() {
             self.made_up_value = self.made_up_value_in(call);
         }
-        let is_sdk_3 = matches!(
-            site.tool.or(call.started_tool()),
-            Some(Tool::Cmu | Tool::Kmu)
-        );
+        let tool = site.tool.or(call.started_tool());
+        let is_sdk_3 = matches!(tool, Some(Tool::Cmu | Tool::Kmu));
         let creates_old_type = call.is_api("create-cluster")
             && !call.mentions("--generate-cli-skeleton")
             && self.state.lab.world().era() == Era::Y2023
@@ -77,15 +77,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                      rehearsal guessed that it's 2023. If that's what you want to test, {}.",
                     self.state.launch.interface.assume("era=2023")
                 );
-                self.add_problem(site, Status::Inconclusive, explanation, None);
+                self.add_problem(site, Status::Inconclusive, &explanation, None);
             }
         }
-    }
-
-    fn define_function(&mut self, tree: &Tree, index: usize) {
-        let name = tree.calls[index].program().to_owned();
-        let source = self.source_of(tree, index).cloned().unwrap_or_default();
-        Rc::make_mut(&mut self.state.functions).insert(name, source);
     }
 
     /// Lists what could explain the failure of `index`, most specific first.
@@ -120,12 +114,11 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         }
         let paths: Vec<_> = site.calls.iter().flat_map(needs::paths).collect();
         found.extend(paths.iter().map(|path| needs::file(path)));
-        let directories = paths
-            .iter()
-            .copied()
-            .chain(call.outputs.iter().map(String::as_str))
-            .flat_map(|path| path.rsplit('/').skip(1).take(1));
-        found.extend(directories.filter(|name| name.len() > 1).map(needs::file));
+        let outputs = call.outputs.iter().map(String::as_str);
+        for path in paths.iter().copied().chain(outputs) {
+            let directory = path.rsplit('/').nth(1).filter(|name| name.len() > 1);
+            found.extend(directory.map(needs::file));
+        }
 
         if rejection.is_none_or(is_general)
             && (site.is_cloudhsm || call.mentions("/opt/cloudhsm") || call.has("cloudhsm-client"))
@@ -147,7 +140,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         &mut self,
         site: &Site,
         status: Status,
-        explanation: String,
+        explanation: &str,
         needs: &[Need],
     ) {
         if let Some((need, line)) = self.state.ledger.find_gap(needs) {
@@ -163,21 +156,20 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             let need = self.mask(need);
             let input = self.state.unknown_inputs.get(&line);
             self.state.ledger.current.cannot_pass |= input.is_some();
-            let explanation = match input {
-                Some(text) => text.clone(),
-                None => format!(
+            let explanation = input.cloned().unwrap_or_else(|| {
+                format!(
                     "This needs {need} from line {line}, which the rehearsal couldn't complete."
-                ),
-            };
-            self.record(site, Status::Inconclusive, explanation, Some(line));
+                )
+            });
+            self.record(site, Status::Inconclusive, &explanation, Some(line));
         }
     }
 
-    pub(super) fn report(&mut self, site: &Site, status: Status, explanation: String) {
+    pub(super) fn report(&mut self, site: &Site, status: Status, explanation: &str) {
         self.record(site, status, explanation, None);
     }
 
-    fn record(&mut self, site: &Site, status: Status, explanation: String, cause: Option<usize>) {
+    fn record(&mut self, site: &Site, status: Status, explanation: &str, cause: Option<usize>) {
         let missing = |path: &str| !self.state.has_file(path);
         let undone = needs::left_undone(&site.calls, site.tool.is_some(), missing);
         self.state.ledger.set_gaps(Some(site.line), undone);
@@ -191,7 +183,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         &mut self,
         site: &Site,
         status: Status,
-        explanation: String,
+        explanation: &str,
         cause: Option<usize>,
     ) {
         self.set_status(site, status);
@@ -217,7 +209,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             finding: Finding {
                 line: site.line,
                 status,
-                explanation,
+                explanation: explanation.to_owned(),
                 output,
             },
             command: excerpt::abridge(self.mask(&site.written).lines()),
@@ -232,9 +224,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if doubt.is_some()
             && let Some((_, path)) = call.copied()
         {
-            let written = needs::of_other_program(call)
-                .into_iter()
-                .chain([needs::file(path)]);
+            let mut written = needs::of_other_program(call);
+            written.push(needs::file(path));
             self.state.ledger.set_gaps(doubt, written);
         }
         for need in needs::replaced_by(call) {

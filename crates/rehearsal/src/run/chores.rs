@@ -54,13 +54,6 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let lab = &self.state.lab;
         let cluster = lab.world().cluster.current();
         let exists = |path: &str| self.state.has_file(path);
-        let fetch_csr = || {
-            format!(
-                "aws cloudhsmv2 describe-clusters --region {REGION} --filters clusterIds={} \
-                 --output text --query 'Clusters[0].Certificates.ClusterCsr'",
-                cluster.id()
-            )
-        };
         let mut chores = Vec::new();
         for call in &self.trace.preview {
             if cluster.state() == ClusterState::Uninitialized
@@ -71,7 +64,11 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             {
                 chores.push(Chore {
                     needs: vec![needs::file(path), Need::Csr],
-                    command: format!("{} > '{path}'", fetch_csr()),
+                    command: format!(
+                        "aws cloudhsmv2 describe-clusters --region {REGION} --filters clusterIds={} \
+                         --output text --query 'Clusters[0].Certificates.ClusterCsr' > '{path}'",
+                        cluster.id()
+                    ),
                     description: "downloaded the cluster's CSR",
                 });
             }

@@ -20,13 +20,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return None;
         }
         let has_failed = rejection.is_some() || tree.has_failed(index);
-        let mut topics = match site.tool.or(call.started_tool()) {
-            Some(Tool::Cli) => of_cli(call, has_failed),
-            _ if call.program() == "cloudhsm-cli" => of_cli(call, has_failed),
-            _ if call.program() == "aws" => of_aws(call),
-            _ if call.program() == "pkcs11-tool" => {
-                vec![Topic::Client(Component::Pkcs11), Topic::Users]
-            }
+        let mut topics = match (site.tool, call.program()) {
+            (Some(Tool::Cli), _) | (_, "cloudhsm-cli") => of_cli(call, has_failed),
+            (_, "aws") => of_aws(call),
+            (_, "pkcs11-tool") => vec![Topic::Client(Component::Pkcs11), Topic::Users],
             _ => Vec::new(),
         };
         if rejection.is_some_and(|it| ABOUT_MISSING_KEYS.contains(&it.reason)) {
@@ -79,17 +76,16 @@ fn of_cli(call: &Invocation, has_failed: bool) -> Vec<Topic<'_>> {
 }
 
 fn of_aws(call: &Invocation) -> Vec<Topic<'_>> {
+    let backup = call
+        .option("--backup-id")
+        .or(call.option("--source-backup-id"));
     [
         (call.mentions("custom-key-store"), Topic::KeyStores),
         (
             call.is_api("describe-backups"),
             Topic::Backups(call.option("--region")),
         ),
-        (call.option("--backup-id").is_some(), Topic::Backups(None)),
-        (
-            call.option("--source-backup-id").is_some(),
-            Topic::Backups(None),
-        ),
+        (backup.is_some(), Topic::Backups(None)),
         (call.is_api("delete-hsm"), Topic::OddHsm),
         (call.mentions("security-group"), Topic::Rules(None)),
         (call.has("describe-security-groups"), Topic::AllRules),

@@ -9,11 +9,8 @@ pub(super) fn of_error(output: &str) -> String {
         .lines()
         .filter(|line| !line.trim().is_empty())
         .collect();
-    let error = lines.iter().position(|line| {
-        ["error", "Error:", " : ", "failed:"]
-            .iter()
-            .any(|word| line.contains(word))
-    });
+    let is_error = |line: &&str| regex!("error|Error:| : |failed:").is_match(line);
+    let error = lines.iter().position(is_error);
     let start = error.unwrap_or(lines.len().saturating_sub(LINES_MAX));
     let opens_object = start > 0 && lines[start - 1].trim_end().ends_with('{');
     abridge(lines[start - usize::from(opens_object)..].iter().copied())

@@ -228,7 +228,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             // Any other cause was ruled out when the command ran.
             let needs = if has_failed { &*failure.needs } else { &[] };
             let explanation = format!("{start}{}", failure.explanation);
-            self.report_unless_caused(&failure.site, status, explanation, needs);
+            self.report_unless_caused(&failure.site, status, &explanation, needs);
             has_failed |= status == Status::Failed;
         }
     }

@@ -1,6 +1,6 @@
 //! Says why a command failed.
 
-use dojo_base::{console::TIME_SKIPPED, event::Rejection, reason::Reason, record::ROOT};
+use dojo_base::{console::TIME_SKIPPED, event::Rejection, reason::Reason};
 use dojo_cluster::{
     hsm::is_valid_user_name,
     service::{KMS_USER, KeyStore},
@@ -26,12 +26,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         doubt: Option<usize>,
     ) -> bool {
         let rejection = tree.rejection(index);
-        let is_miscopied = tree[ROOT]
-            .events
-            .iter()
-            .any(|it| coach::copy_mistake(it).is_some());
-        if self.is_guess && !site.is_cloudhsm && rejection.is_some() && !is_miscopied {
-            self.report(site, Status::Inconclusive, GUESSED.to_owned());
+        let is_miscopied = tree.copy_mistake().is_some();
+        if self.step.is_guess && !site.is_cloudhsm && rejection.is_some() && !is_miscopied {
+            self.report(site, Status::Inconclusive, GUESSED);
             return true;
         } else if is_miscopied
             || self.has_impossible_user(tree, index)
@@ -42,19 +39,19 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let needs = self.needs(tree, index, site);
         self.report_sources(&needs);
         if self.state.ledger.find_gap(&needs).is_some() {
-            self.report_unless_caused(site, Status::Inconclusive, String::new(), &needs);
+            self.report_unless_caused(site, Status::Inconclusive, "", &needs);
         } else if let Some(line) = doubt {
             self.report_dependent(site, "a result", line);
         } else if let Some(text) = self.missing_from_caller(tree, index) {
             let line = self.note_input(site.line, text);
             self.report_dependent(site, "a result", line);
         } else if self.state.read_as != Source::Runbook
-            && self.session().is_some_and(|it| it.is_at_powershell())
+            && self.is_at_powershell()
             && rejection.is_none_or(|it| it.program == "shell")
         {
-            self.report(site, Status::Inconclusive, POWERSHELL.to_owned());
+            self.report(site, Status::Inconclusive, POWERSHELL);
         } else if let Some((status, explanation)) = self.guess_behind(tree, index) {
-            self.report_unless_caused(site, status, self.mask(&explanation), &[]);
+            self.report_unless_caused(site, status, &self.mask(&explanation), &[]);
         } else {
             return false;
         }
@@ -69,18 +66,19 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         })
     }
 
-    /// Returns `true` if `index` could have failed because a script didn't wait for AWS.
-    fn is_too_early(&self, tree: &Tree, index: usize) -> bool {
+    /// Names the operation that a script didn't wait for, if that could be why `index` failed.
+    fn wait_behind(&self, tree: &Tree, index: usize) -> Option<String> {
         let could_be = |it: &Rejection| {
             needs::of_rejection(it.reason).is_none_or(|needs| needs.contains(&Need::Wait))
                 && !coach::is_misspelled(it)
         };
-        self.missing_wait().is_some() && tree.rejection(index).is_none_or(could_be)
+        self.missing_wait()
+            .filter(|_| tree.rejection(index).is_none_or(could_be))
     }
 
     pub(super) fn explain(&self, tree: &Tree, index: usize) -> String {
         let (command, rejection) = (&tree[index], tree.rejection(index));
-        if let Some(mistake) = tree[ROOT].events.iter().find_map(coach::copy_mistake) {
+        if let Some(mistake) = tree.copy_mistake() {
             return mistake.to_owned();
         }
         if rejection
@@ -96,13 +94,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let scene = Scene::new(self.state.lab.world(), self.session());
         let diagnosis = rejection
             .and_then(|it| coach::explain(it, &command.events, &scene))
-            .or_else(|| {
-                command
-                    .events
-                    .iter()
-                    .find_map(coach::silent_failure)
-                    .map(str::to_owned)
-            });
+            .or_else(|| tree.silent_failure(index).map(str::to_owned));
         // A notice can add details that the catalog doesn't have, such as a file's encoding.
         let mut notices = command.notices.iter();
         let details = notices
@@ -110,13 +102,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .filter(|_| diagnosis.is_none() || !rejection.is_some_and(coach::is_always_wrong))
             .map(|notice| self.mask(notice));
         let hint = self.hint(tree, index).map(|text| self.mask(&text));
-        let wait = self
-            .missing_wait()
-            .filter(|_| self.is_too_early(tree, index));
-        let parts: Vec<_> = [diagnosis, details, hint, wait]
-            .into_iter()
-            .flatten()
-            .collect();
+        let parts = [diagnosis, details, hint, self.wait_behind(tree, index)];
+        let parts: Vec<_> = parts.into_iter().flatten().collect();
         match tree.calls[index].program() {
             _ if !parts.is_empty() => parts.join(" "),
             _ if rejection.is_some_and(|it| it.reason == Reason::Syntax) => {
@@ -154,11 +141,6 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let explanation = "The key store failed to connect. Check that AWS KMS has the current \
             password for `kmsuser`, and that `kmsuser` is logged out.";
         let needs = [Need::User(KMS_USER.to_owned()), Need::Cluster];
-        self.report_unless_caused(
-            &self.site(tree, index),
-            status,
-            explanation.to_owned(),
-            &needs,
-        );
+        self.report_unless_caused(&self.site(tree, index), status, explanation, &needs);
     }
 }

@@ -1,6 +1,6 @@
 //! Recognizes the files that a script expects its caller to have.
 
-use dojo_base::{reason::Reason, record::Kind};
+use dojo_base::reason::Reason;
 use dojo_lab::ReplayRunner;
 
 use super::{StepRun, needs, tree::Tree};
@@ -10,8 +10,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     /// Names the file that the command at `index` failed to read, if the caller has to supply it.
     pub(super) fn unread_file(&self, tree: &Tree, index: usize) -> Option<String> {
         // A runbook's reader would see the error, unless a pipeline or `$(...)` hides it.
-        let is_hidden = |at| matches!(tree[at].kind, Kind::Stage | Kind::Substitution);
-        if self.state.read_as != Source::BashScript && !tree.lineage(index).any(is_hidden) {
+        if self.state.read_as != Source::BashScript && !tree.is_inner(index) {
             return None;
         }
         let output = &tree[index].output;
@@ -22,12 +21,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             (says_missing && output.contains(*path))
                 || (reason == Some(Reason::FileRead) && path.contains('.'))
         };
-        let mut paths = needs::paths(&tree.calls[index]).filter(is_culprit);
         let destination = tree.calls[index].copied().map(|(_, to)| to);
-        paths.find_map(|path| {
-            self.callers_file(path)
-                .filter(|_| Some(path) != destination)
-        })
+        needs::paths(&tree.calls[index])
+            .filter(|path| is_culprit(path) && Some(*path) != destination)
+            .find_map(|path| self.callers_file(path))
     }
 
     /// Like [`Self::unread_file`], for a test such as `[ -f FILE ]`.

@@ -45,19 +45,15 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         };
         slots.retain(|slot| slot.form != Form::Fetch);
         let shown = placeholders::fill(&command.text, &slots, |slot| {
-            let is_secret = self.is_secret(&slot.placeholder.key());
+            let is_secret = placeholders.is_secret(&slot.placeholder.key());
             self.value(slot)
                 .map(|value| if is_secret { MASK } else { value })
         });
-        let answers = command.answers.iter().map(|answer| Answer {
-            question: answer.question.clone(),
-            text: placeholders::fill(
-                &answer.text,
-                &placeholders.in_answer(&answer.text),
-                |slot| self.value(slot),
-            ),
-        });
-        let answers = answers.collect();
+        let mut answers = command.answers.clone();
+        for Answer { text, .. } in &mut answers {
+            *text =
+                placeholders::fill(text, &placeholders.in_answer(text), |slot| self.value(slot));
+        }
         Ok(Filled {
             text: self.with_own_login(text),
             shown,
@@ -86,12 +82,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 let (line, text) = lines
                     .find(|(_, text)| text.contains(name))
                     .unwrap_or((command.line, ""));
-                self.state
-                    .ledger
-                    .add_unclear(line, text.trim(), explanation);
-                self.state
-                    .ledger
-                    .set_gaps(Some(line), [Need::Variable(name.clone())]);
+                let ledger = &mut self.state.ledger;
+                ledger.add_unclear(line, text.trim(), &explanation);
+                ledger.set_gaps(Some(line), [Need::Variable(name.clone())]);
                 return Ok(());
             }
             Form::Blank | Form::Fetch => {}
@@ -145,12 +138,5 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .get(&key)
             .filter(|_| !matches!(slot.form, Form::NearMiss(_)));
         self.values.get(&key).or(offered).map(String::as_str)
-    }
-
-    pub(super) fn is_secret(&self, key: &str) -> bool {
-        self.placeholders
-            .by_key
-            .get(key)
-            .is_some_and(|placeholder| placeholder.is_secret)
     }
 }

@@ -11,7 +11,7 @@ use super::{
     outside,
     tree::Tree,
 };
-use crate::{Status, Step, contents, invocation::Invocation, placeholders, start::Guess};
+use crate::{Status, contents, invocation::Invocation, placeholders, start::Guess};
 
 /// The errors that no argument's value could cause or prevent.
 const ABOUT_STATE: [Reason; 9] = [
@@ -46,6 +46,9 @@ const ABOUT_PICKS: [Reason; 6] = [
     Reason::Subnets,
 ];
 
+const UNKNOWN_PASSWORD: &str =
+    "The runbook doesn't give this password, and the rehearsal doesn't know it.";
+
 #[derive(Clone, Copy)]
 struct Failure<'a> {
     call: &'a Invocation,
@@ -62,8 +65,8 @@ impl Failure<'_> {
 /// A user or key that a command failed to find.
 struct Missing<'a> {
     name: &'a str,
-    /// The `--assume` argument that would add it.
-    assumption: String,
+    /// How the user can add it to the starting point.
+    advice: String,
     guess: Guess,
 }
 
@@ -79,28 +82,20 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             || (missing.is_none()
                 && self.state.has_stand_in_password
                 && failure.is_about(&[Reason::LoginFailure]));
-        let explanation = match missing {
-            _ if has_made_up_password
-                && failure.is_about(&[Reason::LoginFailure, Reason::WrongPassphrase]) =>
-            {
-                Some(
-                    "The runbook doesn't give this password, and the rehearsal doesn't know it."
-                        .to_owned(),
-                )
-            }
-            Some(Missing {
-                name,
-                assumption,
-                guess: Guess::Doubtful,
-            }) => Some(format!(
-                "The rehearsal can't tell whether `{name}` exists or is a typo. If it exists, {}.",
-                self.state.launch.interface.assume(&assumption)
-            )),
-            _ => self
-                .copied_password_behind(tree, index)
+        let explanation = if has_made_up_password
+            && failure.is_about(&[Reason::LoginFailure, Reason::WrongPassphrase])
+        {
+            Some(UNKNOWN_PASSWORD.to_owned())
+        } else if let Some(missing) = missing.filter(|it| it.guess == Guess::Doubtful) {
+            Some(format!(
+                "The rehearsal can't tell whether `{}` exists or is a typo. If it exists, {}.",
+                missing.name, missing.advice
+            ))
+        } else {
+            self.copied_password_behind(tree, index)
                 .or_else(|| self.value_behind(failure))
                 .or_else(|| self.key_behind(failure))
-                .or_else(|| self.policy_behind(failure)),
+                .or_else(|| self.policy_behind(failure))
         };
         match explanation {
             Some(explanation) => Some((Status::Inconclusive, explanation)),
@@ -129,22 +124,17 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 
     fn value_behind(&self, failure: Failure) -> Option<String> {
-        let picked = || {
-            let mut parts = failure
-                .call
-                .arguments()
-                .iter()
-                .flat_map(|word| word.split('='));
-            let is_missing_subnet = |part: &str| {
-                failure.is_about(&[Reason::NotFound])
+        let is_suspect = |part: &&str| {
+            failure.is_about(&ABOUT_PICKS)
+                || (failure.is_about(&[Reason::NotFound])
                     && part.starts_with("subnet-")
-                    && self.trace.output.contains(part)
-            };
-            let value = parts.find(|part| {
-                self.state.picked.contains_key(*part)
-                    && (failure.is_about(&ABOUT_PICKS) || is_missing_subnet(part))
-            })?;
-            self.state.picked.get(value).cloned()
+                    && self.trace.output.contains(part))
+        };
+        let picked = || {
+            let parts = failure.call.arguments().iter().flat_map(|it| it.split('='));
+            parts
+                .filter(is_suspect)
+                .find_map(|part| self.state.picked.get(part).cloned())
         };
         let made_up = self
             .made_up_value_in(failure.call)
@@ -191,17 +181,15 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             || (call.program() == "openssl" && signing_keys.any(|path| !self.state.has_file(path)));
         let account = self.state.lab.world().account();
         let has_store = account.is_some_and(|it| !it.key_stores.is_empty());
-        let lacks_store = match self.guess("key-store") {
-            Guess::Invented => has_store,
-            guess => guess == Guess::Doubtful,
-        };
+        let store = self.guess("key-store");
+        let lacks_store = store == Guess::Doubtful || (store == Guess::Invented && has_store);
         // Looking up a store under a name that the rehearsal didn't guess gives no ID.
         let is_not_found = failure.is_about(&[Reason::NotFound])
             || matches!(call.option("--custom-key-store-id"), Some("" | "None"));
         let text = if needs_approvers && self.guess("quorum") != Guess::Certain {
             "The rehearsal doesn't have your quorum policy or the approvers' keys. To test this, \
              start from a state file."
-        } else if self.guess("key-store") == Guess::Doubtful
+        } else if store == Guess::Doubtful
             && call.has("kms")
             && failure.is_about(&[Reason::WrongState])
         {
@@ -217,15 +205,15 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         Some(text.to_owned())
     }
 
-    /// Explains why a check in `step` could fail through no fault of the runbook's.
-    pub(super) fn guess_behind_check(&self, step: &Step) -> Option<String> {
+    /// Explains why the step's check could fail through no fault of the runbook's.
+    pub(super) fn guess_behind_check(&self) -> Option<String> {
         if let Some(name) = &self.made_up_value {
             return Some(format!(
                 "The rehearsal made up a value for `{name}`, so {}.",
                 self.state.launch.interface.fill_in_value()
             ));
         }
-        let commands = step.commands.iter().filter(|_| self.state.is_inferred);
+        let commands = self.step.commands.iter().filter(|_| self.state.is_inferred);
         let names: Vec<_> = commands
             .flat_map(|it| placeholders::variables(&it.text))
             .collect();
@@ -251,14 +239,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
 
     /// Says how to overrule a guess that the runbook made a mistake.
     pub(super) fn hint(&self, tree: &Tree, index: usize) -> Option<String> {
-        let missing = self
-            .missing(tree, index)
-            .filter(|it| it.guess == Guess::Mistake)?;
-        Some(format!(
-            "If `{}` already exists, {}.",
-            missing.name,
-            self.state.launch.interface.assume(&missing.assumption)
-        ))
+        let missing = self.missing(tree, index)?;
+        (missing.guess == Guess::Mistake)
+            .then(|| format!("If `{}` already exists, {}.", missing.name, missing.advice))
     }
 
     fn missing<'t>(&self, tree: &'t Tree, index: usize) -> Option<Missing<'t>> {
@@ -284,9 +267,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             Guess::Certain
         };
         let guess = self.state.guesses.get(&format!("{kind}:{name}"));
+        let assumption = format!("{kind}:{name}={value}");
         Some(Missing {
             name,
-            assumption: format!("{kind}:{name}={value}"),
+            advice: self.state.launch.interface.assume(&assumption),
             guess: guess.copied().unwrap_or(unseen),
         })
     }
@@ -324,13 +308,14 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return false;
         };
         self.placeholders.fetched.get(variable).is_some_and(|key| {
-            let is_password = self.is_secret(key) && key != "cloudhsmpin";
-            let is_arbitrary = self
-                .state
-                .offered
-                .get(key)
-                .is_some_and(|it| self.state.made_up.contains_key(it));
-            self.values.contains_key(key) || is_password || (!is_arbitrary && !self.is_secret(key))
+            let is_arbitrary = |value| self.state.made_up.contains_key(value);
+            if self.values.contains_key(key) {
+                true
+            } else if self.placeholders.is_secret(key) {
+                key != "cloudhsmpin"
+            } else {
+                !self.state.offered.get(key).is_some_and(is_arbitrary)
+            }
         })
     }
 }

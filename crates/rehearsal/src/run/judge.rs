@@ -50,19 +50,10 @@ struct Judgment<'r> {
 
 /// Returns `true` if a pass condition asks for an error, instead of just sharing a word with one.
 fn names_an_error(condition: &str, call: &Invocation) -> bool {
-    let values = call
-        .arguments()
-        .iter()
-        .flat_map(|word| word.split(['=', ',']));
-    let values: Vec<_> = values.collect();
+    let values = || call.arguments().iter().flat_map(|it| it.split(['=', ',']));
+    let is_value = |word: &str| values().any(|it| it.contains(word.trim_matches(['\'', '"'])));
     let words = condition.split_whitespace();
-    let rest: Vec<_> = words
-        .filter(|it| {
-            !values
-                .iter()
-                .any(|value| value.contains(it.trim_matches(['\'', '"'])))
-        })
-        .collect();
+    let rest: Vec<_> = words.filter(|it| !is_value(it)).collect();
     syntax::names_an_error(&rest.join(" "))
 }
 
@@ -74,7 +65,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let earlier_problems = self.state.ledger.current.problems.len();
         let record = self.state.restart_record();
         let mut tree = Tree::new(&record, self.is_tested, self.state.function_effects.clone());
-        tree.expected = self.expected;
+        tree.expected = self.step.expected.as_deref();
         let secrets = Rc::make_mut(&mut self.state.secrets);
         for secret in record.secrets() {
             secrets.add(secret);
@@ -124,7 +115,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             self.note_exit(judgment.flow_doubt, earlier_problems);
         }
         if doubt.is_none()
-            && let Some(warning) = tree[ROOT].events.iter().find_map(coach::copy_mistake)
+            && let Some(warning) = tree.copy_mistake()
         {
             self.warn(self.trace.line, warning);
         }
@@ -132,8 +123,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
 
     fn judge_command(&mut self, judgment: &mut Judgment, index: usize) {
         let tree = &judgment.tree;
-        let command = &tree[index];
-        let (kind, parent) = (command.kind, command.parent);
+        let (kind, parent) = (tree[index].kind, tree[index].parent);
         let site = self.site(tree, index);
         let input_doubt = tree
             .lineage(index)
@@ -147,7 +137,6 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 };
                 self.note_missing_input(tree, written, site.line)
             });
-        let mut effects = judgment.effects[index];
         let has_failed = if index == ROOT {
             self.trace.has_failed
         } else {
@@ -159,7 +148,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let problem = if let Some(notice) = self.why_not_simulated(tree, index) {
             Some(self.report_untested(tree, index, site.clone(), &notice))
         } else if let Some(explanation) = self.unknown_behind(tree, index, &site) {
-            self.report_unless_caused(&site, Status::Inconclusive, explanation, &[]);
+            self.report_unless_caused(&site, Status::Inconclusive, &explanation, &[]);
             self.state.ledger.current.cannot_pass = true;
             Some(site.line)
         } else {
@@ -167,8 +156,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         };
         let tree = &judgment.tree;
         let call = &tree.calls[index];
-        effects.is_settled = judgment.effects[index].is_settled || problem.is_some();
-        effects.is_held = judgment.effects[index].is_held;
+        let mut effects = judgment.effects[index];
+        effects.is_settled |= problem.is_some();
         effects.doubt = problem.or(effects.doubt);
         if problem.is_none() && index != ROOT {
             let inputs = needs::inputs(call, &tree[index].source);
@@ -233,14 +222,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let tree = &judgment.tree;
         let command = &tree[index];
         let rejection = tree.rejection(index);
-        let has_error = rejection.is_some()
-            || command
-                .events
-                .iter()
-                .any(|it| coach::silent_failure(it).is_some());
+        let has_error = rejection.is_some() || tree.silent_failure(index).is_some();
         if let Some(reason) = self.trace.stopped.filter(|_| !has_error) {
             if index == ROOT && self.outcome.status < Status::Failed {
-                self.report(site, Status::Inconclusive, reason.to_owned());
+                self.report(site, Status::Inconclusive, reason);
             }
             if index == ROOT
                 || command.status.is_none_or(|it| it == INTERRUPTED)
@@ -261,7 +246,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let is_wrong = rejection.is_some_and(|it| {
             // A script can check that the HSM rejects a short password.
             (coach::is_always_wrong(it) && it.reason != Reason::BadPasswordLength)
-                || (outside::is_launch_failure(it) && self.expected.is_none())
+                || (outside::is_launch_failure(it) && tree.expected.is_none())
         });
         let counts = if is_wrong {
             true
@@ -299,16 +284,13 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .or(judgment.condition_doubt.filter(|_| follows_condition))
             .or_else(|| self.note_optional_input(tree, cause, site.line));
         if site.output.is_empty() && passes_on_failure(&tree.calls[index]) {
-            let outputs = [&self.trace.output, &self.previous_output];
-            site.output = outputs
-                .into_iter()
-                .find(|it| !it.is_empty())
-                .map(|it| excerpt::ending(it))
-                .unwrap_or_default();
+            site.output = excerpt::ending(match &*self.trace.output {
+                "" => &self.previous_output,
+                own => own,
+            });
         }
         if !self.report_if_in_doubt(tree, cause, &site, doubt) {
-            let explanation = self.explain(tree, cause);
-            self.report(&site, Status::Failed, explanation);
+            self.report(&site, Status::Failed, &self.explain(tree, cause));
         }
         Some(site.line)
     }
@@ -316,23 +298,19 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     /// Decides about a nonzero exit status that came with no error, such as the status of `grep`.
     fn counts_without_error(&self, judgment: &Judgment, index: usize) -> bool {
         let tree = &judgment.tree;
-        let is_inner = |at| matches!(tree[at].kind, Kind::Stage | Kind::Substitution);
-        if tree.check(index) != Check::None || tree.lineage(index).any(is_inner) {
+        if tree.check(index) != Check::None || tree.is_inner(index) {
             return false;
         }
         if index == ROOT && judgment.was_cut_short {
             return true;
         }
         // `(( count++ ))` has a nonzero status when the count was 0.
-        if index == ROOT
-            && tree.children[ROOT]
-                .last()
-                .is_some_and(|at| tree[*at].kind == Kind::Header)
-        {
+        let is_header = |at: &usize| tree[*at].kind == Kind::Header;
+        if index == ROOT && tree.children[ROOT].last().is_some_and(is_header) {
             return false;
         }
         // A pass condition replaces the exit status.
-        if self.expected.is_some() && self.trace.output.is_empty() {
+        if tree.expected.is_some() && self.trace.output.is_empty() {
             return false;
         }
         if index != ROOT && !self.state.is_linux() {
@@ -381,7 +359,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             && tree[index].parent != ROOT
             && call.words == ["y"]
             && tree.rejection(index - 1).is_some();
-        self.expected.is_some_and(is_expected)
+        tree.expected.is_some_and(is_expected)
             || is_leftover
             || (tree.rejection(index).is_none() && outside::is_reinstall(call, self.state))
     }

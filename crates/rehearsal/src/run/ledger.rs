@@ -120,37 +120,31 @@ impl Ledger {
             let undone = needs::left_undone(&syntax::invocations(&unread.text), true, |_| true);
             self.set_gaps(Some(unread.line), undone);
             if !is_skipped {
-                self.add_unclear(unread.line, &unread.text, unread.reason.to_owned());
+                self.add_unclear(unread.line, &unread.text, unread.reason);
             }
         }
     }
 
     /// Records why Bash can't run the file at all.
     pub(super) fn add_file_problem(&mut self, explanation: &str) {
-        self.current.problems.push(Problem {
-            finding: Finding {
-                line: 1,
-                status: Status::Failed,
-                explanation: explanation.to_owned(),
-                output: String::new(),
-            },
-            command: String::new(),
-            subject: Subject::File,
-            cause: None,
-        });
+        self.add(Subject::File, Status::Failed, 1, "", explanation);
     }
 
     /// Records a line that keeps the rehearsal from passing, but isn't known to be wrong.
-    pub(super) fn add_unclear(&mut self, line: usize, text: &str, explanation: String) {
+    pub(super) fn add_unclear(&mut self, line: usize, text: &str, why: &str) {
+        self.add(Subject::UnreadLine, Status::Inconclusive, line, text, why);
+    }
+
+    fn add(&mut self, subject: Subject, status: Status, line: usize, text: &str, why: &str) {
         self.current.problems.push(Problem {
             finding: Finding {
                 line,
-                status: Status::Inconclusive,
-                explanation,
+                status,
+                explanation: why.to_owned(),
                 output: String::new(),
             },
             command: secrets::mask_written(text),
-            subject: Subject::UnreadLine,
+            subject,
             cause: None,
         });
     }

@@ -51,7 +51,6 @@ use crate::{
     Outcome, Source, Status, Step, Stop,
     document::{Command, Target},
     placeholders::Placeholders,
-    secrets,
     syntax::Call,
 };
 
@@ -90,17 +89,13 @@ pub(crate) struct StepRun<'a, R> {
     runner: &'a mut R,
     placeholders: &'a Placeholders,
     values: &'a BTreeMap<String, String>,
-    /// The step's pass condition.
-    expected: Option<&'a str>,
+    step: &'a Step,
     outcome: Outcome,
     trace: Trace,
     /// The HSM tool that the current command is typed into.
     tool: Option<Tool>,
     is_last_in_script: bool,
-    first_line: usize,
     is_last_in_step: bool,
-    /// Whether the step is only guessed to have commands.
-    is_guess: bool,
     /// Whether the next command follows with no chance to wait for AWS.
     is_pasted: bool,
     /// Whether the next command tests how the current one ended.
@@ -124,6 +119,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         runner: &'a mut R,
         placeholders: &'a Placeholders,
         values: &'a BTreeMap<String, String>,
+        step: &'a Step,
     ) -> Self {
         state.lab.set_certificates(Rc::clone(runner.certificates()));
         Self {
@@ -131,14 +127,12 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             runner,
             placeholders,
             values,
-            expected: None,
+            step,
             outcome: Outcome::default(),
             trace: Trace::default(),
             tool: None,
             is_last_in_script: false,
-            first_line: 0,
             is_last_in_step: false,
-            is_guess: false,
             is_pasted: false,
             is_tested: false,
             unrun_tool: None,
@@ -150,15 +144,10 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         }
     }
 
-    /// Runs `step`. `earlier_output` is what the steps before it in the same section printed.
-    pub(crate) async fn run(
-        mut self,
-        step: &'a Step,
-        earlier_output: String,
-    ) -> Result<Outcome, Stop> {
+    /// Runs the step. `earlier_output` is what the steps before it in the same section printed.
+    pub(crate) async fn run(mut self, earlier_output: String) -> Result<Outcome, Stop> {
+        let step = self.step;
         self.output = earlier_output;
-        self.expected = step.expected.as_deref();
-        (self.first_line, self.is_guess) = (step.line, step.is_guess);
         self.outcome.status = Status::Skipped;
         for _ in 0..if step.repeats { REPEATS_MAX } else { 1 } {
             self.state
@@ -173,13 +162,13 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 self.is_tested = next.is_some_and(Command::tests_status);
                 self.is_last_in_script = self.state.read_as != Source::Runbook
                     && command.line == self.state.overview.last_line;
-                self.plan_wait(step, command, next);
-                self.run_command(command, step).await?;
+                self.plan_wait(command, next);
+                self.run_command(command).await?;
             }
             if self.is_continuing() {
                 self.interrupt().await?;
                 let explanation = "The command is incomplete. Check its quotation marks, backslashes, and closing line.";
-                self.report(&self.statement(), Status::Failed, explanation.into());
+                self.report(&self.statement(), Status::Failed, explanation);
             }
             if self.missing_output().is_none() || self.outcome.status != Status::Ran {
                 break;
@@ -193,7 +182,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         }
         let has_ended = self.state.exit_line.is_some() && self.state.read_as != Source::Runbook;
         self.report_unexcused(has_ended || step.line == self.state.overview.last_step);
-        self.check_output(step);
+        self.check_output();
         self.state.lab.clear_undo_history();
         for span in &mut self.outcome.transcript.0 {
             span.text = self.state.secrets.mask(&span.text);
@@ -201,8 +190,9 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         Ok(self.outcome)
     }
 
-    /// Checks the spelling in `step` without running it.
-    pub(crate) fn skip(mut self, step: &Step) {
+    /// Checks the step's spelling without running it.
+    pub(crate) fn skip(mut self) {
+        let step = self.step;
         let reason = if step.is_on_request {
             Unrun::OnRequest
         } else {
@@ -216,11 +206,11 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
 
     fn missing_output(&self) -> Option<&'a str> {
         let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
-        self.expected
-            .filter(|expected| !words(&self.output).contains(&words(expected)))
+        let expected = self.step.expected.as_deref()?;
+        (!words(&self.output).contains(&words(expected))).then_some(expected)
     }
 
-    fn check_output(&mut self, step: &Step) {
+    fn check_output(&mut self) {
         let Some(expected) = self
             .missing_output()
             .filter(|_| self.outcome.status == Status::Ran)
@@ -229,11 +219,11 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         };
         let mut explanation = format!("The step passes only if the output shows `{expected}`.");
         let mut status = Status::Failed;
-        if let Some(guess) = self.guess_behind_check(step) {
+        if let Some(guess) = self.guess_behind_check() {
             explanation += &format!(" {guess}");
             status = Status::Inconclusive;
         }
-        let needs = step.commands.iter().flat_map(needs::of_check);
+        let needs = self.step.commands.iter().flat_map(needs::of_check);
         let needs: Vec<_> = needs.chain([Need::User(expected.to_lowercase())]).collect();
         let site = self.statement();
         // The statement's commands are already counted, so the last one takes this result.
@@ -241,7 +231,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         if let Some(entry) = last.filter(|it| site.is_cloudhsm && it.key().0 == site.line) {
             entry.remove();
         }
-        self.report_unless_caused(&site, status, self.mask(&explanation), &needs);
+        self.report_unless_caused(&site, status, &self.mask(&explanation), &needs);
     }
 
     fn is_continuing(&self) -> bool {
@@ -274,14 +264,14 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         &mut self,
         command: &Command,
         status: Status,
-        explanation: String,
+        explanation: &str,
         needs: &[Need],
     ) {
         self.preview(&command.text);
         self.report_unless_caused(&self.statement(), status, explanation, needs);
     }
 
-    async fn run_command(&mut self, command: &Command, step: &Step) -> Result<(), Stop> {
+    async fn run_command(&mut self, command: &Command) -> Result<(), Stop> {
         let is_new = !self.is_continuing();
         if is_new {
             self.begin_statement(command, 0);
@@ -298,7 +288,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 self.check_unrun_command(command, Unrun::OtherSystem);
             } else {
                 let explanation = "This command is written for the other operating system.";
-                self.report_unrun(command, Status::NotSimulated, explanation.into(), &[]);
+                self.report_unrun(command, Status::NotSimulated, explanation, &[]);
             }
             return Ok(());
         }
@@ -308,22 +298,18 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 let explanation = format!(
                     "The lab has no value for `{name}` yet. Create the resource first, or supply a value."
                 );
-                self.report_unrun(
-                    command,
-                    Status::Inconclusive,
-                    explanation,
-                    &[Need::Cluster, Need::Key],
-                );
+                let needs = [Need::Cluster, Need::Key];
+                self.report_unrun(command, Status::Inconclusive, &explanation, &needs);
                 return Ok(());
             }
         };
         if let Some(error) = filled.text.lines().find_map(LineError::check) {
-            self.report_unrun(command, Status::NotSimulated, error.to_string(), &[]);
+            self.report_unrun(command, Status::NotSimulated, &error.to_string(), &[]);
             return Ok(());
         }
         if is_new {
             self.preview(&filled.text);
-            if !self.route(command, step.place).await? {
+            if !self.route(command, self.step.place).await? {
                 return Ok(());
             }
             // Routing may have returned to a terminal where a tool is open.
@@ -341,14 +327,10 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         Ok(())
     }
 
-    async fn type_command(&mut self, command: &Command, filled: Filled) -> Result<(), Stop> {
-        let Filled {
-            text,
-            shown,
-            mut answers,
-        } = filled;
-        let shown: Vec<_> = shown.lines().collect();
-        let lines: Vec<_> = text
+    async fn type_command(&mut self, command: &Command, mut filled: Filled) -> Result<(), Stop> {
+        let shown: Vec<_> = filled.shown.lines().collect();
+        let lines: Vec<_> = filled
+            .text
             .lines()
             .map(|line| self.state.translate(line))
             .collect();
@@ -381,14 +363,12 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 continue;
             }
             if offset == last {
-                self.trace.preview = std::mem::take(&mut preview);
                 // The commands of the statements before this one would seem not to have run.
-                self.trace
-                    .preview
-                    .retain(|_| self.trace.line == command.line);
+                preview.retain(|_| self.trace.line == command.line);
+                self.trace.preview = std::mem::take(&mut preview);
             }
             self.enter(line, shown).await?;
-            self.answer_prompts(&mut answers).await?;
+            self.answer_prompts(&mut filled.answers).await?;
             if !self.is_continuing() {
                 self.judge();
             }
@@ -397,10 +377,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
     }
 
     fn mask(&self, text: &str) -> String {
-        secrets::mask(
-            &self.state.secrets.mask(text),
-            self.values,
-            self.placeholders,
-        )
+        let text = self.state.secrets.mask(text);
+        self.placeholders.mask(&text, self.values)
     }
 }

@@ -81,14 +81,12 @@ pub(super) fn names(text: &str) -> impl Iterator<Item = Need> {
 pub(super) fn inputs(call: &Invocation, source: &str) -> Vec<Need> {
     let replaced = replaced_by(call);
     let files = paths(call).map(file).filter(|it| !replaced.contains(it));
-    let cluster = call
-        .has_any(&["describe-clusters", "describe-backups"])
-        .then_some([Need::Cluster, Need::Wait]);
-    variables(source)
-        .chain(files)
-        .chain(cluster.into_iter().flatten())
-        .chain(call.started_tool().map(|_| Need::Contents))
-        .collect()
+    let mut needs: Vec<_> = variables(source).chain(files).collect();
+    if call.has_any(&["describe-clusters", "describe-backups"]) {
+        needs.extend([Need::Cluster, Need::Wait]);
+    }
+    needs.extend(call.started_tool().map(|_| Need::Contents));
+    needs
 }
 
 /// Returns what `calls` would have supplied. They presumably only read a file that isn't missing.
@@ -271,14 +269,12 @@ pub(crate) fn of_cloudhsm_command(call: &Invocation) -> Vec<Need> {
     };
     let mut needs = Vec::new();
     if call.program() == "aws" {
-        needs.extend(
-            (!starts(&["describe-", "list-", "get-", "tag-", "untag-"])).then_some(Need::Cluster),
-        );
+        let only_reads = starts(&["describe-", "list-", "get-", "tag-", "untag-"]);
+        needs.extend((!only_reads).then_some(Need::Cluster));
         // Connecting logs this user in, and disconnecting logs it out.
-        needs.extend(
-            call.mentions("connect-custom-key-store")
-                .then(|| Need::User(KMS_USER.into())),
-        );
+        if call.mentions("connect-custom-key-store") {
+            needs.push(Need::User(KMS_USER.into()));
+        }
     } else if call.program().starts_with("configure") || call.affects(&[Affects::Clients]) {
         needs.extend((!OTHER_CLIENTS.contains(&call.program())).then_some(Need::Client));
     } else if sets_password(call) || call.has("deleteUser") || call.affects(&[Affects::User]) {

@@ -147,8 +147,7 @@ pub(super) fn taken_for_granted(
                 !path.contains(['$', ':'])
                     && !path.starts_with("/opt/")
                     && !state.has_directory(path)
-                    && !created
-                        .any(|name| name == file_name(path) || is_near(name, file_name(path)))
+                    && !created.any(|name| is_near(name, file_name(path)))
             })?;
             Some(format!("The lab doesn't have the directory `{directory}`."))
         }

@@ -7,7 +7,7 @@ use dojo_lab::{Driver, FIRST_TERMINAL, Lab, ReplayRunner, Start, course::Scene};
 use dojo_machine::Flavour;
 use dojo_world::{Preset, Tool};
 
-use super::{StepRun, coach, routing::start_command, site::Site};
+use super::{StepRun, coach, routing, site::Site};
 use crate::{Status, invocation::Invocation, spelling::is_near};
 
 /// The characters that mark a variable or a placeholder, or that can't be quoted simply.
@@ -32,12 +32,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return false;
         }
         let era = self.state.lab.world().era();
-        let mut calls = site
-            .calls
-            .iter()
-            .filter(|call| site.tool.is_some() || is_meant_for_cloudhsm(call));
+        let is_checked = |call: &&Invocation| site.tool.is_some() || is_meant_for_cloudhsm(call);
         let checked = &mut self.trace.proofread;
-        let problem = calls.find_map(|call| {
+        let problem = site.calls.iter().filter(is_checked).find_map(|call| {
             if checked.len() == CALLS_MAX && !checked.contains_key(&call.words) {
                 let text = "This statement has too many commands to check, so split it up.";
                 return Some((Status::Inconclusive, text.to_owned()));
@@ -52,15 +49,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let Some((status, mistake)) = problem else {
             return false;
         };
-        let output = String::new();
-        self.report(
-            &Site {
-                output,
-                ..site.clone()
-            },
-            status,
-            mistake,
-        );
+        let mut site = site.clone();
+        site.output.clear();
+        self.report(&site, status, &mistake);
         true
     }
 }
@@ -107,11 +98,9 @@ fn mistake_in(call: &Invocation, site: &Site, era: Era) -> Option<String> {
     let mut lab = new_lab(site.tool, era);
     if is_literal {
         // A configure tool's other errors depend on the cluster.
-        let is_wrong = |it: &Rejection| it.reason == Reason::Usage;
-        let is_wrong = if program == "configure-cli" {
-            is_wrong
-        } else {
-            coach::is_always_wrong
+        let is_wrong: fn(&Rejection) -> bool = match program {
+            "configure-cli" => |it| it.reason == Reason::Usage,
+            _ => coach::is_always_wrong,
         };
         return try_line(&mut lab, &format!("{program} {}", quoted(words)), is_wrong);
     }
@@ -190,9 +179,9 @@ fn new_lab(tool: Option<Tool>, era: Era) -> Lab {
     } else {
         Preset::ActiveCluster
     };
-    let mut setup = vec!["PATH=$PATH:/opt/cloudhsm/bin"];
+    let mut setup = vec![routing::path_command(Flavour::Linux)];
     setup.extend((tool == Some(Tool::Kmu)).then_some("sudo service cloudhsm-client start"));
-    setup.extend(tool.map(|tool| start_command(tool, Flavour::Linux)));
+    setup.extend(tool.map(|tool| routing::start_command(tool, Flavour::Linux)));
 
     let mut lab = Lab::new(Start::sandbox(preset, Flavour::Linux, 0), None);
     lab.run_jobs_with(None);

@@ -108,16 +108,13 @@ impl Reaction {
         let (taken, avoided) = match fork {
             Some(fork) => {
                 // A step's pass condition can be what the failure prints.
-                let passes = |route: &Route| {
-                    route
-                        .iter()
-                        .flatten()
-                        .any(|it| Some(&**it) == tree.expected)
-                };
+                let is_expected = |word: &String| Some(&**word) == tree.expected;
+                let passes = |route: &Route| route.iter().flatten().any(is_expected);
                 if passes(&fork.taken) && !passes(&fork.avoided) {
                     (Branch::Logs, Branch::Fails)
                 } else {
-                    (tree.branch(&fork.taken), tree.branch(&fork.avoided))
+                    let branch = |route| Branch::of(route, &tree.functions);
+                    (branch(&fork.taken), branch(&fork.avoided))
                 }
             }
             // A test that nothing depends on is an assertion if it can stop the script.
@@ -131,10 +128,8 @@ impl Reaction {
         let is_retry =
             fork.is_some_and(|it| has(&it.avoided, "break") || has(&it.taken, "continue"));
         self.is_retry |= is_retry;
-        let acts = !is_retry
-            && [taken, avoided]
-                .iter()
-                .any(|it| matches!(it, Branch::Assigns | Branch::Acts));
+        let does_work = |it| matches!(it, Branch::Assigns | Branch::Acts);
+        let acts = !is_retry && (does_work(taken) || does_work(avoided));
         self.acts_on_reply |= acts;
         self.acts_on_error |= acts && is_sharp;
         // A later test might not have run after a success.

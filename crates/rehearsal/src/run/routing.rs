@@ -31,14 +31,8 @@ impl State {
         let flavour = self.lab.world().instance.flavour;
         let mut lines = Vec::new();
         if self.read_as == Source::BashScript {
-            lines.push(
-                if self.launch.is_root {
-                    "sudo bash"
-                } else {
-                    "bash"
-                }
-                .to_owned(),
-            );
+            let sudo = if self.launch.is_root { "sudo " } else { "" };
+            lines.push(format!("{sudo}bash"));
         } else if self.read_as != Source::Runbook && self.is_linux() {
             lines.push("set +H".to_owned());
         }
@@ -52,16 +46,7 @@ impl State {
             });
         }
         if self.assumes_path {
-            lines.push(
-                match flavour {
-                    Flavour::Linux => "PATH=$PATH:/opt/cloudhsm/bin",
-                    Flavour::Windows => concat!(
-                        r"set PATH=%PATH%;C:\Program Files\Amazon\CloudHSM;",
-                        r"C:\Program Files\Amazon\CloudHSM\bin"
-                    ),
-                }
-                .to_owned(),
-            );
+            lines.push(path_command(flavour).to_owned());
         }
         let launch = Rc::clone(&self.launch);
         lines.extend(launch.exports(flavour).map(|line| self.translate(&line)));
@@ -176,7 +161,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if self.has_open_tool {
             let explanation = "An HSM tool is still open, so this shell command would be typed at \
                 its prompt. Leave the tool first with `quit`, or `exit` for key_mgmt_util.";
-            self.report(&self.statement(), Status::Failed, explanation.into());
+            self.report(&self.statement(), Status::Failed, explanation);
         } else {
             let warning = "An HSM tool was still open, so this ran in another terminal.";
             self.warn(self.trace.line, warning);
@@ -191,7 +176,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let mut site = self.statement();
         site.is_cloudhsm = true;
         let explanation = "This command is for an HSM tool, but the tool isn't running.";
-        self.report_unless_caused(&site, Status::Failed, explanation.into(), &needs);
+        self.report_unless_caused(&site, Status::Failed, explanation, &needs);
     }
 
     async fn find_tool(&mut self, tool: Tool) -> Result<bool, Stop> {
@@ -216,15 +201,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 
     async fn match_windows_prompt(&mut self, command: &Command) -> Result<(), Stop> {
-        match (
-            command.target,
-            self.session()
-                .is_some_and(|session| session.is_at_powershell()),
-        ) {
+        match (command.target, self.is_at_powershell()) {
             (Target::PowerShell, false) => self.enter("powershell", "powershell").await?,
-            (Target::Cmd, true) => {
-                self.enter("exit", "exit").await?;
-            }
+            (Target::Cmd, true) => self.enter("exit", "exit").await?,
             _ => {}
         }
         // Writers use `C:\>` to mean any directory.
@@ -239,6 +218,16 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             self.enter(&line, &line).await?;
         }
         Ok(())
+    }
+}
+
+pub(super) const fn path_command(flavour: Flavour) -> &'static str {
+    match flavour {
+        Flavour::Linux => "PATH=$PATH:/opt/cloudhsm/bin",
+        Flavour::Windows => concat!(
+            r"set PATH=%PATH%;C:\Program Files\Amazon\CloudHSM;",
+            r"C:\Program Files\Amazon\CloudHSM\bin"
+        ),
     }
 }
 

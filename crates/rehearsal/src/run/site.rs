@@ -30,37 +30,24 @@ impl Written {
 
     /// Returns the line and text of the command that includes the line at `offset`.
     fn command_at(&self, offset: usize) -> Option<(usize, String)> {
-        let continues = |line: &String| {
-            ["\\", "|", "&&"]
-                .iter()
-                .any(|end| line.trim_end().ends_with(end))
-        };
+        let continues = |line: &&String| regex!(r"(\\|\||&&)$").is_match(line.trim_end());
         let earlier = self.lines.get(..offset)?.iter().rev();
-        let start = offset - earlier.take_while(|line| continues(line)).count();
-        let count = 1 + self.lines[start..]
-            .iter()
-            .take_while(|line| continues(line))
-            .count();
+        let start = offset - earlier.take_while(continues).count();
+        let count = 1 + self.lines[start..].iter().take_while(continues).count();
         let text = self.lines.get(start..start + count)?.join("\n");
         Some((self.line + start, text.trim_start().to_owned()))
     }
 
     /// Finds the line of a here-document, starting at `offset`, that a tool read as `call`.
     fn find_input(&self, offset: usize, call: &Invocation) -> Option<(usize, String)> {
-        let lines = self
-            .lines
-            .iter()
-            .enumerate()
-            .skip(offset + 1)
-            .take(DOCUMENT_LINES_MAX);
-        let mut candidates = lines.filter(|(_, line)| {
+        let lines = self.lines.iter().enumerate().skip(offset + 1);
+        let (offset, text) = lines.take(DOCUMENT_LINES_MAX).find(|(_, line)| {
             let mut pairs = line.split_whitespace().zip(&call.words);
             !line.trim().is_empty()
                 && pairs.all(|(written, read)| {
                     written == read || written.contains(['$', '<', '{', '\'', '"'])
                 })
-        });
-        let (offset, text) = candidates.next()?;
+        })?;
         Some((self.line + offset, text.trim().to_owned()))
     }
 }

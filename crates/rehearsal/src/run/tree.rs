@@ -6,7 +6,7 @@ use dojo_base::{
     event::{Rejection, ToolEvent},
     record::{Check, Command, Kind, ROOT, Record},
 };
-use dojo_machine::{Route, function_body};
+use dojo_machine::function_body;
 use dojo_world::Tool;
 
 use super::{coach, reactions::Branch};
@@ -61,7 +61,7 @@ impl<'r> Tree<'r> {
                 tree.mark_status_read(command.parent);
             }
             if command.kind == Kind::Definition {
-                let effect = tree.branch(&function_body(command));
+                let effect = Branch::of(&function_body(command), &tree.functions);
                 tree.functions.insert(command.words[0].clone(), effect);
             }
             tree.children[command.parent].push(index);
@@ -97,6 +97,12 @@ impl<'r> Tree<'r> {
         iter::successors(Some(index), |at| Some(self[*at].parent)).take_while(|at| *at != ROOT)
     }
 
+    /// Returns `true` if `index` is in a pipeline, a subshell, or a substitution.
+    pub(super) fn is_inner(&self, index: usize) -> bool {
+        self.lineage(index)
+            .any(|at| matches!(self[at].kind, Kind::Stage | Kind::Substitution))
+    }
+
     /// Returns how the script uses the failure of `index`.
     pub(super) fn check(&self, index: usize) -> Check {
         self.lineage(index)
@@ -129,10 +135,6 @@ impl<'r> Tree<'r> {
         call.is_comparison() || call.program() == "jq" || self[index].kind == Kind::Header
     }
 
-    pub(super) fn branch(&self, route: &Route) -> Branch {
-        Branch::of(route, &self.functions)
-    }
-
     /// Returns `true` if `set -e` was on for `index`, or for the statement as a whole.
     pub(crate) fn exits_on_error(&self, index: usize) -> bool {
         let last = self.children[ROOT].last().copied();
@@ -148,10 +150,16 @@ impl<'r> Tree<'r> {
 
     /// Returns the error that `index` reported, preferring one that shows a misspelling.
     pub(super) fn rejection(&self, index: usize) -> Option<&'r Rejection> {
-        let all = || coach::rejections(&self.commands[index].events);
-        all()
-            .find(|it| coach::is_misspelled(it))
-            .or_else(|| all().next())
+        let all = coach::rejections(&self.commands[index].events);
+        all.min_by_key(|it| !coach::is_misspelled(it))
+    }
+
+    pub(super) fn silent_failure(&self, index: usize) -> Option<&'static str> {
+        self[index].events.iter().find_map(coach::silent_failure)
+    }
+
+    pub(super) fn copy_mistake(&self) -> Option<&'static str> {
+        self[ROOT].events.iter().find_map(coach::copy_mistake)
     }
 
     /// Returns the HSM tool whose prompt `index` was entered at.
@@ -232,7 +240,7 @@ pub(super) fn invocation(command: &Command) -> Invocation {
         _ => {}
     }
     for name in &command.variables {
-        if !call.assignments.iter().any(|(other, _)| other == name) {
+        if call.assigned(name).is_none() {
             call.assignments.push((name.clone(), String::new()));
         }
     }

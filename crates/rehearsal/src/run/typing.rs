@@ -13,7 +13,7 @@ use dojo_lab::{Driver, Input, ReplayRunner};
 use dojo_world::Session;
 
 use super::{StepRun, tree};
-use crate::{Source, Stop, invocation::Invocation, secrets};
+use crate::{Source, Stop, invocation::Invocation};
 
 /// How many turns a command gets. Each endless loop halves this for the rest of the rehearsal, down
 /// to [`TURNS_MIN`], so that a runbook full of them still ends soon.
@@ -34,6 +34,10 @@ const TRANSCRIPT_BYTES_MAX: usize = 100_000;
 impl<R: ReplayRunner> StepRun<'_, R> {
     pub(super) fn session(&self) -> Option<&Session> {
         self.state.lab.session(self.state.terminal)
+    }
+
+    pub(super) fn is_at_powershell(&self) -> bool {
+        self.session().is_some_and(|it| it.is_at_powershell())
     }
 
     pub(super) fn input_kind(&self) -> Option<InputKind> {
@@ -65,10 +69,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             prompt = SCRIPT_PROMPT.into();
         }
         for line in shown {
-            self.show(
-                Meaning::Prompt,
-                &self.mask(&std::mem::replace(&mut prompt, "> ".into())),
-            );
+            self.show(Meaning::Prompt, &self.mask(&prompt));
+            prompt = "> ".into();
             self.show(Meaning::Typed, &format!("{}\n", escape_control(line)));
         }
         true
@@ -165,7 +167,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             && self.session().is_some_and(|session| !session.is_at_shell());
         self.show(
             Meaning::Output,
-            &secrets::mask(&output, self.values, self.placeholders),
+            &self.placeholders.mask(&output, self.values),
         );
         self.trace.output += &output;
         if self.output.len() < OUTPUT_BYTES_MAX {

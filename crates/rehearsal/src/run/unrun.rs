@@ -34,12 +34,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     /// If `call` is a CloudHSM command, reports it as misspelled or lists it as not having run.
     pub(super) fn check_unrun(&mut self, call: &Call, reason: Unrun) {
         let tool = call.tool.filter(|_| !call.is_cloudhsm());
+        let is_tool_command = |it: &String| !it.starts_with('#') && resembles_tool_command(it);
         let is_command = match tool {
             // A tool's input can also have comments, answers, and passwords.
-            Some(_) => call
-                .words
-                .first()
-                .is_some_and(|it| !it.starts_with('#') && resembles_tool_command(it)),
+            Some(_) => call.words.first().is_some_and(is_tool_command),
             None => runs_cloudhsm(call) && !call.is_launcher() && !call.program().starts_with('-'),
         };
         if !is_command {
@@ -51,12 +49,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             Unrun::AfterExit if call.is_change() && self.state.has_skipped_every_change() => {
                 let text = "The script exits before it changes anything, so this never ran. Check \
                             the test before the exit, or start from a cluster that needs the change.";
-                return self.report_unless_caused(
-                    &site,
-                    Status::Inconclusive,
-                    text.to_owned(),
-                    &[],
-                );
+                return self.report_unless_caused(&site, Status::Inconclusive, text, &[]);
             }
             Unrun::AfterExit => "This comes after an exit.",
             Unrun::Branch => "This is in a branch, loop, or trap that didn't run.",
@@ -98,14 +91,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 
     fn written_site(&self, call: &Call, tool: Option<Tool>) -> Site {
-        let written = call.words.join(" ");
+        let mut calls = vec![call.invocation.clone()];
+        calls.extend(syntax::wrapped(call));
         Site {
             line: self.line_of(call, tool).unwrap_or(self.trace.line),
-            written: secrets::mask_written(&written),
-            calls: [call.invocation.clone()]
-                .into_iter()
-                .chain(syntax::wrapped(call))
-                .collect(),
+            written: secrets::mask_written(&call.words.join(" ")),
+            calls,
             tool,
             is_cloudhsm: true,
             is_certain: call.is_certain && (is_meant_for_cloudhsm(call) || tool.is_some()),

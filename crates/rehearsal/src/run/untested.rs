@@ -14,13 +14,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 .or_else(|| outside::foreign_id(rejection, self.state, &self.trace.output))
         };
         let ran_nothing = tree.has_failed(index) && tree.children[index].is_empty();
-        let editing = self
-            .trace
-            .edits
-            .contains(&index)
-            .then(|| "A rehearsal can't edit a file by hand.".to_owned());
-        editing
-            .or_else(|| command.unsimulated.clone())
+        if self.trace.edits.contains(&index) {
+            return Some("A rehearsal can't edit a file by hand.".to_owned());
+        }
+        command
+            .unsimulated
+            .clone()
             .or_else(|| coach::rejections(&command.events).find_map(outside))
             .or_else(|| {
                 let is_unrelated = tree.has_failed(index) && !call.mentions("cloudhsm");
@@ -47,12 +46,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         // A notice about something like `set -x` doesn't keep the statement's commands from running.
         site.is_cloudhsm &= index != ROOT || tree.rejection(ROOT).is_some();
         let wrapped = tree.wrapped(index);
-        if !site.is_cloudhsm
-            && !wrapped.is_empty()
-            && tree.children[index]
-                .iter()
-                .all(|at| tree[*at].kind == Kind::Substitution)
-        {
+        let is_substitution = |at: &usize| tree[*at].kind == Kind::Substitution;
+        let ran_nothing = tree.children[index].iter().all(is_substitution);
+        if !site.is_cloudhsm && !wrapped.is_empty() && ran_nothing {
             explanation += " The CloudHSM command that it's given didn't run.";
             // Any other program might take these words for something else, such as an image name.
             site.is_certain = tree.calls[index].program() == "ssh";
@@ -70,7 +66,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let variables: Vec<_> = needs::variables(&tree[index].source)
             .filter(|_| site.is_cloudhsm)
             .collect();
-        self.report_unless_caused(&site, Status::NotSimulated, explanation, &variables);
+        self.report_unless_caused(&site, Status::NotSimulated, &explanation, &variables);
         site.line
     }
 }

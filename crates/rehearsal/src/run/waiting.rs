@@ -46,8 +46,9 @@ impl State {
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {
-    /// Stops waiting after a slow `command`, unless `step` or its `next` command says to.
-    pub(super) fn plan_wait(&mut self, step: &Step, command: &Command, next: Option<&Command>) {
+    /// Stops waiting after a slow `command`, unless the step or its `next` command says to.
+    pub(super) fn plan_wait(&mut self, command: &Command, next: Option<&Command>) {
+        let step = self.step;
         let waits = |next: &Command| {
             syntax::functions(&next.text).next().is_none() && next.invocations().iter().any(is_wait)
         };
@@ -59,10 +60,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
 
     pub(super) fn expect_wait(&mut self, site: &Site, call: &Invocation, has_failed: bool) {
         let operation = SLOW_OPERATIONS.into_iter().find(|name| call.is_api(name));
-        let is_same_paste = self
-            .state
-            .unawaited
-            .is_some_and(|(line, _)| line >= self.first_line);
+        let unawaited = self.state.unawaited;
+        let is_same_paste = unawaited.is_some_and(|(line, _)| line >= self.step.line);
         if self.state.read_as.operator() == Operator::Script
             || (self.state.is_rushed && is_same_paste)
         {
@@ -80,11 +79,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             self.state.unawaited = None;
         } else if call.is_cloudhsm() {
             // Several HSMs can be created or deleted at once.
-            if let Some((line, earlier)) = self
-                .state
-                .unawaited
-                .filter(|(_, it)| Some(*it) != operation)
-            {
+            if let Some((line, earlier)) = unawaited.filter(|(_, it)| Some(*it) != operation) {
                 let text = format!(
                     "`{earlier}` takes minutes, and the runbook doesn't wait for it before line {}. \
                      The rehearsal did.",
@@ -140,12 +135,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             let text = self.state.read(&path).map(<[u8]>::trim_ascii);
             if matches!(text, Ok(b"None" | b"null")) {
                 let explanation = format!("`{path}` has no CSR in it. {wait}");
-                self.report_unless_caused(
-                    &site,
-                    Status::Failed,
-                    explanation,
-                    &[needs::file(&path)],
-                );
+                let needs = [needs::file(&path)];
+                self.report_unless_caused(&site, Status::Failed, &explanation, &needs);
             }
         }
     }
