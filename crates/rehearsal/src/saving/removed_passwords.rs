@@ -6,7 +6,7 @@
 use dojo_runbook::Values;
 use regex_lite::{Captures, Regex};
 
-use crate::{Document, Launch, Placeholder, Step, placeholders::key};
+use crate::{Launch, Placeholder, Step, placeholders::key};
 
 const NAME: &str = "RUNBOOK_PASSWORD_";
 
@@ -60,16 +60,6 @@ impl Step {
         if let Some(text) = &mut self.expected {
             fill(text, values);
         }
-    }
-}
-
-impl Document {
-    pub(crate) fn with_passwords_restored(&self, values: &Values) -> Self {
-        let mut document = self.clone();
-        for step in &mut document.steps {
-            step.restore_passwords(values);
-        }
-        document
     }
 }
 

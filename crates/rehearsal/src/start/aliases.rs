@@ -108,16 +108,12 @@ impl Aliases {
         let region = decisions
             .chosen("region")
             .unwrap_or_else(|| infer_region(script));
+        let used = || script.calls.iter().flat_map(names);
         if region != REGION {
             let text = format!("The cluster is in {region}, which the lab shows as {REGION}.");
             decisions.record("region", region, text);
             aliases.bind(region, REGION);
-            if script
-                .calls
-                .iter()
-                .flat_map(names)
-                .any(|name| name == REGION)
-            {
+            if used().any(|name| name == REGION) {
                 aliases.bind(REGION, region);
             }
         } else if script.any(|call| call.program() == "aws") {
@@ -126,19 +122,11 @@ impl Aliases {
         aliases.add_ids(&account, region, script, decisions);
 
         // Nothing says which zones the runbook's subnets are in, so both are mapped in order.
-        if region != REGION
-            || aliases
-                .0
-                .iter()
-                .any(|(name, own)| name.starts_with("subnet-") && own.is_none())
-        {
+        let is_foreign_subnet =
+            |(name, own): (&String, &Option<_>)| name.starts_with("subnet-") && own.is_none();
+        if region != REGION || aliases.0.iter().any(is_foreign_subnet) {
             let mut valid = account.network.zones(region);
-            let used = script
-                .calls
-                .iter()
-                .flat_map(names)
-                .filter(|name| valid.remove(*name));
-            for (zone, own) in used.zip(ZONES) {
+            for (zone, own) in used().filter(|name| valid.remove(*name)).zip(ZONES) {
                 aliases.bind(zone, own);
             }
         }
@@ -168,12 +156,8 @@ impl Aliases {
                     continue;
                 }
                 let (noun, own) = candidates(name, account);
-                if own.contains(&name)
-                    || script.any(|call| call.option("--ip-address") == Some(name))
-                {
-                    self.bind(name, name);
-                    continue;
-                }
+                let is_literal = own.contains(&name)
+                    || script.any(|call| call.option("--ip-address") == Some(name));
                 // Similar names are deliberate in one list, or as addresses in different subnets.
                 let subnet =
                     |name: &str| name.rsplit_once('.').map(|(prefix, _)| prefix.to_owned());
@@ -184,7 +168,7 @@ impl Aliases {
                     &format!("`{name}` stands for {noun} in the lab."),
                     &format!("`{name}` doesn't exist."),
                 ];
-                if decisions.either(&format!("id:{name}"), Some(!is_typo), texts) {
+                if !is_literal && decisions.either(&format!("id:{name}"), Some(!is_typo), texts) {
                     self.0.insert(name.to_owned(), None);
                 } else {
                     self.bind(name, name);
@@ -195,7 +179,11 @@ impl Aliases {
 
     /// Returns `true` if `name` is meant as written, so that it's an error if the lab doesn't have it.
     pub(crate) fn is_literal(&self, name: &str) -> bool {
-        self.0.get(name).and_then(Option::as_deref) == Some(name)
+        self.own(name) == Some(name)
+    }
+
+    fn own(&self, name: &str) -> Option<&str> {
+        self.0.get(name)?.as_deref()
     }
 
     /// Replaces the runbook's names in `text`. One whose resource doesn't exist yet is left as is.
@@ -214,11 +202,7 @@ impl Aliases {
                         self.bind(name, own);
                     }
                 }
-                self.0
-                    .get(name)
-                    .and_then(Option::as_deref)
-                    .unwrap_or(name)
-                    .to_owned()
+                self.own(name).unwrap_or(name).to_owned()
             })
             .into_owned()
     }
@@ -226,14 +210,11 @@ impl Aliases {
 
 /// Returns the first Region that the runbook works in, apart from any that it copies a backup to.
 fn infer_region(script: &Script) -> &str {
-    let destinations: BTreeSet<_> = script
-        .calls
-        .iter()
+    let calls = || script.calls.iter();
+    let destinations: BTreeSet<_> = calls()
         .filter_map(|call| call.option("--destination-region"))
         .collect();
-    let regions: Vec<_> = script
-        .calls
-        .iter()
+    let regions: Vec<_> = calls()
         .flat_map(|call| {
             let variables = call
                 .assignments

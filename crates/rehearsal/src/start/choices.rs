@@ -199,14 +199,11 @@ impl<'a> Decisions<'a> {
     }
 
     pub(super) fn record(&mut self, name: &str, value: &str, text: impl Into<String>) {
+        let options = options(name).unwrap_or_default();
         self.assumptions.push(Assumption {
             name: name.to_owned(),
             value: value.to_owned(),
-            options: options(name)
-                .unwrap_or_default()
-                .iter()
-                .map(|&it| it.to_owned())
-                .collect(),
+            options: options.iter().map(|&it| it.to_owned()).collect(),
             text: text.into(),
         });
     }

@@ -1,7 +1,7 @@
 //! Infers what's already set up on the client instance.
 
 use dojo_base::clock::Era;
-use dojo_cluster::service::identity;
+use dojo_cluster::service::{Account, identity};
 use dojo_lab::staging;
 use dojo_lesson::{Change, ClientKind, Stage, WorldChange};
 use dojo_machine::{Flavour, MachineId, files::Contents};
@@ -36,14 +36,11 @@ pub(super) fn host(document: &Document, decisions: &mut Decisions) -> Flavour {
         Flavour::Linux
     };
     let flavour = decisions.choices.flavour().unwrap_or(inferred);
-    decisions.record(
-        "host",
-        flavour.id(),
-        match flavour {
-            Flavour::Linux => "The client instance runs Linux.",
-            Flavour::Windows => "The client instance runs Windows.",
-        },
-    );
+    let text = match flavour {
+        Flavour::Linux => "The client instance runs Linux.",
+        Flavour::Windows => "The client instance runs Windows.",
+    };
+    decisions.record("host", flavour.id(), text);
     flavour
 }
 
@@ -70,15 +67,15 @@ pub(super) fn software(
     let has_preset = decisions.choices.preset().is_some();
     // The lab's own copy stands in for another distribution's package, unless it's used too early.
     let is_missing = |packages: &[&str], uses: fn(&Call) -> bool| {
-        let earlier = script.before(|call| installs(call, packages));
-        let is_upgrade = earlier.iter().any(|call| {
+        let earlier = || script.before(|call| installs(call, packages));
+        let is_upgrade = earlier().any(|call| {
             call.mentions("cloudhsm")
                 && call.has_any(&["remove", "erase", "stop", "--version", "-q"])
         });
         !is_upgrade
             && !has_preset
             && script.any(|call| installs(call, packages))
-            && (earlier.iter().any(uses)
+            && (earlier().any(uses)
                 || script.any(|call| installs(call, packages) && installs(call, &simulated)))
     };
     let sdk_3 = [
@@ -102,40 +99,31 @@ pub(super) fn software(
         (true, false) if script.any(Call::uses_cli) => Software::Sdk5,
         _ => Software::None,
     };
-    let software = match (
-        decisions
-            .chosen("client")
-            .and_then(Software::find)
-            .unwrap_or(inferred),
-        era,
-    ) {
+    let chosen = decisions.chosen("client").and_then(Software::find);
+    let software = match (chosen.unwrap_or(inferred), era) {
         (Software::Both, Era::Y2026) => Software::Sdk5,
         (Software::Sdk3, Era::Y2026) => Software::None,
         (software, _) => software,
     };
-    decisions.record(
-        "client",
-        software.id(),
-        match software {
-            Software::Sdk3 => "Client SDK 3 is installed.",
-            Software::Sdk5 => "CloudHSM CLI is installed.",
-            Software::Both => "Client SDK 3 and CloudHSM CLI are installed.",
-            Software::None => "No client software is installed.",
-        },
-    );
+    let text = match software {
+        Software::Sdk3 => "Client SDK 3 is installed.",
+        Software::Sdk5 => "CloudHSM CLI is installed.",
+        Software::Both => "Client SDK 3 and CloudHSM CLI are installed.",
+        Software::None => "No client software is installed.",
+    };
+    decisions.record("client", software.id(), text);
     software
+}
+
+fn hsm_addresses(account: &Account) -> Vec<&str> {
+    let hsms = account.clusters.iter().flat_map(super::aliases::hsms);
+    hsms.map(|(_, address)| address).collect()
 }
 
 /// Points the installed tools at the current cluster's HSMs.
 pub(super) fn configure(world: &mut World) {
     let account = world.effective_account().into_owned();
-    let addresses: Vec<_> = account
-        .clusters
-        .iter()
-        .flat_map(super::aliases::hsms)
-        .map(|(_, address)| address)
-        .collect();
-    for (path, text) in world.instance.configurations_for(&addresses) {
+    for (path, text) in world.instance.configurations_for(&hsm_addresses(&account)) {
         replace_file(world, path, text);
     }
 }
@@ -186,17 +174,7 @@ pub(super) fn set_up(
         decide_certificate(world, script, decisions);
     }
     if is_claimed && (flavour, world.era()) == (Flavour::Linux, Era::Y2026) {
-        let inferred = script
-            .any(|call| call.program().contains("pkcs11"))
-            .then(|| !script.any(|call| installs(call, &["cloudhsm-pkcs11"])));
-        let texts = [
-            "The PKCS #11 library is installed and configured.",
-            "The PKCS #11 library isn't installed.",
-        ];
-        if decisions.either("pkcs11", inferred, texts) {
-            complete_stage(world, Stage::Pkcs11);
-        }
-        decide_openssl_modules(world, script, decisions);
+        decide_libraries(world, script, decisions);
     }
     if matches!(software, Software::Sdk3 | Software::Both) {
         decide_daemon(world, script, decisions);
@@ -204,38 +182,37 @@ pub(super) fn set_up(
     Ok(())
 }
 
-fn decide_openssl_modules(world: &mut World, script: &Script, decisions: &mut Decisions) {
-    for (module, package, tool) in [
-        (
-            Component::OpensslProvider,
-            "cloudhsm-openssl-provider",
-            "configure-openssl-provider",
-        ),
-        (Component::OpensslEngine, "cloudhsm-dyn", "configure-dyn"),
+fn decide_libraries(world: &mut World, script: &Script, decisions: &mut Decisions) {
+    for (module, name) in [
+        (Component::Pkcs11, "pkcs11"),
+        (Component::OpensslProvider, "openssl-provider"),
+        (Component::OpensslEngine, "dyn"),
     ] {
-        let inferred = script
-            .any(|call| call.openssl_module() == Some(module) || call.program() == tool)
-            .then(|| !script.any(|call| installs(call, &[package])));
+        let (package, tool) = (format!("cloudhsm-{name}"), format!("configure-{name}"));
+        let is_used = script.any(|call| match module {
+            Component::Pkcs11 => call.program().contains(name),
+            _ => call.openssl_module() == Some(module) || call.program() == tool,
+        });
+        let inferred = is_used.then(|| !script.any(|call| installs(call, &[&package])));
         let kind = ClientKind::from(module);
         let texts: [&str; 2] = [
             &format!("{} is installed and configured.", kind.title()),
             &format!("{} isn't installed.", kind.title()),
         ];
         if decisions.either(&kind.to_string(), inferred, texts) {
-            set_up_openssl_module(world, module);
+            match module {
+                Component::Pkcs11 => _ = complete_stage(world, Stage::Pkcs11),
+                _ => set_up_openssl_module(world, module),
+            }
         }
     }
 }
 
 /// Returns `true` if the runbook runs `program` to set a tool up, and not because the HSMs changed.
 fn bootstraps(script: &Script, program: &str, options: &[&str]) -> bool {
+    let changes = ["create-cluster", "create-hsm", "delete-hsm"];
     script
-        .before(|call| {
-            ["create-cluster", "create-hsm", "delete-hsm"]
-                .iter()
-                .any(|it| call.is_api(it))
-        })
-        .iter()
+        .before(|call| changes.iter().any(|it| call.is_api(it)))
         .any(|call| {
             call.program() == program
                 && call.has_any(options)
@@ -249,36 +226,17 @@ fn decide_configuration(world: &mut World, script: &Script, decisions: &mut Deci
     let is_for_daemon = script.any(Call::controls_daemon)
         && script
             .before(|call| call.program() == "configure")
-            .iter()
             .any(|call| call.tool == Some(Tool::Cmu));
+    let sets_cli = bootstraps(script, "configure-cli", &["-a", "--cluster-id"]);
+    let sets_daemon = bootstraps(script, "configure", &["-a"]);
+    let sets_cmu = bootstraps(script, "configure", &["--cmu"]) || (sets_daemon && !is_for_daemon);
     let files = [
-        (
-            flavour.cli_config(),
-            bootstraps(script, "configure-cli", &["-a", "--cluster-id"]),
-        ),
-        (
-            flavour.cmu_config(),
-            bootstraps(
-                script,
-                "configure",
-                if is_for_daemon {
-                    &["--cmu"]
-                } else {
-                    &["-a", "--cmu"]
-                },
-            ),
-        ),
-        (
-            flavour.daemon_config(),
-            bootstraps(script, "configure", &["-a"]),
-        ),
+        (flavour.cli_config(), sets_cli),
+        (flavour.cmu_config(), sets_cmu),
+        (flavour.daemon_config(), sets_daemon),
     ];
     let is_chosen = decisions.chosen("configured").is_some();
-    let has_hsms = world
-        .effective_account()
-        .clusters
-        .iter()
-        .any(|it| super::aliases::hsms(it).next().is_some());
+    let has_hsms = !hsm_addresses(&world.effective_account()).is_empty();
     let inferred = has_hsms
         && match decisions.choices.preset() {
             Some(preset) => preset != Preset::NewClient,
@@ -307,35 +265,20 @@ fn decide_certificate(world: &mut World, script: &Script, decisions: &mut Decisi
         .rsplit_once(['/', '\\'])
         .unwrap_or_default();
     let is_installed = |path: &str| path.starts_with(directory);
-    let installed_from = script
-        .selected()
-        .iter()
-        .filter_map(|call| call.copied())
-        .find(|(from, to)| {
-            is_installed(to)
-                && !is_installed(from)
-                && [from, to]
-                    .iter()
-                    .any(|path| file_name(path) == "customerCA.crt")
-        });
+    let calls = || script.selected().iter();
+    let installed_from = calls().filter_map(|call| call.copied()).find(|(from, to)| {
+        is_installed(to)
+            && !is_installed(from)
+            && [file_name(from), file_name(to)].contains(&"customerCA.crt")
+    });
     let source = installed_from.map(|(from, _)| from).or_else(|| {
-        script.selected().iter().find_map(|call| {
+        calls().find_map(|call| {
             call.option("--trust-anchor-certificate")?
                 .strip_prefix("file://")
         })
     });
-    let home = [
-        "~/",
-        "$HOME/",
-        "${HOME}/",
-        r"%USERPROFILE%\",
-        r"$env:USERPROFILE\",
-    ];
-    let source = source.map(|path| {
-        home.iter()
-            .find_map(|it| path.strip_prefix(it))
-            .unwrap_or(path)
-    });
+    let home = regex!(r"^(~/|\$HOME/|\$\{HOME\}/|%USERPROFILE%\\|\$env:USERPROFILE\\)");
+    let source = source.map(|path| &path[home.find(path).map_or(0, |it| it.end())..]);
     let Some(source) =
         source.filter(|path| !is_installed(path) && !path.contains(['$', '%', '{', '*']))
     else {
@@ -353,24 +296,18 @@ fn decide_certificate(world: &mut World, script: &Script, decisions: &mut Decisi
             || call.copied().is_some_and(fetches)
     });
     let installs_it = |call: &Call| call.copied() == installed_from;
-    let replaces_one = (script.before(installs_it).iter()).any(|call| {
-        call.copied()
-            .is_some_and(|(from, _)| from == flavour.customer_ca())
-    });
-    let stand_in = if world
-        .home_file(source)
-        .is_some_and(|it| it != world.cluster.current().trust_anchor().as_bytes())
-    {
-        ", instead of your file"
-    } else {
-        ""
+    let mut copies = script.before(installs_it).filter_map(|call| call.copied());
+    let replaces_one = copies.any(|(from, _)| from == flavour.customer_ca());
+    let anchor = world.cluster.current().trust_anchor().to_owned();
+    let stand_in = match world.home_file(source) {
+        Some(own) if own != anchor.as_bytes() => ", instead of your file",
+        _ => "",
     };
     let texts: [&str; 2] = [
         &format!("`{source}` is the cluster's issuing certificate{stand_in}."),
         &format!("`{source}` doesn't exist yet."),
     ];
     if decisions.either("certificate", (!is_created).then_some(true), texts) {
-        let anchor = world.cluster.current().trust_anchor().to_owned();
         add_file(world, source, &anchor);
         if installed_from.is_some() && !replaces_one && decisions.choices.preset().is_none() {
             _ = world.put_file(MachineId::Instance, flavour.customer_ca(), None);
@@ -400,7 +337,6 @@ fn decide_daemon(world: &mut World, script: &Script, decisions: &mut Decisions) 
     });
     let starts_it = script
         .before(|call| call.controls_daemon() && call.mentions("stop"))
-        .iter()
         .any(|call| {
             (call.controls_daemon() && !call.has_any(&["status", "is-active", "restart"]))
                 || (call.program() == "configure" && call.has("-a"))
@@ -414,25 +350,20 @@ fn decide_daemon(world: &mut World, script: &Script, decisions: &mut Decisions) 
             Flavour::Linux => "sudo systemctl start cloudhsm-client",
             Flavour::Windows => "net start AWSCloudHSMClient",
         };
-        let action = WorldChange::RunLines(vec![line.to_owned()]);
-        _ = staging::apply(
-            &Change {
-                after: None,
-                until: None,
-                server: None,
-                since: None,
-                action,
-            },
-            world,
-        );
+        let change = Change {
+            after: None,
+            until: None,
+            server: None,
+            since: None,
+            action: WorldChange::RunLines(vec![line.to_owned()]),
+        };
+        _ = staging::apply(&change, world);
     }
 }
 
 /// Decides whether the tools are on the reader's `PATH`.
 pub(super) fn has_path(script: &Script, document: &Document, decisions: &mut Decisions) -> bool {
     let tools: Vec<_> = script
-        .selected()
-        .iter()
         .filter(|call| {
             call.is_cloudhsm() && !["aws", "openssl", "pkcs11-tool"].contains(&call.program())
         })
@@ -452,12 +383,9 @@ pub(super) fn has_path(script: &Script, document: &Document, decisions: &mut Dec
             .any(is_bare)
             .then(|| tools.iter().all(is_bare) && !sets_it)
     };
-    decisions.either(
-        "path",
-        inferred,
-        [
-            "The CloudHSM tools are on the PATH.",
-            "The CloudHSM tools aren't on the PATH.",
-        ],
-    )
+    let texts = [
+        "The CloudHSM tools are on the PATH.",
+        "The CloudHSM tools aren't on the PATH.",
+    ];
+    decisions.either("path", inferred, texts)
 }

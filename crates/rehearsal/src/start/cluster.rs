@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use dojo_base::clock::Era;
+use dojo_base::{clock::Era, text::pluralize};
 use dojo_cluster::{
     cloud::{Cluster, ClusterState, Node},
     service::{Account, BackupList, network::SUBNETS},
@@ -59,12 +59,9 @@ impl Phase {
             |call: &Call| call.is_api("create-cluster") && !call.mentions("--source-backup");
         let initializes =
             script.any(|call| call.is_api("initialize-cluster") || call.mentions(".clustercsr"));
-        let has_another = !initializes
-            && script
-                .before(creates)
-                .iter()
-                .any(|call| call.tool.is_some());
-        let only_verifies = !script.any(|call| call.tool.is_some())
+        let uses_tool = |call: &Call| call.tool.is_some();
+        let has_another = !initializes && script.before(creates).any(uses_tool);
+        let only_verifies = !script.any(uses_tool)
             && script.any(|call| call.mentions_any(&["hardwarecertificate", ".hsmcertificate"]));
         let expects = |text: &str| {
             document.steps.iter().any(|step| {
@@ -75,10 +72,10 @@ impl Phase {
             Self::None
         } else if initializes || only_verifies || expects("UNINITIALIZED") {
             // Any later HSM is a second one, or a replacement.
-            let early = script.before(|call| {
+            let mut early = script.before(|call| {
                 call.is_api("initialize-cluster") || call.is_api("delete-hsm") || activates(call)
             });
-            if early.iter().any(|call| call.is_api("create-hsm")) {
+            if early.any(|call| call.is_api("create-hsm")) {
                 Self::NoHsm
             } else {
                 Self::Uninitialized
@@ -91,9 +88,7 @@ impl Phase {
             Self::Initialized
         } else if script.calls.iter().any(needs_active_cluster) || expects("ACTIVE") {
             Self::Active
-        } else if script.any(|call| call.is_api("delete-cluster"))
-            && !script.any(|call| call.tool.is_some())
-        {
+        } else if script.any(|call| call.is_api("delete-cluster")) && !script.any(uses_tool) {
             Self::NoHsm
         } else {
             Self::Initialized
@@ -162,13 +157,7 @@ fn infer_era(script: &Script, phase: Phase) -> Era {
 
 /// Returns two, which the key availability check needs, unless the commands imply another number.
 fn infer_hsms(script: &Script) -> usize {
-    let count = |operation| {
-        script
-            .selected()
-            .iter()
-            .filter(|call| call.is_api(operation))
-            .count()
-    };
+    let count = |operation| script.filter(|call| call.is_api(operation)).count();
     let deleted = count("delete-hsm").saturating_sub(count("create-hsm"));
     let is_in_loop = script.any(|call| call.is_api("delete-hsm") && call.repeats);
     if count("delete-cluster") > count("create-cluster") && !is_in_loop {
@@ -217,12 +206,8 @@ impl StartingCluster {
                 .chosen("hsms")
                 .and_then(|count| count.parse().ok());
             let count = chosen.unwrap_or_else(|| infer_hsms(script));
-            let noun = if count == 1 { "HSM" } else { "HSMs" };
-            decisions.record(
-                "hsms",
-                &count.to_string(),
-                format!("The cluster has {count} {noun}."),
-            );
+            let text = format!("The cluster has {}.", pluralize(count, "HSM"));
+            decisions.record("hsms", &count.to_string(), text);
             count
         });
         let wants_sdk_3 = matches!(decisions.chosen("client"), Some("sdk-3" | "both"));

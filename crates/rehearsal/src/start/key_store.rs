@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use dojo_cluster::{cloud::ClusterState, hsm::UserType, secret::Secret, service::KMS_USER};
+use dojo_cluster::{hsm::UserType, secret::Secret, service::KMS_USER};
 use dojo_lesson::Stage;
 use dojo_world::{
     World,
@@ -22,9 +22,8 @@ fn infer(script: &Script) -> Option<&'static str> {
     if !script.calls.iter().any(is_named) || script.any(|it| it.is_api("create-custom-key-store")) {
         return None;
     }
-    let earlier = script.before(|call| call.is_api("disconnect-custom-key-store"));
-    let connects_first = earlier
-        .iter()
+    let connects_first = script
+        .before(|call| call.is_api("disconnect-custom-key-store"))
         .find(|call| changes_store(call))
         .is_some_and(|call| call.is_api("connect-custom-key-store"));
     Some(if connects_first {
@@ -47,52 +46,33 @@ pub(super) fn assume(
     passwords: &BTreeMap<String, String>,
     decisions: &mut Decisions,
 ) {
-    let is_active = world.cluster.current().state() == ClusterState::Active;
-    let Some(state) = decisions
-        .chosen(NAME)
-        .or_else(|| infer(script))
-        .filter(|_| is_active)
-    else {
+    let chosen = decisions.chosen(NAME);
+    let Some(state) = chosen.or_else(|| infer(script)) else {
         return;
     };
     let name = script
         .calls
         .iter()
         .find_map(|call| call.option("--custom-key-store-name"))
-        .filter(|name| !name.contains('$'));
+        .filter(|name| !name.contains('$'))
+        .unwrap_or("production");
     let password = passwords.get(KMS_USER).map_or(LAB_PASSWORD, String::as_str);
-    if state != "none"
-        && add(
-            world,
-            name.unwrap_or("production"),
-            password,
-            state == "connected",
-        )
-        .is_some()
-    {
-        decisions.record(
-            NAME,
-            state,
-            format!("The cluster has a {state} AWS KMS key store."),
-        );
-        // The runbook might leave out the disconnection, or start after it.
-        let is_unclear = decisions.chosen(NAME).is_none()
-            && !script.any(|it| it.is_api("disconnect-custom-key-store"));
-        let guess = if is_unclear && state == "connected" {
-            Guess::Doubtful
-        } else {
-            Guess::Invented
-        };
-        decisions.guesses.insert(NAME.into(), guess);
+    let exists = state != "none" && add(world, name, password, state == "connected").is_some();
+    if exists {
+        let text = format!("The cluster has a {state} AWS KMS key store.");
+        decisions.record(NAME, state, text);
     } else {
         decisions.record(NAME, "none", "The cluster has no AWS KMS key store.");
-        let guess = if state == "none" {
-            Guess::Certain
-        } else {
-            Guess::Doubtful
-        };
-        decisions.guesses.insert(NAME.into(), guess);
     }
+    // The runbook might leave out the disconnection, or start after it.
+    let is_unclear = chosen.is_none() && !script.any(|it| it.is_api("disconnect-custom-key-store"));
+    let guess = match state {
+        "none" => Guess::Certain,
+        "connected" if is_unclear => Guess::Doubtful,
+        _ if exists => Guess::Invented,
+        _ => Guess::Doubtful,
+    };
+    decisions.guesses.insert(NAME.into(), guess);
 }
 
 fn add(world: &mut World, name: &str, password: &str, is_connected: bool) -> Option<()> {

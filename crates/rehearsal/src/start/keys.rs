@@ -6,7 +6,6 @@ use std::{
 };
 
 use dojo_cluster::{
-    cloud::ClusterState,
     cloudhsm_cli::table,
     hsm::{Class, UserType},
 };
@@ -34,17 +33,17 @@ struct Use<'a> {
 impl Use<'_> {
     /// Returns the type of key that the command needs, if it says.
     fn key_type(&self) -> Option<&'static str> {
-        let keywords = self
-            .call
+        if self.option == "--payload-filter" {
+            return None;
+        }
+        self.call
             .keywords()
-            .filter(|_| self.option != "--payload-filter");
-        keywords.map(str::to_lowercase).find_map(|word| {
-            match word.trim_start_matches("attr.key-type=") {
+            .map(str::to_lowercase)
+            .find_map(|word| match word.trim_start_matches("attr.key-type=") {
                 "ec" | "ecdsa" => Some("ec"),
                 name if name.starts_with("rsa") || name == "generate-file" => Some("rsa"),
                 _ => None,
-            }
-        })
+            })
     }
 
     fn needs_public_key(&self) -> bool {
@@ -72,9 +71,6 @@ fn new_labels(call: &Call) -> impl Iterator<Item = &str> {
 }
 
 pub(super) fn assume(world: &mut World, script: &Script, decisions: &mut Decisions) {
-    if world.cluster.current().state() != ClusterState::Active {
-        return;
-    }
     let mut uses: BTreeMap<&str, Vec<Use>> = BTreeMap::new();
     let mut created = BTreeSet::new();
     let mut user = None;
@@ -123,11 +119,8 @@ pub(super) fn assume(world: &mut World, script: &Script, decisions: &mut Decisio
         let key_type = decisions.chosen(&name).unwrap_or(inferred);
         if guess != Guess::Invented {
             if !is_own && !existing.contains(label) {
-                decisions.record(
-                    &name,
-                    "absent",
-                    format!("There's no key labeled `{label}` at the start."),
-                );
+                let text = format!("There's no key labeled `{label}` at the start.");
+                decisions.record(&name, "absent", text);
             }
         } else if let Some(owner) = add(world, label, key_type, &uses) {
             let text = format!(
@@ -167,10 +160,8 @@ fn add(world: &mut World, label: &str, key_type: &str, uses: &[Use]) -> Option<S
         _ => "sign=true",
     };
     let has_public = uses.iter().any(Use::needs_public_key);
-    let has_private = !has_public
-        || uses
-            .iter()
-            .any(|it| it.call.has_any(&["sign", "--sign", "unwrap"]));
+    let is_private = |it: &Use| it.call.has_any(&["sign", "--sign", "unwrap"]);
+    let has_private = !has_public || uses.iter().any(is_private);
     for mut key in
         keys::from_description(&format!("{key_type}-1 new {owner} {permissions}"), world)?
     {

@@ -17,6 +17,7 @@ mod users;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use dojo_cluster::cloud::ClusterState;
 use dojo_runbook::Values;
 use dojo_world::{Preset, World};
 
@@ -85,25 +86,27 @@ impl Inference {
         let ubuntu = Ubuntu::assume(document, flavour, &mut decisions);
         let software = client::software(&script, cluster.era, ubuntu.is_some(), &mut decisions);
         let mut world = cluster.world(software, flavour, seed);
-        let passwords = users::assume(&mut world, &script, &mut decisions);
-        keys::assume(&mut world, &script, &mut decisions);
+        let is_active = |world: &World| world.cluster.current().state() == ClusterState::Active;
+        let mut passwords = BTreeMap::new();
+        if is_active(&world) {
+            passwords = users::assume(&mut world, &script, &mut decisions);
+            keys::assume(&mut world, &script, &mut decisions);
+        }
         cluster
             .finish(&mut world, &script, &mut decisions)
             .ok_or("the starting cluster couldn't be created, so choose a preset")?;
-        quorum::assume(&mut world, &script, &mut decisions);
-        key_store::assume(&mut world, &script, &passwords, &mut decisions);
+        if is_active(&world) {
+            quorum::assume(&mut world, &script, &mut decisions);
+            key_store::assume(&mut world, &script, &passwords, &mut decisions);
+        }
         client::set_up(&mut world, software, &script, launch, &mut decisions)?;
         profiles::assume(&mut world, &script, &mut decisions);
+        let is_config = |path: &String| path.ends_with(".aws/config");
         let setup = Setup {
             has_path: client::has_path(&script, document, &mut decisions),
             is_inferred: true,
-            has_region: !script.any(|call| {
-                profiles::configures(call)
-                    || call
-                        .outputs
-                        .iter()
-                        .any(|path| path.ends_with(".aws/config"))
-            }),
+            has_region: !script
+                .any(|call| profiles::configures(call) || call.outputs.iter().any(is_config)),
             aliases: Aliases::assume(&world, &script, &mut decisions),
             ubuntu,
             guesses: decisions.guesses,

@@ -28,14 +28,9 @@ fn profile(call: &Call) -> Option<&str> {
 }
 
 pub(super) fn assume(world: &mut World, script: &Script, decisions: &mut Decisions) {
-    let mut known: BTreeSet<_> = script
-        .selected()
-        .iter()
-        .filter(|call| configures(call))
-        .filter_map(profile)
-        .chain(["default"])
-        .collect();
-    let mut config = Vec::new();
+    let mut known = BTreeSet::from(["default"]);
+    known.extend(script.filter(configures).filter_map(profile));
+    let mut config = String::new();
     let mut seen = known.clone();
     let names = script
         .calls
@@ -51,11 +46,11 @@ pub(super) fn assume(world: &mut World, script: &Script, decisions: &mut Decisio
             &format!("The AWS CLI has no `{name}` profile."),
         ];
         if decisions.either(&format!("profile:{name}"), Some(!is_typo), texts) {
-            config.push(format!("[profile {name}]\nregion = {REGION}\n"));
+            config += &format!("[profile {name}]\nregion = {REGION}\n");
             known.insert(name);
         }
     }
     if !config.is_empty() {
-        add_file(world, ".aws/config", &config.concat());
+        add_file(world, ".aws/config", &config);
     }
 }

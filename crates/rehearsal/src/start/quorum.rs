@@ -1,7 +1,6 @@
 //! Infers the quorum policy that a runbook takes for granted.
 
 use dojo_cluster::{
-    cloud::ClusterState,
     cloudhsm_cli::{Affects, table},
     hsm::Service,
 };
@@ -49,21 +48,14 @@ fn approving_service(call: &Call) -> Option<Service> {
 }
 
 pub(super) fn assume(world: &mut World, script: &Script, decisions: &mut Decisions) {
-    if world.cluster.current().state() != ClusterState::Active {
-        return;
-    }
     let requests = script.calls.iter().filter(|call| requests_token(call));
     let mut services: Vec<_> = requests.filter_map(|call| service(call, 3)).collect();
     services.sort_by_key(|it| it.number());
     services.dedup();
     services.retain(|needed| {
         // A token for the quorum service is how a runbook changes a policy that already exists.
-        let calls = match needed {
-            Service::Quorum => script.before(requests_token),
-            _ => script.selected(),
-        };
-        !calls
-            .iter()
+        !script
+            .before(|call| *needed == Service::Quorum && requests_token(call))
             .any(|call| sets_quorum(call) && service(call, 1) == Some(*needed))
     });
     let texts = [

@@ -51,7 +51,10 @@ impl Script {
         values: &Values,
         launch: &Launch,
     ) -> Self {
-        let document = &document.with_passwords_restored(values);
+        let document = &mut document.clone();
+        for step in &mut document.steps {
+            step.restore_passwords(values);
+        }
         let placeholders = Placeholders::new(document, flavour);
         let launch = launch.filled(document, &placeholders, values);
         let mut values = values.clone();
@@ -61,10 +64,8 @@ impl Script {
                 values.entry(key.clone()).or_insert(value);
             }
             let value = values.get(key).filter(|_| !placeholder.is_secret).cloned();
-            texts.insert(
-                key.clone(),
-                value.unwrap_or_else(|| format!("{{{{{key}}}}}")),
-            );
+            let text = value.unwrap_or_else(|| format!("{{{{{key}}}}}"));
+            texts.insert(key.clone(), text);
         }
         let text_of = |slot: &Slot| texts.get(&slot.placeholder.key()).map(String::as_str);
 
@@ -93,12 +94,9 @@ impl Script {
                 }));
             }
         }
-        calls.extend(
-            preview
-                .end()
-                .into_iter()
-                .filter(|_| document.read_as == Source::BashScript),
-        );
+        if document.read_as == Source::BashScript {
+            calls.extend(preview.end());
+        }
         calls.sort_by_key(|call| call.is_on_request);
         Self { calls, values }
     }
@@ -112,9 +110,13 @@ impl Script {
         self.selected().iter().any(test)
     }
 
+    pub(super) fn filter(&self, test: impl Fn(&Call) -> bool) -> impl Iterator<Item = &Call> {
+        self.selected().iter().filter(move |call| test(call))
+    }
+
     /// Returns the selected calls before the first that passes `test`, or all of them if none does.
-    pub(super) fn before(&self, test: impl Fn(&Call) -> bool) -> &[Call] {
-        self.selected().split(test).next().unwrap_or_default()
+    pub(super) fn before(&self, test: impl Fn(&Call) -> bool) -> impl Iterator<Item = &Call> {
+        self.selected().iter().take_while(move |call| !test(call))
     }
 
     /// Fills in the passwords in `text`. Returns `None` if part of it isn't known yet.

@@ -64,15 +64,13 @@ impl Ubuntu {
         };
         let translated = package().replace_all(line, |found: &Captures| {
             let file = format!("{}-{}.{system}.x86_64.rpm", &found[2], &found[3]);
+            let is_own = found[4] == self.release && found[5] == self.architecture;
             match found.get(1) {
-                _ if found[4] != self.release || found[5] != self.architecture => {
-                    found[0].to_owned()
-                }
-                None => file,
-                Some(name) if RELEASES.contains(&(name.as_str(), &found[4])) => {
+                None if is_own => file,
+                Some(name) if is_own && RELEASES.contains(&(name.as_str(), &found[4])) => {
                     format!("CloudHsmClient/{directory}/{file}")
                 }
-                Some(_) => found[0].to_owned(),
+                _ => found[0].to_owned(),
             }
         });
         if translated == line {

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_cluster::{
-    cloud::ClusterState,
     hsm::{UserType, is_valid_user_name},
     secret::Secret,
     service::KMS_USER,
@@ -55,19 +54,11 @@ fn role(word: &str) -> Option<UserType> {
 fn in_arguments(call: &Call) -> Option<Mention> {
     let word = |index: usize| call.words.get(index).map(String::as_str);
     let (verb, kind, name, password) = if call.has("loginHSM") && call.has("-s") {
-        (
-            Verb::LogIn,
-            call.option("-u"),
-            call.option("-s")?,
-            call.option("-p"),
-        )
+        let name = call.option("-s")?;
+        (Verb::LogIn, call.option("-u"), name, call.option("-p"))
     } else if call.is_api("create-custom-key-store") {
-        (
-            Verb::LogIn,
-            Some("CU"),
-            KMS_USER,
-            Some(call.option("--key-store-password")?),
-        )
+        let password = call.option("--key-store-password")?;
+        (Verb::LogIn, Some("CU"), KMS_USER, Some(password))
     } else if let Some(name) = call.option("--username") {
         if call.tool.is_none() && !["login", "user"].contains(&call.program()) {
             return None;
@@ -89,12 +80,8 @@ fn in_arguments(call: &Call) -> Option<Mention> {
             verb if is_near(verb, "changePswd") => Verb::ChangePassword,
             _ => return None,
         };
-        (
-            verb,
-            word(1),
-            word(2)?,
-            word(3).filter(|word| *word != "-hpswd"),
-        )
+        let password = word(3).filter(|word| *word != "-hpswd");
+        (verb, word(1), word(2)?, password)
     };
     Some(Mention {
         verb,
@@ -108,12 +95,8 @@ fn in_arguments(call: &Call) -> Option<Mention> {
 /// Reads a login of the form `NAME:PASSWORD`.
 fn in_pin(call: &Call, script: &Script) -> Option<Mention> {
     let (pin, kind) = if call.program() == "pkcs11-tool" {
-        (
-            call.option("--pin")
-                .or(call.option("-p"))
-                .or(call.answer.as_deref())?,
-            Some("CU"),
-        )
+        let option = call.option("--pin").or(call.option("-p"));
+        (option.or(call.answer.as_deref())?, Some("CU"))
     } else if call.openssl_module().is_some() {
         (call.pin.as_deref()?, Some("CU"))
     } else if call.tool == Some(Tool::Cli) && call.is_cloudhsm() && !call.has("interactive") {
@@ -121,10 +104,9 @@ fn in_pin(call: &Call, script: &Script) -> Option<Mention> {
     } else {
         return None;
     };
-    let pin = if pin == "env:CLOUDHSM_PIN" {
-        call.pin.as_deref()?
-    } else {
-        pin
+    let pin = match pin {
+        "env:CLOUDHSM_PIN" => call.pin.as_deref()?,
+        pin => pin,
     };
     let pin = if pin.contains(':') {
         pin.to_owned()
@@ -141,12 +123,14 @@ fn in_pin(call: &Call, script: &Script) -> Option<Mention> {
     })
 }
 
+fn mentions(call: &Call, script: &Script) -> impl Iterator<Item = Mention> + use<> {
+    in_pin(call, script).into_iter().chain(in_arguments(call))
+}
+
 /// Returns the user that `call` logs in as.
 pub(super) fn login(call: &Call, script: &Script) -> Option<String> {
-    let mut mentions = [in_pin(call, script), in_arguments(call)]
-        .into_iter()
-        .flatten();
-    Some(mentions.find(|it| it.verb == Verb::LogIn)?.name)
+    let login = mentions(call, script).find(|it| it.verb == Verb::LogIn)?;
+    Some(login.name)
 }
 
 /// Adds the assumed users to an active cluster, and returns the passwords that it gave them.
@@ -156,14 +140,10 @@ pub(super) fn assume(
     decisions: &mut Decisions,
 ) -> BTreeMap<String, String> {
     let mut passwords = BTreeMap::new();
-    if world.cluster.current().state() != ClusterState::Active {
-        return passwords;
-    }
     let mut mentions: Vec<_> = script
         .calls
         .iter()
-        .flat_map(|call| [in_pin(call, script), in_arguments(call)])
-        .flatten()
+        .flat_map(|call| mentions(call, script))
         .collect();
     mentions.extend(decisions.subjects("user:").into_iter().map(|name| Mention {
         verb: Verb::Other,
@@ -282,11 +262,8 @@ fn decide_user(
 
 /// Returns the first password that `name` logs in with, if the user could have it at the start.
 fn first_password<'a>(mentions: &'a [Mention], name: &str) -> Option<&'a str> {
-    let own = || {
-        mentions
-            .iter()
-            .filter(|it| it.name.eq_ignore_ascii_case(name))
-    };
+    let is_own = |it: &&Mention| it.name.eq_ignore_ascii_case(name);
+    let own = || mentions.iter().filter(is_own);
     let sets = |it: &&Mention| matches!(it.verb, Verb::Create | Verb::ChangePassword);
     let login = own()
         .take_while(|it| !sets(it))
