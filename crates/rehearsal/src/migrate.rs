@@ -7,7 +7,7 @@ use std::{
 
 use crate::{
     Action, Kind, Plan, Step,
-    document::{Form, markdown, masking, normalize, quoting::Scanner, script},
+    document::{Form, markdown, masking, normalize, script},
 };
 
 impl Plan {
@@ -50,28 +50,6 @@ fn original_offsets(source: &str) -> Vec<usize> {
     offsets
 }
 
-/// Returns the byte range of each step in a script, as found without the shell's parser.
-fn original_script_steps(source: &str) -> Vec<Range<usize>> {
-    let mut steps: Vec<Range<usize>> = Vec::new();
-    let mut scanner = Scanner::default();
-    let mut is_in_step = false;
-    let mut start = 0;
-    for line in source.split('\n') {
-        let end = start + line.len();
-        if line.trim().is_empty() {
-            is_in_step &= scanner.is_open();
-        } else if let Some(step) = steps.last_mut().filter(|_| is_in_step) {
-            step.end = end;
-        } else if !line.trim_start().starts_with('#') {
-            is_in_step = true;
-            steps.push(start..end);
-        }
-        scanner.scan(line);
-        start = end + 1;
-    }
-    steps
-}
-
 /// Returns the edited source and its actions, or `None` if the plan's steps haven't changed.
 fn regrouped(
     plan: &Plan,
@@ -81,7 +59,9 @@ fn regrouped(
     if !script::is_script(&source) || !script::is_for_bash(&source) {
         return None;
     }
-    let old = original_script_steps(&source);
+    // Earlier releases found the steps without the shell's parser.
+    let old = script::read_steps(&source, false)?;
+    let old: Vec<_> = old.into_iter().map(|step| step.range).collect();
     if script::steps(&source)?.iter().map(|it| &it.range).eq(&old) {
         return None;
     }

@@ -10,8 +10,7 @@ use std::{
 use dojo_base::text::Meaning;
 use dojo_lab::{LINE_MAX, Lab, ReplayRunner};
 use dojo_runbook::Values;
-use dojo_world::COPY_PASSWORD;
-use dojo_world::{Preset, World};
+use dojo_world::{COPY_PASSWORD, Preset, World};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -104,7 +103,7 @@ impl Rehearsal {
         let setup = Setup::given(world, &document);
         Ok(Self {
             world_without_files,
-            ..Self::with_setup(plan, Rc::new(document), setup, launch)
+            ..Self::with_setup(plan, document, setup, launch)
         })
     }
 
@@ -125,18 +124,18 @@ impl Rehearsal {
         let document = plan.document(&launch)?;
         let inference = Inference::new(&document, &plan.values, &launch, choices, seed)?;
         let setup = inference.setup.clone();
-        let mut rehearsal = Self::with_setup(plan, Rc::new(document), setup, launch);
+        let mut rehearsal = Self::with_setup(plan, document, setup, launch);
         rehearsal.inference = Some(Rc::new(inference));
         Ok(rehearsal)
     }
 
     fn with_setup(
         mut plan: Plan,
-        mut document: Rc<Document>,
+        mut document: Document,
         setup: Setup,
         launch: Rc<Launch>,
     ) -> Self {
-        Rc::make_mut(&mut document).select_distribution(setup.world.era());
+        document.select_distribution(setup.world.era());
         plan.actions.truncate(document.steps.len());
         let mut placeholders = Placeholders::new(&document, setup.world.instance.flavour);
         for password in launch.removed_passwords() {
@@ -150,7 +149,7 @@ impl Rehearsal {
             launch,
             inference: None,
             world_without_files: None,
-            document,
+            document: Rc::new(document),
             finished: Vec::new(),
             written_passwords: Rc::default(),
             used_passwords: Rc::default(),
@@ -491,13 +490,8 @@ impl Rehearsal {
     /// Returns a message for the user if the correction is too large.
     pub fn correct(&mut self, index: usize, correction: Correction) -> Result<(), String> {
         let mut plan = self.plan.clone();
-        plan.corrections.insert(
-            self.steps()
-                .get(index)
-                .ok_or("there's no such step")?
-                .offset(),
-            correction,
-        );
+        let step = self.steps().get(index).ok_or("there's no such step")?;
+        plan.corrections.insert(step.offset(), correction);
         plan.actions.truncate(index);
         let mut corrected = self.reopened(plan, Rc::clone(&self.launch))?;
         // An edit can change how earlier steps are read, such as by setting a variable.
@@ -565,14 +559,11 @@ impl Rehearsal {
             return Ok(());
         };
         let mut state = self.state().clone();
-        state.ledger.start_step(
-            step,
-            state.lab.world().instance.flavour,
-            action == Action::Skip,
-        );
+        let (flavour, is_skipped) = (state.lab.world().instance.flavour, action == Action::Skip);
+        state.ledger.start_step(step, flavour, is_skipped);
         state.read_wait(step);
         let (placeholders, values) = (&self.placeholders, &self.plan.values);
-        let mut outcome = if action == Action::Skip || step.commands.is_empty() {
+        let mut outcome = if is_skipped || step.commands.is_empty() {
             StepRun::new(&mut state, runner, placeholders, values, step).skip();
             outcome_without_running(step, action)
         } else if self.missing_values([index]).is_empty() {
@@ -634,24 +625,18 @@ const fn default_action(step: &Step) -> Action {
 }
 
 fn outcome_without_running(step: &Step, action: Action) -> Outcome {
-    let (status, note) = match (action, step.kind) {
-        (Action::Skip, _) if step.is_on_request => (
-            Status::Skipped,
-            Some(
-                "Rollback, cleanup, and troubleshooting steps run only on request, so this one was \
-                 only checked for spelling.",
-            ),
-        ),
-        (Action::Skip, _) => (Status::Skipped, None),
-        (_, Kind::Output) => (
-            Status::Skipped,
-            Some("Sample output isn't run or compared."),
-        ),
-        _ => (Status::Manual, None),
-    };
-    Outcome {
-        status,
-        notes: note.into_iter().map(str::to_owned).collect(),
+    let mut outcome = Outcome {
+        status: Status::Skipped,
         ..Outcome::default()
+    };
+    match (action, step.kind) {
+        (Action::Skip, _) if step.is_on_request => outcome.note(
+            "Rollback, cleanup, and troubleshooting steps run only on request, so this one was \
+             only checked for spelling.",
+        ),
+        (Action::Skip, _) => {}
+        (_, Kind::Output) => outcome.note("Sample output isn't run or compared."),
+        _ => outcome.status = Status::Manual,
     }
+    outcome
 }

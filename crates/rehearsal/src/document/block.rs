@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{invocation::Invocation, syntax};
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Command {
     pub line: usize,
     /// The command without its prompt. It can have several lines.
@@ -77,7 +77,7 @@ impl Command {
         self.invocations().last().is_some_and(|last| {
             last.outputs.is_empty()
                 && (["cat", "history", "man", "ps", "grep"].contains(&last.program())
-                    || ["help", "--help", "-h"].iter().any(|word| last.has(word)))
+                    || last.has_any(&["help", "--help", "-h"]))
         })
     }
 }
@@ -90,9 +90,9 @@ pub(crate) struct Answer {
 }
 
 impl Answer {
-    pub(super) fn bare(text: &str) -> Self {
+    pub(super) fn new(question: &str, text: &str) -> Self {
         Self {
-            question: String::new(),
+            question: question.to_owned(),
             text: text.to_owned(),
         }
     }
@@ -169,28 +169,22 @@ pub(super) fn classify(code: &str, info: &str, follows_output_cue: bool) -> (Kin
         .is_match(&language);
     let is_shell = shell_of(&language).is_some();
     let is_known = |line: &str| vocabulary::known_command(line.trim_start_matches("> ")).is_some();
+    let could_run = is_shell || is_plain;
+    let has_prompt = |line| vocabulary::prompted(line).is_some_and(|it| !it.command.is_empty());
     match language.as_str() {
         "output" | "log" | "mermaid" => (Kind::Output, false),
         "manual" => (Kind::Manual, false),
         _ if first.is_empty() => (Kind::Manual, true),
-        _ if lines
-            .clone()
-            .filter_map(vocabulary::prompted)
-            .any(|it| !it.command.is_empty()) =>
-        {
-            (Kind::Commands, false)
-        }
-        _ if (is_shell || is_plain) && is_known(first) => (Kind::Commands, follows_output_cue),
-        _ if (is_shell || is_plain) && opens_group(first, lines.clone().nth(1)) => {
-            (Kind::Commands, false)
-        }
-        _ if (is_shell || is_plain) && syntax::functions(first).next().is_some() => {
+        _ if lines.clone().any(has_prompt) => (Kind::Commands, false),
+        _ if could_run && is_known(first) => (Kind::Commands, follows_output_cue),
+        _ if could_run && opens_group(first, lines.clone().nth(1)) => (Kind::Commands, false),
+        _ if could_run && syntax::functions(first).next().is_some() => {
             (Kind::Commands, follows_output_cue)
         }
         _ if follows_output_cue && language != "shell" => (Kind::Output, is_shell),
         _ if is_shell && !vocabulary::is_output(first) => (Kind::Commands, false),
         _ if shape::is_command(first) && shape::is_cloudhsm(first) => (Kind::Commands, true),
-        _ if !is_shell && !is_plain => (Kind::Manual, is_known(first)),
+        _ if !could_run => (Kind::Manual, is_known(first)),
         _ if vocabulary::resembles_command(first)
             || lines.any(|line| {
                 is_known(line) && !shape::is_sentence(line) && !line.starts_with(['{', '['])
@@ -226,13 +220,8 @@ pub(super) fn statements(step: &Step) -> Vec<Command> {
         line: step.line + range.start,
         text: lines[range.start..range.end.min(lines.len())].join("\n"),
         target,
-        directory: None,
         host: host_of(target),
-        is_labeled: false,
-        has_alternative: false,
-        answers: Vec::new(),
-        distribution: None,
-        is_other_distribution: false,
+        ..Command::default()
     };
     script::statements(&step.code)
         .into_iter()
@@ -330,10 +319,8 @@ pub(super) fn commands(step: &Step) -> (Vec<Command>, BTreeSet<usize>) {
             directory: prompted.and_then(|it| it.directory).map(str::to_owned),
             host,
             is_labeled,
-            has_alternative: false,
-            answers: Vec::new(),
             distribution,
-            is_other_distribution: false,
+            ..Command::default()
         });
         is_listing = in_output && commands.last().is_some_and(Command::prints_commands);
     }
@@ -342,13 +329,9 @@ pub(super) fn commands(step: &Step) -> (Vec<Command>, BTreeSet<usize>) {
 
 fn answer(line: &str) -> Option<Answer> {
     if regex!(r"(?i)^(y|n|yes|no|(<|\{\{)[^<>]*pass[^<>]*(>|\}\}))$").is_match(line) {
-        return Some(Answer::bare(line));
+        return Some(Answer::new("", line));
     }
-    let (question, text) = vocabulary::question(line)?;
-    Some(Answer {
-        question: question.to_owned(),
-        text: text.to_owned(),
-    })
+    vocabulary::question(line).map(|(question, text)| Answer::new(question, text))
 }
 
 /// Returns `first` together with the lines that continue it.

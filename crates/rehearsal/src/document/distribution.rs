@@ -117,17 +117,8 @@ impl Document {
             .filter_map(|it| it.distribution)
             .collect();
         for step in &mut self.steps {
-            let is_left_out = if step.commands.is_empty() {
-                step.distribution
-                    .is_some_and(|it| !selected.is_empty() && !selected.contains(&it))
-            } else {
-                step.commands.iter().all(|it| it.is_other_distribution)
-            };
-            step.unread = if is_left_out {
-                Vec::new()
-            } else {
-                step.unread_in_any_tab.clone()
-            };
+            let is_left_out = |it| !selected.is_empty() && !selected.contains(&it);
+            step.is_other_distribution = step.distribution.is_some_and(is_left_out);
         }
     }
 }

@@ -67,15 +67,12 @@ fn other_language(text: &str) -> Option<&'static str> {
             .map(|(_, name)| name)
             .or((!first.contains("sh")).then_some("in another language"));
     }
-    if text
-        .lines()
-        .any(|line| line.starts_with("```") || line.starts_with("~~~"))
-    {
+    let has_line = |pattern: &regex_lite::Regex| text.lines().any(|line| pattern.is_match(line));
+    if has_line(regex!("^(```|~~~)")) {
         return None;
     }
     let mut outer =
         (text.lines()).filter(|line| !line.is_empty() && !line.starts_with([' ', '\t', '#']));
-    let has_line = |pattern: &regex_lite::Regex| text.lines().any(|line| pattern.is_match(line));
     if text.starts_with(['{', '[']) && saved::parse(text).is_ok() {
         Some("JSON")
     } else if has_line(regex!(

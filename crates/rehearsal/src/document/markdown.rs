@@ -80,9 +80,7 @@ pub(crate) fn read_steps(source: &str, masked: &str, unfenced: Vec<Step>) -> Opt
     };
     for (event, range) in Parser::new(masked).into_offset_iter() {
         match event {
-            Event::Text(text) if *text == masked[range.clone()] => {
-                reader.read_text(range);
-            }
+            Event::Text(text) if *text == masked[range.clone()] => reader.read_text(range),
             event => reader.read(event, range),
         }
         // Each pending command will be searched for in the next block.
@@ -107,12 +105,7 @@ pub(super) fn unescape(html: &str) -> String {
 impl Reader<'_> {
     /// Reads literal text, and any unfenced commands up to its end.
     fn read_text(&mut self, Range { mut start, end }: Range<usize>) {
-        while self
-            .unfenced
-            .front()
-            .is_some_and(|step| step.range.start < end)
-            && let Some(mut step) = self.unfenced.pop_front()
-        {
+        while let Some(mut step) = self.unfenced.pop_front_if(|step| step.range.start < end) {
             self.text += &self.source[start..step.range.start.max(start)];
             start = step.range.end.clamp(start, end);
             self.end_paragraph();
@@ -156,20 +149,15 @@ impl Reader<'_> {
             Event::End(TagEnd::CodeBlock) => {
                 self.in_code_or_heading = false;
                 let code = mem::take(&mut self.text);
-                match self.language.take() {
-                    Some(language) => self.push_block(Step {
+                let language = self.language.take();
+                if language.is_some() || !self.read_indented_fences(range.clone()) {
+                    self.push_block(Step {
                         code,
-                        language,
+                        form: language.as_ref().map_or(Form::Indented, |_| Form::Fenced),
+                        language: language.unwrap_or_default(),
                         range,
                         ..Step::default()
-                    }),
-                    None if self.read_indented_fences(range.clone()) => {}
-                    None => self.push_block(Step {
-                        code,
-                        range,
-                        form: Form::Indented,
-                        ..Step::default()
-                    }),
+                    });
                 }
             }
             Event::Start(Tag::HtmlBlock) if raw.trim_start().starts_with("<pre") => {
@@ -290,10 +278,8 @@ impl Reader<'_> {
         if text.starts_with('[') && (prose::host(&text).is_some() || distribution.is_some()) {
             self.cues.host = prose::host(&text);
             self.cues.distribution = distribution;
-            self.tab = Some((
-                self.cues,
-                self.source[..range.start].trim_end().ends_with("---"),
-            ));
+            let is_ruled = self.source[..range.start].trim_end().ends_with("---");
+            self.tab = Some((self.cues, is_ruled));
             return;
         }
         self.tab = None;
@@ -301,16 +287,14 @@ impl Reader<'_> {
         let title = prose::title(&text);
         self.headings.retain(|(outer, _)| *outer < level);
         let outer = self.heading_cues();
-        self.headings.push((
-            level,
-            Cues {
-                host: prose::host(&title).or(outer.host),
-                distribution: distribution.or(outer.distribution),
-                place: prose::place(&title).unwrap_or(outer.place),
-                is_on_request: outer.is_on_request
-                    || (!is_document_title && prose::is_on_request(&title)),
-            },
-        ));
+        let cues = Cues {
+            host: prose::host(&title).or(outer.host),
+            distribution: distribution.or(outer.distribution),
+            place: prose::place(&title).unwrap_or(outer.place),
+            is_on_request: outer.is_on_request
+                || (!is_document_title && prose::is_on_request(&title)),
+        };
+        self.headings.push((level, cues));
         if self.section.level.is_some_and(|outer| outer < level) {
             self.section.is_instruction = false;
         }
@@ -324,10 +308,7 @@ impl Reader<'_> {
     }
 
     fn heading_cues(&self) -> Cues {
-        self.headings
-            .last()
-            .map(|(_, cues)| *cues)
-            .unwrap_or_default()
+        self.headings.last().map_or_default(|(_, cues)| *cues)
     }
 
     fn end_paragraph(&mut self) {

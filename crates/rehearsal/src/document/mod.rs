@@ -148,8 +148,8 @@ pub struct Step {
     pub(crate) section: usize,
     host: Option<Flavour>,
     distribution: Option<Distribution>,
-    /// What `unread` is while the step's distribution is selected.
-    unread_in_any_tab: Vec<UnreadLine>,
+    /// Whether the selected commands are all for other distributions than the step's.
+    is_other_distribution: bool,
     /// The line numbers of the sample output between the commands.
     output_lines: BTreeSet<usize>,
     language: String,
@@ -188,10 +188,10 @@ impl Step {
             .collect()
     }
 
-    /// Returns the unread lines, unless the step is for the other operating system.
+    /// Returns the unread lines, unless they're for another operating system or distribution.
     pub(crate) fn unread_on(&self, flavour: Flavour) -> &[UnreadLine] {
         let applies = if self.commands.is_empty() {
-            self.host.is_none_or(|host| host == flavour)
+            !self.is_other_distribution && self.host.is_none_or(|host| host == flavour)
         } else {
             self.commands.iter().any(|command| command.runs_on(flavour))
         };
@@ -207,24 +207,21 @@ impl Step {
         if self.kind == Kind::Commands {
             (self.commands, self.output_lines) = block::commands(self);
         }
-        self.unread_in_any_tab = unread::lines(self);
+        self.unread = unread::lines(self);
         // Among real commands, a syntax summary is more likely to be a mistake.
         let is_synopsis = |command: &Command| shape::is_synopsis(&command.text, &self.title);
+        let is_help = |it: &Command| is_synopsis(it) || it.text.ends_with(" -h");
         if !matches!(self.form, Form::Script | Form::BashFile)
-            && !self.commands.is_empty()
-            && self
-                .commands
-                .iter()
-                .all(|it| is_synopsis(it) || it.text.ends_with(" -h"))
+            && self.commands.iter().all(is_help)
             && self.commands.iter().any(is_synopsis)
         {
             self.commands.clear();
-            self.unread_in_any_tab.clear();
+            self.unread.clear();
             (self.kind, self.is_guess) = (Kind::Output, true);
         }
         if let Some(last) = self.commands.last_mut() {
             last.answers
-                .extend(self.prose_answers.iter().map(|text| Answer::bare(text)));
+                .extend(self.prose_answers.iter().map(|text| Answer::new("", text)));
         }
     }
 }
@@ -299,16 +296,11 @@ impl Document {
 
     /// Returns `true` if the first command, apart from assignments, connects to the instance.
     pub(crate) fn starts_locally(&self) -> bool {
-        self.read_as != Source::BashScript
-            && self
-                .steps
-                .iter()
-                .filter(|step| step.place == Place::First)
-                .flat_map(|step| &step.commands)
-                .find(|command| {
-                    !regex!(r#"^(export |set "?)?\w+=|^chmod "#).is_match(&command.text)
-                })
-                .is_some_and(Command::connects)
+        let steps = self.steps.iter().filter(|step| step.place == Place::First);
+        let first = steps
+            .flat_map(|step| &step.commands)
+            .find(|it| !regex!(r#"^(export |set "?)?\w+=|^chmod "#).is_match(&it.text));
+        self.read_as != Source::BashScript && first.is_some_and(Command::connects)
     }
 
     /// Returns `true` if the prose says that the reader's `PATH` includes the tools.
@@ -347,14 +339,11 @@ fn mark_alternatives(steps: &mut [Step]) {
                 .filter(|it| it.host != Some(flavour))
             {
                 // Two versions of a command tend to share their most distinctive word.
-                let longest = command
-                    .words()
-                    .max_by_key(|word| word.len())
-                    .unwrap_or_default();
+                let longest = command.words().max_by_key(|word| word.len());
                 command.has_alternative = if command.is_labeled {
                     has_label || nearby.is_some()
                 } else {
-                    nearby.is_some_and(|words| words.contains(longest))
+                    nearby.is_some_and(|words| longest.is_some_and(|it| words.contains(it)))
                 };
             }
         }

@@ -4,12 +4,8 @@ use super::{Document, Form};
 
 /// Wraps `code` in a fence that nothing inside it can close.
 pub(crate) fn fenced(code: &str, language: &str) -> String {
-    let longest = code
-        .split(|c| c != '`')
-        .map(str::len)
-        .max()
-        .unwrap_or_default();
-    let fence = "`".repeat(longest.max(2) + 1);
+    let longest = code.split(|c| c != '`').map(str::len).fold(2, usize::max);
+    let fence = "`".repeat(longest + 1);
     format!("{fence}{language}\n{code}\n{fence}")
 }
 

@@ -29,7 +29,7 @@ pub(super) fn statements(source: &str) -> Vec<Range<usize>> {
 }
 
 /// Says for each line whether it continues a command from the line before.
-pub(super) fn continuations(source: &str, is_for_bash: bool) -> Vec<bool> {
+fn continuations(source: &str, is_for_bash: bool) -> Vec<bool> {
     let mut scanner = Scanner::default();
     let scan = |line| {
         let is_open = scanner.is_open();
@@ -77,7 +77,11 @@ pub(crate) fn is_script(source: &str) -> bool {
 
 /// Returns `None` if there are too many steps.
 pub(crate) fn steps(source: &str) -> Option<Vec<Step>> {
-    let is_for_bash = is_for_bash(source);
+    read_steps(source, is_for_bash(source))
+}
+
+/// Like [`steps`], but uses the shell's parser only if `is_for_bash`.
+pub(crate) fn read_steps(source: &str, is_for_bash: bool) -> Option<Vec<Step>> {
     let mut steps: Vec<Step> = Vec::new();
     let continues = continuations(source, is_for_bash);
     let language = if is_for_bash && has_shebang(source) {

@@ -1,7 +1,5 @@
 //! Finds the commands that are outside code blocks: on lines of their own, in lists, and in tables.
 
-use std::ops::Range;
-
 use pulldown_cmark::{Event, Parser, Tag};
 
 use super::{Form, Kind, STEPS_MAX, Step, prose, quoting::Scanner, shape, unread, vocabulary};
@@ -136,18 +134,11 @@ impl<'a> Finder<'a> {
             std::mem::replace(&mut previous, c) != '\\' && c == separator && !is_in_code
         });
         for (column, cell) in cells.enumerate() {
-            let is_on_request = is_remedy
-                || self
-                    .columns
-                    .get(column)
-                    .is_some_and(|it| prose::is_on_request(it));
+            let heading = self.columns.get(column);
+            let is_on_request = is_remedy || heading.is_some_and(|it| prose::is_on_request(it));
             // A reference table starts with the command, and a procedure starts with the task.
-            let is_procedure = is_numbered
-                || column > 1
-                    && self
-                        .columns
-                        .get(column)
-                        .is_some_and(|it| it.contains("Command"));
+            let is_procedure =
+                is_numbered || column > 1 && heading.is_some_and(|it| it.contains("Command"));
             // The spaces keep each offset the same.
             for part in cell.replace("\\`<br>`", "       ").split_inclusive("<br>") {
                 let start = offset + part.len() - part.trim_start().len();
@@ -216,11 +207,6 @@ impl<'a> Finder<'a> {
         } else {
             return false;
         };
-        self.push(code, kind, form, start..start + text.len());
-        true
-    }
-
-    fn push(&mut self, code: String, kind: Kind, form: Form, range: Range<usize>) {
         self.scanner = Scanner::default();
         self.scanner.scan(&code);
         self.steps.push(Step {
@@ -228,9 +214,10 @@ impl<'a> Finder<'a> {
             kind,
             is_guess: kind == Kind::Manual,
             form,
-            range,
+            range: start..start + text.len(),
             ..Step::default()
         });
+        true
     }
 }
 

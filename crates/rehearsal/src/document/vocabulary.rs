@@ -6,9 +6,10 @@ use dojo_world::Tool;
 use crate::spelling::is_near;
 
 /// What a command is meant to be typed into.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Target {
     /// Whichever shell the machine has.
+    #[default]
     Shell,
     Bash,
     Cmd,

@@ -90,13 +90,8 @@ impl Placeholders {
         let mut slots = self.in_command(command);
         let fetches = self.fetches(&command.text).into_iter();
         for Fetch { range, .. } in fetches.filter(|_| self.is_bash(command.target)) {
-            slots.retain(|slot| {
-                slot.range.start == range.start || !range.contains(&slot.range.start)
-            });
-            if let Some(slot) = slots
-                .iter_mut()
-                .find(|slot| slot.range.start == range.start)
-            {
+            slots.retain(|slot| !(range.start + 1..range.end).contains(&slot.range.start));
+            if let Some(slot) = slots.iter_mut().find(|it| it.range.start == range.start) {
                 slot.range.end = range.end + 1;
             }
         }

@@ -186,22 +186,17 @@ impl Placeholders {
                         slot
                     }));
                 }
-                for Slot {
-                    placeholder, form, ..
-                } in slots
-                {
-                    if matches!(form, Form::NearMiss(_)) {
-                        all.near_misses.insert(placeholder.key());
+                for slot in slots {
+                    let (key, placeholder) = (slot.placeholder.key(), slot.placeholder);
+                    if matches!(slot.form, Form::NearMiss(_)) {
+                        all.near_misses.insert(key.clone());
                     } else {
-                        regular_keys.insert(placeholder.key());
+                        regular_keys.insert(key.clone());
                     }
-                    keys.push(placeholder.key());
-                    let is_new = !all.by_key.contains_key(&placeholder.key());
+                    keys.push(key.clone());
+                    let is_new = !all.by_key.contains_key(&key);
                     all.count += usize::from(is_new && !placeholder.is_removed_password());
-                    let known = all
-                        .by_key
-                        .entry(placeholder.key())
-                        .or_insert(placeholder.clone());
+                    let known = all.by_key.entry(key).or_insert(placeholder.clone());
                     known.is_secret |= placeholder.is_secret;
                     let is_unknown = known.variable.is_none() && known.role.is_none();
                     if known.role == Some(Role::Unused)
@@ -519,15 +514,14 @@ fn describe(name: &str, before: &str, after: &str) -> Placeholder {
         .map(|found| found[1].to_owned());
     // This covers commands in strings and here-documents, which aren't parsed.
     let password_position = regex!(
-        r#"(password[ =]|--pin[ =]|pass:|PIN=\S*:|loginHSM .*-p |"#,
+        r#"(password[ =]|--pin[ =]|pass:|PIN=(\S*:)?|loginHSM .*-p |"#,
         r#"(loginHSM|createUser|changePswd) +\w+ +(<[^>]*>|\S+) +)["']?$"#,
     );
     Placeholder {
         name: name.trim().to_owned(),
         is_secret: names_secret(name)
             || variable.as_deref().is_some_and(names_secret)
-            || password_position.is_match(before) && !after.starts_with(':')
-            || regex!(r#"PIN=["']?$"#).is_match(before) && !after.starts_with(':'),
+            || password_position.is_match(before) && !after.starts_with(':'),
         variable,
         role: None,
     }

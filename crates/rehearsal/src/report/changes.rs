@@ -12,6 +12,16 @@ struct Resource {
     password: Option<String>,
 }
 
+impl Resource {
+    const fn new(name: String, properties: Vec<String>) -> Self {
+        Self {
+            name,
+            properties,
+            password: None,
+        }
+    }
+}
+
 /// Resources by the ID of the cluster whose HSMs hold them, if any, and then by their own identity.
 type Inventory = BTreeMap<(Option<String>, String), Resource>;
 
@@ -48,100 +58,68 @@ pub fn between(before: &World, after: &World) -> Vec<(&'static str, String)> {
 
 fn differences(old: &Resource, new: &Resource) -> Vec<String> {
     let only_in = |one: &Resource, other: &Resource| {
-        let unique = one
-            .properties
-            .iter()
-            .filter(|it| !other.properties.contains(it));
-        unique.cloned().collect::<Vec<_>>().join(", ")
+        let mut unique = one.properties.clone();
+        unique.retain(|it| !other.properties.contains(it));
+        unique.join(", ")
     };
     let properties = match (only_in(old, new), only_in(new, old)) {
         (lost, gained) if lost.is_empty() => gained,
         (lost, gained) if gained.is_empty() => format!("no longer {lost}"),
         (lost, gained) => format!("{lost} -> {gained}"),
     };
-    let password = (old.password != new.password).then(|| "new password".to_owned());
-    [properties]
-        .into_iter()
-        .filter(|it| !it.is_empty())
-        .chain(password)
-        .collect()
+    let mut details = Vec::new();
+    details.extend((!properties.is_empty()).then_some(properties));
+    details.extend((old.password != new.password).then(|| "new password".to_owned()));
+    details
 }
 
 fn inventory(world: &World) -> Inventory {
     let account = world.effective_account();
-    let mut all = Inventory::new();
-    let mut add = |name: String, properties: Vec<String>| {
-        all.insert(
-            (None, name.to_lowercase()),
-            Resource {
-                name,
-                properties,
-                password: None,
-            },
-        );
-    };
+    let mut resources = Vec::new();
+    // The resources that can only be added or removed.
+    let mut names = Vec::new();
     for record in account.live_records() {
         let mut properties = vec![
             record.cluster.state().to_string(),
             record.hsm_type.clone(),
             format!("{}-day backup retention", record.retention_days()),
         ];
-        properties.extend(
-            record
-                .cluster
-                .nodes()
-                .iter()
-                .take(1)
-                .flat_map(|node| policies(node.hsm())),
-        );
-        add(record.cluster.id().to_owned(), properties);
+        if let Some(node) = record.cluster.nodes().first() {
+            properties.extend(policies(node.hsm()));
+        }
+        resources.push(Resource::new(record.cluster.id().to_owned(), properties));
         for (id, zone) in record.active_hsms() {
-            add(format!("{id} in {zone}"), Vec::new());
+            names.push(format!("{id} in {zone}"));
         }
     }
     // AWS takes the other backups by itself.
-    for backup in account
-        .backups
-        .iter()
-        .filter(|it| it.source_id().is_some() && it.is_ready())
-    {
-        add(
-            format!("{}, a copy in another Region", backup.id),
-            Vec::new(),
-        );
+    let copies = account.backups.iter().filter(|it| it.source_id().is_some());
+    for backup in copies.filter(|it| it.is_ready()) {
+        names.push(format!("{}, a copy in another Region", backup.id));
     }
     for group in &account.groups {
         for rule in group.rules.iter().filter(|rule| rule.source != group.id) {
-            let (first, last) = rule.ports;
-            add(
-                format!(
-                    "rule in {} for ports {first}-{last} from {}",
-                    group.id, rule.source
-                ),
-                Vec::new(),
-            );
+            let (id, (first, last), source) = (&group.id, rule.ports, &rule.source);
+            names.push(format!(
+                "rule in {id} for ports {first}-{last} from {source}"
+            ));
         }
     }
     for id in &account.instance_groups {
-        add(
-            format!("security group {id} on the client instance"),
-            Vec::new(),
-        );
+        names.push(format!("security group {id} on the client instance"));
     }
+    resources.extend(names.into_iter().map(|it| Resource::new(it, Vec::new())));
     for store in &account.key_stores {
-        add(
-            format!("key store `{}`", store.name()),
-            vec![store.state_name().to_owned()],
-        );
+        let name = format!("key store `{}`", store.name());
+        resources.push(Resource::new(name, vec![store.state_name().to_owned()]));
     }
-
     if let Some(version) = cli_package_version(&world.instance) {
-        add(
-            "CloudHSM CLI on the client instance".to_owned(),
-            vec![version.to_owned()],
-        );
+        let name = "CloudHSM CLI on the client instance".to_owned();
+        resources.push(Resource::new(name, vec![version.to_owned()]));
     }
 
+    let identified = |it: Resource| ((None, it.name.to_lowercase()), it);
+    let mut all: Inventory = resources.into_iter().map(identified).collect();
     let has_several = world.cluster.all().nth(1).is_some();
     for cluster in world.cluster.all() {
         for (identity, mut resource) in cluster.nodes().iter().flat_map(|node| contents(node.hsm()))
@@ -167,17 +145,12 @@ fn policies(hsm: &Hsm) -> Vec<String> {
         .map(|(service, name)| format!("{} approvals for {name} changes", hsm.m_value(service)))
         .collect();
     let mutual_tls = hsm.mutual_tls();
-    policies.extend(
-        mutual_tls
-            .anchors
-            .iter()
-            .map(|it| format!("trusts client CA {}", it.reference)),
-    );
-    policies.extend(
-        mutual_tls
-            .is_enforced
-            .then(|| "enforces mutual TLS".to_owned()),
-    );
+    for anchor in &mutual_tls.anchors {
+        policies.push(format!("trusts client CA {}", anchor.reference));
+    }
+    if mutual_tls.is_enforced {
+        policies.push("enforces mutual TLS".to_owned());
+    }
     policies
 }
 
@@ -192,25 +165,17 @@ fn contents(hsm: &Hsm) -> impl Iterator<Item = (String, Resource)> {
                 UserType::Preco => "unactivated admin",
                 _ => "admin",
             };
-            let properties = [
-                (true, role),
-                (user.has_quorum_key(), "has a quorum key"),
-                (user.has_two_factor(), "uses MFA"),
-                (hsm.is_locked(user), "locked out"),
-            ];
+            let mut properties = vec![role.to_owned()];
+            properties.extend(user.has_quorum_key().then(|| "has a quorum key".into()));
+            properties.extend(user.has_two_factor().then(|| "uses MFA".into()));
+            properties.extend(hsm.is_locked(user).then(|| "locked out".into()));
+            let name = format!("user `{}`", user.name());
+            let identity = format!("{name} {}", user.user_type() == UserType::Cu);
             let resource = Resource {
-                name: format!("user `{}`", user.name()),
-                properties: properties
-                    .into_iter()
-                    .filter(|(holds, _)| *holds)
-                    .map(|(_, text)| text.to_owned())
-                    .collect(),
                 password: user.password_digest(),
+                ..Resource::new(name, properties)
             };
-            (
-                format!("{} {}", resource.name, user.user_type() == UserType::Cu),
-                resource,
-            )
+            (identity, resource)
         });
     let keys = hsm.keys().iter().filter(|key| key.is_token());
     users.chain(keys.map(|key| (format!("key {}", key.handle), describe_key(key))))
@@ -223,17 +188,11 @@ fn describe_key(key: &Key) -> Resource {
         Class::Private => "private",
     };
     let mut properties = vec![format!("owned by `{}`", key.owner)];
-    properties.extend(
-        key.shared_with
-            .iter()
-            .map(|name| format!("shared with `{name}`")),
-    );
+    for name in &key.shared_with {
+        properties.push(format!("shared with `{name}`"));
+    }
     if key.class != Class::Public && key.has(Flag::Extractable) {
         properties.push("extractable".to_owned());
     }
-    Resource {
-        name: format!("{class} key `{}`", key.label),
-        properties,
-        password: None,
-    }
+    Resource::new(format!("{class} key `{}`", key.label), properties)
 }

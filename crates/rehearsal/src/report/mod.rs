@@ -77,14 +77,12 @@ impl<'a> Report<'a> {
         for (index, step) in rehearsal.steps().iter().enumerate() {
             let record = records.next();
             let outcome = rehearsal.outcome(index);
-            let status = outcome.map(|it| it.status).unwrap_or_default();
-            let mut notes = Vec::new();
-            if step.is_guess {
-                notes.push(match step.kind {
-                    Kind::Commands => "Guessed that this block has commands.",
-                    Kind::Output | Kind::Manual => "Guessed that this block has no commands.",
-                });
-            }
+            let status = outcome.map_or_default(|it| it.status);
+            let mut notes = match step.kind {
+                _ if !step.is_guess => Vec::new(),
+                Kind::Commands => vec!["Guessed that this block has commands."],
+                Kind::Output | Kind::Manual => vec!["Guessed that this block has no commands."],
+            };
             if rehearsal.is_corrected(index) {
                 notes.push("You edited this step.");
             }
@@ -145,14 +143,11 @@ impl<'a> Report<'a> {
             .into_iter()
             .filter_map(|placeholder| {
                 let value = match rehearsal.value(placeholder) {
-                    Some(_) if placeholder.is_secret => MASK.to_owned(),
                     Some(value) => rehearsal.mask(value),
-                    None if placeholder.is_secret => {
-                        rehearsal.offer(placeholder).map(|_| MASK.to_owned())?
-                    }
                     None => rehearsal.offer(placeholder)?,
                 };
-                Some((placeholder.name.as_str(), value))
+                let shown = if placeholder.is_secret { MASK } else { &value };
+                Some((placeholder.name.as_str(), shown.to_owned()))
             })
             .collect()
     }

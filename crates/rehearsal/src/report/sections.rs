@@ -125,12 +125,14 @@ impl Report<'_> {
         let after = &self.rehearsal.final_world();
         let masked = |label, text: &str| item(label, self.rehearsal.mask(text));
         let changes = changes::between(before, after);
+        let changes = changes.iter().map(|(sign, text)| masked(*sign, text));
         let damage = Comparison::new(before, after).full();
+        let damage = damage.iter().map(|it| masked("!", it.description()));
+        let records = self.rehearsal.records();
+        let irreversible = records.flat_map(|record| record.irreversible.iter().copied());
         let findings = self.new_findings().iter().map(|it| {
-            masked(
-                status_label(it.status),
-                &format!("{}. {}", it.title, it.fix),
-            )
+            let text = format!("{}. {}", it.title, it.fix);
+            masked(status_label(it.status), &text)
         });
         [
             problems("failed", "Failed"),
@@ -143,23 +145,9 @@ impl Report<'_> {
                 self.unrun_commands(),
             ),
             ("warnings", "Warnings", self.warnings()),
-            (
-                "changes",
-                "Changes",
-                changes
-                    .iter()
-                    .map(|(sign, text)| masked(*sign, text))
-                    .collect(),
-            ),
-            (
-                "damage",
-                "Lost or exposed",
-                damage
-                    .iter()
-                    .map(|it| masked("!", it.description()))
-                    .collect(),
-            ),
-            ("irreversible", "Can't be undone", self.irreversible_steps()),
+            ("changes", "Changes", changes.collect()),
+            ("damage", "Lost or exposed", damage.collect()),
+            ("irreversible", "Can't be undone", merge(irreversible)),
             ("review", "New review findings", findings.collect()),
             ("assumptions", "Assumptions", self.assumptions()),
         ]
@@ -247,39 +235,28 @@ impl Report<'_> {
         items
     }
 
-    fn irreversible_steps(&self) -> Vec<Item> {
-        let records = self.rehearsal.records();
-        merge(records.flat_map(|record| record.irreversible.iter().copied()))
-    }
-
     fn assumptions(&self) -> Vec<Item> {
-        let assumptions = self.rehearsal.assumptions().iter();
-        let mut items: Vec<_> = assumptions
-            .map(|it| {
-                item(
-                    "Start",
-                    self.rehearsal
-                        .mask(&format!("{} (`{}={}`)", it.text, it.name, it.value)),
-                )
-            })
-            .collect();
-        items.extend(
-            self.values()
-                .iter()
-                .map(|(name, value)| item("Value", format!("{name}: {value}"))),
-        );
-        let attempted = self
-            .steps
-            .iter()
-            .zip(self.rehearsal.records())
-            .filter(|(step, _)| step.status >= Status::Ran);
-        items.extend(merge(attempted.flat_map(|(step, record)| {
-            let notes = step
-                .notes
-                .iter()
-                .filter(|note| !record.warnings.values().any(|it| it == *note));
-            notes.map(|note| (step.line, *note))
-        })));
+        let mut items = Vec::new();
+        for it in self.rehearsal.assumptions() {
+            let text = format!("{} (`{}={}`)", it.text, it.name, it.value);
+            items.push(item("Start", self.rehearsal.mask(&text)));
+        }
+        for (name, value) in self.values() {
+            items.push(item("Value", format!("{name}: {value}")));
+        }
+        let mut notes = Vec::new();
+        for (step, record) in self.steps.iter().zip(self.rehearsal.records()) {
+            let is_listed = |note: &&&str| {
+                step.status >= Status::Ran && !record.warnings.values().any(|it| it == *note)
+            };
+            notes.extend(
+                step.notes
+                    .iter()
+                    .filter(is_listed)
+                    .map(|note| (step.line, *note)),
+            );
+        }
+        items.extend(merge(notes.into_iter()));
         items
     }
 }

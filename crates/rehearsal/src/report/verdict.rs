@@ -103,44 +103,37 @@ impl Report<'_> {
         ] {
             sentences.extend((count > 0).then(|| format!("{}{ending}.", pluralize(count, noun))));
         }
-        let (verdict, conclusion) = if has(Status::Failed) {
-            let is_unreadable = count(Subject::File, true) > 0;
-            (
-                Verdict::Failed,
-                is_unreadable.then_some("Bash can't run this file."),
-            )
-        } else if has(Status::ToDo) {
-            (Verdict::Inconclusive, Some("The rehearsal isn't finished."))
-        } else if has_doubt {
-            (Verdict::Inconclusive, Some("The result is inconclusive."))
-        } else if !has_run {
-            (
-                Verdict::Inconclusive,
-                Some("Inconclusive: no CloudHSM commands were found to run."),
-            )
+        let verdict = if has(Status::Failed) {
+            Verdict::Failed
+        } else if has(Status::ToDo) || has_doubt || !has_run {
+            Verdict::Inconclusive
         } else {
-            (
-                Verdict::Succeeded,
-                (untested == 0).then_some("Every selected command succeeded."),
-            )
+            Verdict::Succeeded
+        };
+        let conclusion = match verdict {
+            Verdict::Failed => {
+                (count(Subject::File, true) > 0).then_some("Bash can't run this file.")
+            }
+            Verdict::Succeeded => (untested == 0).then_some("Every selected command succeeded."),
+            _ if has(Status::ToDo) => Some("The rehearsal isn't finished."),
+            _ if has_doubt => Some("The result is inconclusive."),
+            _ => Some("Inconclusive: no CloudHSM commands were found to run."),
         };
         sentences.extend(conclusion.map(str::to_owned));
         if verdict == Verdict::Succeeded {
             let harm: Vec<_> = self.new_harm().iter().map(|it| &*it.title).collect();
-            let (count, titles) = (
-                pluralize(harm.len(), "problem"),
-                self.rehearsal.mask(&harm.join(". ")),
-            );
-            sentences.extend(
-                (!harm.is_empty()).then(|| {
-                    format!("But the runbook causes {count} that must be fixed: {titles}.")
-                }),
-            );
+            if !harm.is_empty() {
+                let count = pluralize(harm.len(), "problem");
+                let titles = self.rehearsal.mask(&harm.join(". "));
+                sentences.push(format!(
+                    "But the runbook causes {count} that must be fixed: {titles}."
+                ));
+            }
+            if has(Status::Manual) || has(Status::Skipped) {
+                sentences.push("Manual and skipped steps weren't tested.".to_owned());
+            }
         } else if verdict == Verdict::Inconclusive && !has(Status::ToDo) {
             sentences.extend(self.way_to_settle());
-        }
-        if verdict == Verdict::Succeeded && (has(Status::Manual) || has(Status::Skipped)) {
-            sentences.push("Manual and skipped steps weren't tested.".to_owned());
         }
         if self.rehearsal.records().any(|it| it.needs_retired_type) {
             sentences.push(

@@ -181,14 +181,7 @@ impl Passwords {
             }
         }
         ranges.sort_by_key(|range| (range.start, Reverse(range.end)));
-        let mut end = 0;
-        ranges.retain(|range| {
-            let is_separate = range.start >= end;
-            if is_separate {
-                end = range.end;
-            }
-            is_separate
-        });
+        ranges.dedup_by(|later, kept| later.start < kept.end);
         ranges
     }
 

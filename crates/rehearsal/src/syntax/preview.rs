@@ -142,7 +142,7 @@ impl Preview {
             ..Scope::default()
         };
         let bodies = functions.into_iter().map(|(name, body)| {
-            self.enter(&body, &scope);
+            self.enter(&body, scope.clone());
             (name, std::mem::take(&mut self.calls))
         });
         bodies.collect()
@@ -156,7 +156,7 @@ impl Preview {
     /// Returns the calls in the `EXIT` trap.
     pub(crate) fn end(&mut self) -> Vec<Call> {
         let trap = std::mem::take(&mut self.exit_trap);
-        self.enter(&trap, &Scope::default());
+        self.enter(&trap, Scope::default());
         std::mem::take(&mut self.calls)
     }
 
@@ -174,7 +174,7 @@ impl Preview {
                 {
                     let header = self.expand(first, scope);
                     let words = header.words.get(3..).unwrap_or(&scope.arguments).to_vec();
-                    self.walk_loop(name, &words, body, scope);
+                    self.walk_loop(name, &words, body, scope.clone());
                 }
                 ("shift", count) => {
                     scope.has_guessed_arguments |= scope.has_branched;
@@ -187,34 +187,22 @@ impl Preview {
         }
     }
 
-    fn walk_loop(&mut self, name: &str, words: &[String], body: &[Invocation], scope: &Scope) {
+    fn walk_loop(&mut self, name: &str, words: &[String], body: &[Invocation], mut scope: Scope) {
         let is_known =
             !words.is_empty() && !words.iter().any(|word| word.contains(['$', '*', '{']));
+        scope.repeats |= !is_known;
         let unknown = [UNKNOWN.to_owned()];
         for word in if is_known { words } else { &unknown } {
             self.set(name, word);
-            let repeats = scope.repeats || !is_known;
-            self.enter(
-                body,
-                &Scope {
-                    repeats,
-                    ..scope.clone()
-                },
-            );
+            self.enter(body, scope.clone());
         }
     }
 
-    fn enter(&mut self, body: &[Invocation], scope: &Scope) {
+    fn enter(&mut self, body: &[Invocation], mut scope: Scope) {
         if scope.depth < DEPTH_MAX && self.nested_words < NESTED_WORDS_MAX {
             self.nested_words += 1 + body.iter().map(|it| 1 + it.words.len()).sum::<usize>();
-            let depth = scope.depth + 1;
-            self.walk(
-                body,
-                &mut Scope {
-                    depth,
-                    ..scope.clone()
-                },
-            );
+            scope.depth += 1;
+            self.walk(body, &mut scope);
         }
     }
 
@@ -241,23 +229,20 @@ impl Preview {
         }
         if let Some(body) = self.functions.get(call.program()).cloned() {
             self.called.insert(call.program().to_owned());
-            let arguments = call.arguments().to_vec();
-            return self.enter(
-                &body,
-                &Scope {
-                    arguments,
-                    input: call.document.into(),
-                    has_branched: false,
-                    ..scope.clone()
-                },
-            );
+            let inner = Scope {
+                arguments: call.arguments().to_vec(),
+                input: call.document.into(),
+                has_branched: false,
+                ..scope.clone()
+            };
+            return self.enter(&body, inner);
         }
 
         if let ("trap", [handler, signals @ ..]) = (call.program(), call.arguments()) {
             if signals.iter().any(|it| it == "EXIT" || it == "0") {
                 self.exit_trap = outline(handler);
             } else if !self.follows_values {
-                self.enter(&outline(handler), scope);
+                self.enter(&outline(handler), scope.clone());
             }
         }
 
@@ -292,14 +277,9 @@ impl Preview {
         let start = usize::from([".", "bash", "sh", "source"].contains(&call.program()));
         let path = call.words.get(start);
         if let Some(body) = path.and_then(|it| self.scripts.get(file_name(it))).cloned() {
-            let arguments = call.words[start + 1..].to_vec();
-            self.enter(
-                &body,
-                &Scope {
-                    arguments,
-                    ..scope.clone()
-                },
-            );
+            let mut inner = scope.clone();
+            inner.arguments = call.words[start + 1..].to_vec();
+            self.enter(&body, inner);
         } else if let Some(tool) = call.started_tool() {
             let file = call.inputs.first().and_then(|path| self.files.get(path));
             let input = match file {
@@ -311,10 +291,10 @@ impl Preview {
                 self.add_tool_line(tool, line, scope);
             }
         } else if let Some(inner) = trailing_command(call).filter(|_| is_launcher) {
-            self.enter(&[inner], scope);
+            self.enter(&[inner], scope.clone());
         } else if is_launcher || saves_script {
             for script in scripts(call) {
-                self.enter(&outline(script), scope);
+                self.enter(&outline(script), scope.clone());
             }
         }
     }
