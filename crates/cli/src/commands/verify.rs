@@ -29,8 +29,31 @@ const EXIT_FAILED: i32 = 1;
 /// Exit status if there were no failures but this version of HSM Dojo couldn't replay some files.
 const EXIT_UNVERIFIED: i32 = 3;
 
+/// Fails if the options conflict, or if there's no file.
+fn check_usage(args: &CommandArgs) -> Result<(), Failure> {
+    let is_table = args.json || args.csv;
+    let message = if args.operands.is_empty() {
+        "'verify' requires a result file"
+    } else if args.json && args.csv {
+        "--json and --csv can't be used together"
+    } else if args.gradebook && is_table {
+        "--gradebook can't be used with --json or --csv"
+    } else if let Some(exam) = (args.exams.iter()).find(|it| args.optional_exams.contains(it)) {
+        &format!(
+            "--exam and --no-exam both name {}. Remove one of them",
+            exam.id()
+        )
+    } else if is_table && args.exams.len() + args.optional_exams.len() > 0 {
+        "--exam applies only to course grades, so it can't be used with --json or --csv"
+    } else {
+        return Ok(());
+    };
+    Err(Subcommand::Verify.usage_error(message))
+}
+
 /// Runs `hsm-dojo verify`. If a file can't be read, prints a notice and continues with the rest.
 pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
+    check_usage(&command_args)?;
     let CommandArgs {
         operands,
         json,
@@ -40,29 +63,6 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         optional_exams,
         ..
     } = command_args;
-    if operands.is_empty() {
-        return Err(Subcommand::Verify.usage_error("'verify' requires a result file"));
-    }
-    if json && csv {
-        return Err(Subcommand::Verify.usage_error("--json and --csv can't be used together"));
-    }
-    if gradebook && (json || csv) {
-        return Err(
-            Subcommand::Verify.usage_error("--gradebook can't be used with --json or --csv")
-        );
-    }
-    if let Some(exam) = exams.iter().find(|it| optional_exams.contains(it)) {
-        let message = format!(
-            "--exam and --no-exam both name {}. Remove one of them",
-            exam.id()
-        );
-        return Err(Subcommand::Verify.usage_error(&message));
-    }
-    if exams.len() + optional_exams.len() > 0 && (json || csv) {
-        return Err(Subcommand::Verify.usage_error(
-            "--exam applies only to course grades, so it can't be used with --json or --csv",
-        ));
-    }
 
     let mut submissions = Submissions::default();
     for exam in exams.iter().chain(&optional_exams) {

@@ -36,17 +36,32 @@ fn a_mark_that_was_saved_as_a_prerequisites_text_becomes_its_id() {
 
 #[test]
 fn check_marks_apply_only_to_the_cluster_that_they_were_made_for() {
-    for (id, name, old, kept) in [
-        ("tear-down", "CLUSTER_ID", "old", Some(0)),
-        ("tear-down", "CLUSTER_ID", " new ", None),
-        ("tear-down", "CLUSTER_ID", "", None),
-        ("tear-down", "HSM_IP", "old", None),
-        ("activate-windows", "HSM_IP", "old", Some(0)),
-        ("back-up-and-restore", "TEST_CLUSTER_ID", "old", Some(8)),
+    let (one, two) = ("cluster-aaaaaaaaaaa", "cluster-bbbbbbbbbbb");
+    for (id, name, old, new, kept) in [
+        ("tear-down", "CLUSTER_ID", one, two, Some(0)),
+        (
+            "tear-down",
+            "CLUSTER_ID",
+            " cluster-bbbbbbbbbbb ",
+            two,
+            None,
+        ),
+        ("tear-down", "CLUSTER_ID", "", two, None),
+        ("tear-down", "CLUSTER_ID", one, "cluster-aaaaaaaaaaa!", None),
+        ("tear-down", "HSM_IP", "10.0.0.1", "10.0.0.2", None),
+        (
+            "activate-windows",
+            "HSM_IP",
+            "10.0.0.1",
+            "10.0.0.2",
+            Some(0),
+        ),
+        ("activate-windows", "HSM_IP", "10.0.0.1", "10.0.0.", None),
+        ("back-up-and-restore", "TEST_CLUSTER_ID", one, two, Some(8)),
     ] {
         let runbook = Runbook::find(id).unwrap();
         let ids = || runbook.steps().map(|step| step.id.clone());
-        let [old, new] = [old, "new"].map(|value| Values::from([(name.into(), value.into())]));
+        let [old, new] = [old, new].map(|value| Values::from([(name.into(), value.into())]));
         let expected: BTreeSet<_> = ids().take(kept.unwrap_or(usize::MAX)).collect();
         assert_eq!(
             runbook.valid_marks(&ids().collect(), &old, &new),
