@@ -168,7 +168,7 @@ fn oaep(raw: CK_RSA_PKCS_OAEP_PARAMS) -> Oaep {
             hash: MechanismType(raw.hashAlg),
             mgf: raw.mgf,
         },
-        has_label: raw.ulSourceDataLen != 0,
+        has_label: raw.ulSourceDataLen != 0 || !raw.pSourceData.is_null(),
     }
 }
 

@@ -32,12 +32,17 @@ impl Entry {
 
     /// Returns the lines for a failed call: the real library's, followed by an explanation.
     pub fn failure(function: &str, error: &Error) -> Vec<Self> {
-        // Applications probe for optional attributes, and those errors would bury the real ones.
-        let is_probe = function == "C_GetAttributeValue"
-            && [Code::ATTRIBUTE_TYPE_INVALID, Code::ATTRIBUTE_SENSITIVE].contains(&error.code)
-            && !error.is_not_simulated;
+        // Clients probe for optional features and recover, and those errors would bury real ones.
+        let level = match (function, error.code) {
+            _ if error.is_not_simulated => Level::Error,
+            ("C_GetAttributeValue", Code::ATTRIBUTE_TYPE_INVALID | Code::ATTRIBUTE_SENSITIVE)
+            | ("C_GetOperationState", Code::FUNCTION_NOT_SUPPORTED) => Level::Debug,
+            // Only some clients have another source of random bytes.
+            ("C_GenerateRandom", Code::USER_NOT_LOGGED_IN) => Level::Warn,
+            _ => Level::Error,
+        };
         let line = |module: String, text: String| Self {
-            level: if is_probe { Level::Debug } else { Level::Error },
+            level,
             module,
             text,
         };

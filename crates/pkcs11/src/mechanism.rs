@@ -463,7 +463,7 @@ pub struct PaddingHash {
 pub struct Oaep {
     /// The digest and the mask generation function.
     pub padding: PaddingHash,
-    /// Whether `pSourceData` has any bytes.
+    /// Whether there's a label, even an empty one whose `pSourceData` isn't null.
     pub has_label: bool,
 }
 

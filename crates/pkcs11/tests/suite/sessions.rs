@@ -1,7 +1,7 @@
 //! Initialization, slots, sessions, and logins.
 
 use dojo_base::clock::LabTime;
-use dojo_cluster::{cloud::Fault, hsm::HsmType};
+use dojo_cluster::{client::log::Level, cloud::Fault, hsm::HsmType};
 use dojo_pkcs11::{
     Code, FIRST_SLOT, SESSIONS_MAX, SessionRequest, SlotId, UserKind,
     attribute::AttributeType as A,
@@ -188,4 +188,23 @@ fn a_session_key_ends_with_the_session_that_created_it() {
         "C_FindObjects",
     );
     assert_eq!(app.find(&[]), [token_key]);
+}
+
+#[test]
+fn a_probe_that_clients_recover_from_is_not_logged_as_an_error() {
+    let mut app = App::fips();
+    app.library.logout(app.session).unwrap();
+    let logged_out = app.library.generate_random(app.session, &mut [0; 8]);
+    let logged_out = logged_out.unwrap_err();
+    let unsupported = Code::FUNCTION_NOT_SUPPORTED.because("");
+    for (function, error, level) in [
+        ("C_GenerateRandom", &logged_out, Level::Warn),
+        ("C_Sign", &logged_out, Level::Error),
+        ("C_GetOperationState", &unsupported, Level::Debug),
+        ("C_SetPIN", &unsupported, Level::Error),
+    ] {
+        for entry in Entry::failure(function, error) {
+            assert_eq!(entry.level, level, "{function}");
+        }
+    }
 }

@@ -198,3 +198,41 @@ fn impossible_lengths_are_rejected_before_any_memory_is_touched() {
         CKR_ARGUMENTS_BAD
     );
 }
+
+#[test]
+fn an_empty_oaep_label_must_be_null() {
+    let app = Application::start();
+    let mut template = [
+        attribute::<CK_ULONG>(CKA_MODULUS_BITS, &2_048),
+        attribute(CKA_PUBLIC_EXPONENT, &[1_u8, 0, 1]),
+        attribute(CKA_ENCRYPT, &CK_TRUE),
+    ];
+    let (mut public, mut private) = (0, 0);
+    let generated = call!(C_GenerateKeyPair(
+        app.session,
+        &mut mechanism(CKM_RSA_PKCS_KEY_PAIR_GEN, &()),
+        template.as_mut_ptr(),
+        3,
+        null_mut(),
+        0,
+        &raw mut public,
+        &raw mut private
+    ));
+    assert_eq!(generated, CKR_OK);
+
+    let mut label = [0_u8];
+    for (source, expected) in [
+        (label.as_mut_ptr(), CKR_MECHANISM_PARAM_INVALID),
+        (null_mut(), CKR_OK),
+    ] {
+        let parameters = CK_RSA_PKCS_OAEP_PARAMS {
+            hashAlg: CKM_SHA256,
+            mgf: CKG_MGF1_SHA256,
+            source: CKZ_DATA_SPECIFIED,
+            pSourceData: source.cast(),
+            ulSourceDataLen: 0,
+        };
+        let oaep = &mut mechanism(CKM_RSA_PKCS_OAEP, &parameters);
+        assert_eq!(call!(C_EncryptInit(app.session, oaep, public)), expected);
+    }
+}
