@@ -446,9 +446,6 @@ messages! {
     /// The summary of `key unwrap` in CloudHSM CLI's help
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     ABOUT_UNWRAP = "Unwrap a key into the HSM cluster";
-    /// The KMS error for an unknown custom key store
-    /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
-    KMS_NO_STORE = "The custom key store {id} was not found.";
     /// The KMS error when a key store's connection state doesn't allow an operation
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     KMS_STATE = "The connection state of the custom key store {id} does not permit this operation.";
@@ -458,9 +455,6 @@ messages! {
     /// The KMS error when a key store name is already taken
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     KMS_NAME = "A custom key store with the name {id} exists already.";
-    /// The KMS error for an unknown CloudHSM cluster
-    /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
-    KMS_NO_CLUSTER = "The CloudHSM cluster {id} was not found.";
     /// The KMS error for creating a second key store on the same cluster
     /// (`docs/reference/cloudhsm-cli-keys.md` §15: inferred messages).
     KMS_CLUSTER_IN_USE = "The CloudHSM cluster {id} is associated with a custom key store already.";

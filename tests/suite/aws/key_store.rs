@@ -177,7 +177,15 @@ fn key_store_cannot_move_to_an_unrelated_cluster() {
         "new=$({create} --output text --query Cluster.ClusterId); sleep 600"
     ));
     let update = format!("{} --cloud-hsm-cluster-id $new", store_command("update"));
-    assert_rejected(&mut shell, &update, "CloudHsmClusterNotActiveException");
+    assert_eq!(
+        shell.aws_error(&update).trim_end(),
+        "CloudHsmClusterNotActiveException: Cluster is not active."
+    );
+    let unknown = update.replace("$new", "cluster-aaaaaaaaaaa");
+    assert_eq!(
+        shell.aws_error(&unknown).trim_end(),
+        "CloudHsmClusterNotFoundException:"
+    );
 
     shell.ok(
         "aws cloudhsmv2 create-hsm --cluster-id $new --availability-zone us-west-2a; sleep 600",

@@ -240,3 +240,19 @@ fn openssl_1_has_no_providers_and_no_simulated_engine() {
     );
     assert_eq!(shell.run_with_status("openssl req -engine cloudhsm").1, 127);
 }
+
+#[test]
+fn what_openssl_3_has_gets_a_notice_instead_of_an_invented_error() {
+    for arguments in [
+        "genpkey -algorithm RSA-PSS",
+        "genpkey -algorithm ed25519",
+        "genpkey -algorithm EC -pkeyopt group:P-256",
+        "genpkey -algorithm RSA -pkeyopt rsa_keygen_primes:3",
+        "ecparam -genkey -name brainpoolP256r1",
+    ] {
+        let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
+        let result = shell.run_with_status(&format!("openssl {arguments}"));
+        assert_eq!(result, (String::new(), 127), "{arguments}");
+        assert_contains(&shell.0.notices.concat(), "doesn't simulate");
+    }
+}

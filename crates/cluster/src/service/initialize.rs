@@ -75,6 +75,11 @@ pub(super) fn initialize(call: &mut Call) -> ApiResult {
         )));
     }
     check_anchors(&anchors)?;
+    if anchors.iter().any(|anchor| anchor.kind.is_none()) {
+        return Err(not_simulated(
+            "a trust anchor whose key isn't RSA, P-256, or P-384",
+        ));
+    }
     check_chain(call, &certificate, &anchors)?;
     check_dates(call, &certificate, &anchors)?;
 
@@ -99,18 +104,11 @@ fn parse_pem(call: &mut Call, pem: &str, kind: Kind) -> Result<Vec<Certificate>,
     Ok(x509::TaskOutput::certificates(&output))
 }
 
-/// Checks that every trust anchor is a CA certificate with a supported key type.
+/// Checks that every trust anchor is a CA certificate with a strong enough key.
 fn check_anchors(anchors: &[Certificate]) -> Result<(), Stop> {
-    let has_supported_key = |anchor: &Certificate| {
-        matches!(
-            anchor.kind,
-            Some(KeyKind::Rsa(2_048..) | KeyKind::P256 | KeyKind::P384)
-        )
-    };
-    let notice = if !anchors.iter().all(has_supported_key) {
-        "The trust anchor's key type isn't supported. The AWS documentation lists RSA 2048 and RSA \
-         4096. HSM Dojo accepts RSA keys of at least 2048 bits and EC keys on the P-256 or P-384 \
-         curve."
+    let is_weak = |anchor: &Certificate| matches!(anchor.kind, Some(KeyKind::Rsa(..2_048)));
+    let notice = if anchors.iter().any(is_weak) {
+        "The trust anchor's RSA key is too short. Use one with at least 2048 bits."
     } else if anchors.iter().all(Certificate::is_ca) {
         return Ok(());
     } else if anchors.len() == 1 {

@@ -197,12 +197,17 @@ fn validation_error(text: &str) -> Stop {
 }
 
 fn store_not_found(id: &str) -> Stop {
-    error(
-        "CustomKeyStoreNotFoundException",
-        Reason::NotFound,
-        inferred::KMS_NO_STORE,
-        id,
-    )
+    not_found("CustomKeyStoreNotFoundException", "key store", id)
+}
+
+/// KMS sends these errors without a message (`docs/reference/cloudhsm-cli-keys.md` §10).
+fn not_found(code: &'static str, kind: &str, id: &str) -> Stop {
+    Stop::Ended(ApiError {
+        code,
+        message: String::new(),
+        reason: Reason::NotFound,
+        notice: Some(format!("This account has no {kind} {id} in this Region.")),
+    })
 }
 
 fn is_logged_in(hsm: &Hsm) -> bool {

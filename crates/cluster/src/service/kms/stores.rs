@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::{
     ConnectionState, EXTERNAL_KEY_STORES, KMS_USER, KeyStore, check_zones, error, is_logged_in,
-    lineage, store_not_found, validation_error,
+    lineage, not_found, store_not_found, validation_error,
 };
 use crate::{
     cloud::{Cluster, ClusterState, Node},
@@ -47,19 +47,14 @@ fn check_name_is_free(call: &Call, name: &str) -> Result<(), Stop> {
 
 fn active_cluster<'a>(call: &'a Call, id: &str) -> Result<&'a Cluster, Stop> {
     let Some(index) = call.existing_cluster(id) else {
-        return Err(error(
-            "CloudHsmClusterNotFoundException",
-            Reason::NotFound,
-            inferred::KMS_NO_CLUSTER,
-            id,
-        ));
+        return Err(not_found("CloudHsmClusterNotFoundException", "cluster", id));
     };
     let cluster = &call.account.clusters[index].cluster;
     if cluster.state() != ClusterState::Active {
         return Err(error(
             "CloudHsmClusterNotActiveException",
             Reason::WrongState,
-            inferred::API_STATE,
+            "Cluster is not active.",
             id,
         ));
     }

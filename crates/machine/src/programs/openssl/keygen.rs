@@ -133,7 +133,8 @@ pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
         None => return Err(call.usage_error(GENPKEY.usage)),
         Some("RSA") => KeySpec::Rsa(if call.is_v3() { 2_048 } else { 1_024 }),
         Some("EC") => KeySpec::Ec(None),
-        Some("DSA" | "DH" | "HMAC" | "CMAC") => {
+        // OpenSSL 3's algorithms depend on its providers, so no name is known to be missing.
+        Some(name) if call.is_v3() || ["DSA", "DH", "HMAC", "CMAC"].contains(&name) => {
             return Err(call.report_unsupported("with this algorithm"));
         }
         Some(_) => {
@@ -231,10 +232,16 @@ impl KeySpec {
                 | (Self::Ec(_), ("ec_param_enc", "explicit")) => {
                     return Err(call.report_unsupported(&format!("-pkeyopt {value}")));
                 }
-                (Self::Ec(_), ("ec_paramgen_curve", curve)) if is_unsupported_curve(curve) => {
+                (Self::Ec(_), ("ec_paramgen_curve", curve))
+                    if is_unsupported_curve(curve, call) =>
+                {
                     return Err(call.report_unsupported(&format!("-pkeyopt {value}")));
                 }
                 (Self::Ec(_), ("ec_paramgen_curve", _)) => error_lines(&[messages::INVALID_CURVE]),
+                // OpenSSL 3 also accepts its providers' parameters, such as `group` and `bits`.
+                _ if call.is_v3() => {
+                    return Err(call.report_unsupported(&format!("-pkeyopt {value}")));
+                }
                 _ => String::new(),
             };
             return Err(call.fail(format!("parameter setting error\n{details}").trim_end()));
@@ -253,7 +260,7 @@ pub(super) fn ecparam(call: &mut Call) -> Result<(), Stop> {
         Some(name) if curve(name).is_some() => {}
         Some("secp256r1") => call.print_stderr("using curve name prime256v1 instead of secp256r1"),
         None => return Err(call.report_unsupported("without -name")),
-        Some(name) if is_unsupported_curve(name) => {
+        Some(name) if is_unsupported_curve(name, call) => {
             return Err(call.report_unsupported(&format!("-name {name}")));
         }
         Some(name) => return Err(call.fail(&format!("unknown curve name ({name})"))),
@@ -316,6 +323,7 @@ pub(super) fn new_key(call: &mut Call, kind: KeyKind) -> Result<Bytes, Stop> {
 }
 
 /// Returns `true` if `name` is a curve that the real OpenSSL supports but the simulator doesn't.
-fn is_unsupported_curve(name: &str) -> bool {
-    ["P-224", "P-521", "secp224r1", "secp256k1", "secp521r1"].contains(&name)
+fn is_unsupported_curve(name: &str, call: &Call) -> bool {
+    call.is_v3() && name.starts_with("brainpoolP")
+        || ["P-224", "P-521", "secp224r1", "secp256k1", "secp521r1"].contains(&name)
 }

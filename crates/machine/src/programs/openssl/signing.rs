@@ -508,7 +508,10 @@ fn parse_pkeyopt_digest(call: &mut Call, options: &Options) -> Result<Option<Str
             "digest" if value != "md5" && !UNSUPPORTED_DIGESTS.contains(&value.as_str()) => {
                 error_lines(&[messages::INVALID_DIGEST])
             }
-            "digest" | "rsa_padding_mode" | "rsa_pss_saltlen" => {
+            "digest" | "rsa_padding_mode" | "rsa_pss_saltlen" | "rsa_mgf1_md" => {
+                return Err(call.report_unsupported(&format!("-pkeyopt {setting}")));
+            }
+            _ if call.is_v3() => {
                 return Err(call.report_unsupported(&format!("-pkeyopt {setting}")));
             }
             _ => String::new(),
