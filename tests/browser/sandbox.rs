@@ -27,9 +27,10 @@ async fn presets_from_2023_have_their_own_heading() {
     page.choose("Windows").await;
     for preset in Preset::ALL {
         let heading = match preset {
-            Preset::EmptyAccount | Preset::ActiveCluster | Preset::NonFipsCluster => {
-                "Current clusters"
-            }
+            Preset::EmptyAccount
+            | Preset::ActiveCluster
+            | Preset::NonFipsCluster
+            | Preset::RecommendedCluster => "Current clusters",
             _ => "Older clusters (2023)",
         };
         let group = format!("#presets section:has([href*='={}&'])", preset.id());

@@ -54,6 +54,7 @@ pub const fn purpose(preset: Preset) -> &'static str {
         Preset::ActiveCluster => {
             "Generate the first keys on two hsm2m.medium HSMs, in an AWS account as of 2026."
         }
+        Preset::RecommendedCluster => "Lose one of three HSMs, and see what keeps working.",
         Preset::NonFipsCluster => "Try algorithms that FIPS mode rejects, such as Ed25519.",
         Preset::Keys => "Explore the keys on two HSMs with CMU, KMU, and CloudHSM CLI.",
     }
@@ -80,7 +81,10 @@ pub fn credentials(preset: Preset) -> Vec<Credentials> {
             user("CO", "officer4", "password4"),
             user("CO", "officer5", "password5"),
         ],
-        Preset::ActiveCluster | Preset::NonFipsCluster | Preset::Keys => vec![
+        Preset::ActiveCluster
+        | Preset::NonFipsCluster
+        | Preset::RecommendedCluster
+        | Preset::Keys => vec![
             ADMIN,
             user("CU", "alice", "password1"),
             user("CU", "bob", "password1"),

@@ -58,6 +58,8 @@ pub enum Preset {
     ActiveCluster,
     /// Like [`Preset::ActiveCluster`], but in non-FIPS mode.
     NonFipsCluster,
+    /// Like [`Preset::ActiveCluster`], but with an HSM in each of three Availability Zones.
+    RecommendedCluster,
 }
 
 /// A user to create, as `(type, name, password)`.
@@ -100,7 +102,7 @@ impl ClusterSpec {
 
 impl Preset {
     /// Every preset, in declaration order.
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 14] = [
         Self::Activation,
         Self::Single,
         Self::ThreeHsms,
@@ -114,6 +116,7 @@ impl Preset {
         Self::Keys,
         Self::ActiveCluster,
         Self::NonFipsCluster,
+        Self::RecommendedCluster,
     ];
 
     /// Returns the stable ID used in lessons, URLs, and command-line options, such as `three-hsms`.
@@ -132,6 +135,7 @@ impl Preset {
             Self::Keys => "keys",
             Self::ActiveCluster => "active-cluster",
             Self::NonFipsCluster => "non-fips-cluster",
+            Self::RecommendedCluster => "recommended-cluster",
         }
     }
 
@@ -151,6 +155,7 @@ impl Preset {
             Self::Keys => "Sample keys",
             Self::ActiveCluster => "Ready for keys",
             Self::NonFipsCluster => "Non-FIPS cluster",
+            Self::RecommendedCluster => "Recommended cluster",
         }
     }
 
@@ -211,6 +216,11 @@ impl Preset {
                  algorithms such as Ed25519. Crypto officer: admin (password co12345). Crypto \
                  users: alice, bob, and carol. Each crypto user's password is password1."
             }
+            Self::RecommendedCluster => {
+                "An active cluster of three hsm2m.medium HSMs in three Availability Zones. Crypto \
+                 officer: admin (password co12345). Crypto users: alice, bob, and carol. Each \
+                 crypto user's password is password1."
+            }
             Self::ActiveCluster => {
                 "An AWS account with an active cluster of two hsm2m.medium HSMs and no keys yet, \
                  simulating AWS as of 2026. Crypto officer: admin (password co12345). Crypto \
@@ -243,7 +253,7 @@ impl Preset {
     pub const fn is_for_key_management(self) -> bool {
         matches!(
             self,
-            Self::Keys | Self::ActiveCluster | Self::NonFipsCluster
+            Self::Keys | Self::ActiveCluster | Self::NonFipsCluster | Self::RecommendedCluster
         )
     }
 
@@ -276,6 +286,10 @@ impl Preset {
             Self::Keys | Self::ActiveCluster | Self::NonFipsCluster => ClusterSpec {
                 users: |_| &CRYPTO_USERS,
                 ..ClusterSpec::active((0..2).map(hsm_placement).collect())
+            },
+            Self::RecommendedCluster => ClusterSpec {
+                users: |_| &CRYPTO_USERS,
+                ..ClusterSpec::active((0..3).map(hsm_placement).collect())
             },
             Self::OldCluster => ClusterSpec {
                 admin: (UserType::Pco, "co12345"),
@@ -528,6 +542,7 @@ mod tests {
                     (1, 2)
                 }
                 Preset::EmptyAccount | Preset::EmptyAccount2023 => (0, 0),
+                Preset::RecommendedCluster => (3, 15),
                 Preset::ThreeHsms => (3, 6),
                 Preset::OutOfSync => (3, 11),
                 Preset::Quorum => (2, 14),

@@ -21,6 +21,7 @@ const GROUPS: [(&str, &str, &[Preset]); 2] = [
         &[
             Preset::EmptyAccount,
             Preset::ActiveCluster,
+            Preset::RecommendedCluster,
             Preset::NonFipsCluster,
         ],
     ),

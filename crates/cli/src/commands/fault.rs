@@ -135,6 +135,7 @@ fn apply_and_save(
 fn apply(world: &mut World, index: ClusterIndex, input: Input) -> Result<String, Failure> {
     let outcome = match input {
         Input::Fault { address, change } => {
+            let address = locate(&world.cluster[index], address).map_err(Failure::Usage)?;
             if world.pending_phase(index, &address).is_none() {
                 lookup::hsm_index(&world.cluster[index], &address)?;
             }
@@ -152,6 +153,19 @@ fn apply(world: &mut World, index: ClusterIndex, input: Input) -> Result<String,
             Err(Failure::Usage(format!("nothing was changed: {reason}.")))
         }
     }
+}
+
+/// Returns the IP address for `hsm`, which is either that address or a position in [`list`].
+fn locate(cluster: &Cluster, hsm: String) -> Result<String, String> {
+    let Ok(position) = hsm.parse::<usize>() else {
+        return Ok(hsm);
+    };
+    let addresses: Vec<_> = cluster.nodes().iter().map(|it| &*it.eni_ip).collect();
+    let address = position.checked_sub(1).and_then(|it| addresses.get(it));
+    address.map(|&it| it.to_owned()).ok_or_else(|| {
+        let available = lookup::available_hsms(&addresses);
+        format!("there's no HSM at position {position}. Positions start at 1. {available}")
+    })
 }
 
 /// An HSM and its faults, as one line of `--json` output.
@@ -262,7 +276,8 @@ pub(crate) fn parse(words: &[&str]) -> Result<Option<Input>, String> {
 fn usage_hint() -> String {
     let changes: Vec<_> = CHANGES.iter().map(|(syntax, _)| *syntax).collect();
     format!(
-        "Specify either 'add' or an HSM's IP address followed by one of these changes: {}",
+        "Specify either 'add' or an HSM's IP address or position, followed by one of these \
+         changes: {}",
         changes.join(", ")
     )
 }
@@ -320,6 +335,10 @@ fn parse_user_type(word: &str) -> Result<UserType, String> {
 /// no arguments, or a message if the arguments are invalid.
 pub(crate) fn shell_input(lab: &Lab, arguments: &str) -> Result<Input, Vec<String>> {
     match parse(&arguments.split_whitespace().collect::<Vec<_>>()) {
+        Ok(Some(Input::Fault { address, change })) => {
+            let address = locate(lab.world().cluster.current(), address).map_err(|it| vec![it])?;
+            Ok(Input::Fault { address, change })
+        }
         Ok(Some(input)) => Ok(input),
         Ok(None) => Err(list(lab.world().cluster.current())),
         Err(message) => Err(vec![message]),

@@ -64,8 +64,8 @@ pub(super) struct RawLesson {
     /// The starting preset, such as `single`. `big` isn't allowed.
     pub world: Spanned<String>,
     /// The software on the client instance: `sdk-3` (CMU, the default), `sdk-5` (CloudHSM CLI),
-    /// `both`, or `none`. The `active-cluster` and `non-fips-cluster` presets always have CloudHSM
-    /// CLI.
+    /// `both`, or `none`. The presets that have a cluster from 2026, such as `active-cluster`,
+    /// always have CloudHSM CLI.
     #[serde(default = "default_client")]
     pub client: Spanned<String>,
     /// The password that a solution sets, so that "Show me" can tell the learner.
@@ -269,7 +269,7 @@ pub(super) struct RawChange {
     #[serde(default)]
     pub replaced: bool,
     /// If `true`, gives the client instance an IAM role for the AWS CLI. The `empty-account`
-    /// presets, `active-cluster`, and `non-fips-cluster` already have one.
+    /// presets, and those that have a cluster from 2026, already have one.
     #[serde(default)]
     pub instance_role: bool,
     /// If `true`, switches to Amazon Linux 2023 and `hsm2m.medium`, with CloudHSM CLI configured.

@@ -26,9 +26,15 @@ const KEYS: [&str; 7] = [
 pub(crate) fn finish_preset(world: &mut World, preset: Preset) {
     match preset {
         Preset::Keys => add_keys(world),
-        Preset::ActiveCluster => upgrade_to_2026(world),
+        Preset::ActiveCluster | Preset::RecommendedCluster => upgrade_to_2026(world),
         Preset::NonFipsCluster => upgrade_to(HsmType::Hsm2mNonFips, world),
         _ => {}
+    }
+    // A cluster that's already in use has finished its first backup.
+    if let Some(account) = world.cluster.account_mut() {
+        for backup in account.backups.iter_mut() {
+            backup.due = None;
+        }
     }
 }
 
