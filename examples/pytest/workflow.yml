@@ -1,5 +1,6 @@
-# A GitHub Actions workflow that tests against a simulated cluster. Save it in .github/workflows/, and set the
-# HSM_DOJO_ARCHIVE variable to the URL of a Linux release archive and HSM_DOJO_SHA256 to its checksum.
+# A GitHub Actions workflow that tests against a simulated cluster. Save it in .github/workflows/, and fill in the URL
+# of a Linux release archive and its checksum. They're in this file because a pull request from a fork doesn't get the
+# repository's variables.
 name: Test
 
 on: [push, pull_request]
@@ -11,8 +12,8 @@ jobs:
   test:
     runs-on: ubuntu-latest
     env:
-      ARCHIVE: ${{ vars.HSM_DOJO_ARCHIVE }}
-      SHA256: ${{ vars.HSM_DOJO_SHA256 }}
+      ARCHIVE: https://example.com/REPLACE-WITH-YOUR-ARCHIVE.tar.gz
+      SHA256: REPLACE-WITH-ITS-CHECKSUM
     steps:
       - uses: actions/checkout@v6
       - name: Install HSM Dojo

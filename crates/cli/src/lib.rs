@@ -56,7 +56,7 @@ use crate::{
     },
     commands::{
         audit, certificate, check, explain, fault, init, lesson, list, rehearse, review,
-        run::{mounts, sudo},
+        run::{guardian, sudo},
         status, users, verify,
     },
     failure::Failure,
@@ -94,7 +94,7 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
             }
             return run_tool(tool, settings, &args);
         }
-        Invocation::MountHelper => return mounts::run_helper(args),
+        Invocation::Guardian => return guardian::run(args),
         Invocation::Sudo => {
             let installation = Installation::find(Path::new(name))?;
             let outcome = sudo::run(installation.as_ref(), &args.collect::<Vec<_>>());
@@ -220,8 +220,8 @@ enum Invocation {
     Daemon,
     /// The program was invoked through the `sudo` link that `hsm-dojo run` creates.
     Sudo,
-    /// The program was started by `hsm-dojo run` to set up its mounts.
-    MountHelper,
+    /// The program was started by `hsm-dojo run` to supervise its command.
+    Guardian,
     /// The program was invoked through a link with an unrecognized name, such as `pkpspeed`. Holds
     /// that name.
     Unsupported(String),
@@ -241,7 +241,7 @@ impl Invocation {
         match stem {
             daemon::PROGRAM => return Self::Daemon,
             sudo::PROGRAM => return Self::Sudo,
-            mounts::HELPER => return Self::MountHelper,
+            guardian::PROGRAM => return Self::Guardian,
             _ => {}
         }
 

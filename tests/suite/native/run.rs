@@ -2,7 +2,10 @@
 
 use std::{fs, path::Path};
 
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::{
+    fs::{Access, access},
+    process::{Pid, Signal, kill_process},
+};
 use serde_json::json;
 
 use super::{
@@ -30,9 +33,18 @@ fn output_of(computer: &Computer, prefix: &str, script: &str) -> String {
 #[test]
 fn ordinary_mistakes_reach_neither_the_real_aws_nor_its_credentials() {
     let computer = Computer::new();
+    computer.0.write_file(
+        "startup",
+        format!("export AWS_ACCESS_KEY_ID={REAL} PATH=$HOME/path:$PATH"),
+    );
     let result = run_script(
         &computer,
-        "hsm-dojo run",
+        &format!(
+            r#"aws() {{ path/aws {REAL}; }}; export -f aws
+            BASH_ENV=$PWD/startup ENV=startup ZDOTDIR=/{REAL} TF_AWS_WEB_IDENTITY_TOKEN={REAL} \
+            JAVA_TOOL_OPTIONS='-Xmx1g -Daws.accessKeyId={REAL} "-Daws.profile=my {REAL}"' \
+            MAVEN_OPTS='-Daws.secretAccessKey="a {REAL}" -Dlaws.path=kept' hsm-dojo run"#
+        ),
         r#"delete='cloudhsmv2 delete-cluster --cluster-id cluster-abcdefghijk'
         for aws in aws 'sudo aws' 'sudo -E aws' 'sudo -iu root aws' 'sudo PATH=path aws' \
             "env -i PATH=$PATH aws" 'aws --profile prod' 'aws --region eu-west-1' \
@@ -47,6 +59,9 @@ fn ordinary_mistakes_reach_neither_the_real_aws_nor_its_credentials() {
     );
     assert_status(&result, 3);
     assert_eq!(result.stdout.matches("DeleteCluster").count(), 11);
+    assert_not_contains(&result.stdout, "ENV=");
+    assert_contains(&result.stdout, "JAVA_TOOL_OPTIONS=-Xmx1g ");
+    assert_contains(&result.stdout, " -Dlaws.path=kept\n");
     assert_not_contains(&(result.stdout + &result.stderr), REAL);
     // Only the call that named its own endpoint left the lab.
     assert_eq!(
@@ -93,15 +108,16 @@ fn the_status_is_the_commands_and_then_the_checks() {
         ("--allow-unsimulated -- sh -c 'aws s3 ls; :'", 0),
         ("-- sh -c 'sudo --chroot / ls; :'", 3),
         ("-- no-such-command", 127),
-        ("--state mistyped -- sh -c :", 1),
+        ("--state new --check 'hsms 2' -- sh -c :", 0),
+        ("-- sh -c 'test $ENV = test'", 0),
         ("--check 'usr admin' -- sh -c 'exit 42'", 2),
         ("--", 2),
         ("ls", 2),
     ] {
-        let result = computer.bash(&format!("hsm-dojo run {line}"));
+        let result = computer.bash(&format!("ENV=test hsm-dojo run {line}"));
         assert_eq!(result.status, Some(status), "{line}: {}", result.stderr);
     }
-    assert!(!computer.0.path("mistyped").exists());
+    computer.ok("hsm-dojo check new 'state ACTIVE'");
     computer.assert_no_lab_is_left();
 }
 
@@ -140,10 +156,104 @@ fn the_endpoint_serves_the_lab_until_a_signal_ends_the_command() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn background_processes_are_stopped() {
-    let script = "sleep 600 > /dev/null 2>&1 & echo $!";
-    let pid = output_of(&Computer::new(), "hsm-dojo run", script);
-    assert!(!Path::new("/proc").join(pid.trim()).exists());
+fn a_background_process_can_finish_or_else_is_stopped_and_named() {
+    let computer = Computer::new();
+    let result = run_script(
+        &computer,
+        "hsm-dojo run",
+        "sleep 600 > /dev/null 2>&1 & echo $!; exec > >(sleep 0.3; cat > log); echo last",
+    );
+    assert_status(&result, 0);
+    let pid = result.stdout.trim();
+    assert!(!Path::new("/proc").join(pid).exists());
+    assert_contains(&result.stderr, &format!("Stopped sleep (process {pid})"));
+    assert_eq!(computer.ok("cat log"), "last\n");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn killing_the_run_stops_the_command_and_its_children() {
+    let computer = Computer::new();
+    computer.0.write_file(
+        "script",
+        "trap '' TERM; sleep 600 & kill -KILL $RUN; wait; echo outlived",
+    );
+    // This returns only when no process has the output open.
+    let result = computer.bash("RUN=$$ exec hsm-dojo run -- bash script");
+    assert_eq!(result.stdout, "");
+    assert_contains(&result.stderr, "Stopped sleep");
+}
+
+#[test]
+fn a_failure_shows_only_this_runs_library_errors_and_how_to_keep_the_lab() {
+    let computer = Computer::new();
+    let script = r#"log() { echo "now $1 [1] ThreadId(1) [$2][][] $3" >> "$LOG"; }
+        LOG=${PATH%%:*}/../run/cloudhsm-pkcs11.log.today
+        log ERROR cloudhsm_pkcs11::sign 'C_Sign failed'; log 'WARN ' hsm-dojo 'A warning.'
+        for _ in 1 2; do log ERROR hsm-dojo "$CAUSE"; done
+        exit $STATUS"#;
+    let errors = |prefix| run_script(&computer, prefix, script).stderr;
+
+    let first = errors("CAUSE=First. STATUS=1 hsm-dojo run");
+    assert_eq!(first.matches("library's log: ").count(), 1, "{first}");
+    assert_contains(&first, "log: First.");
+    assert_contains(&first, "add --state FILE");
+
+    let kept = errors("CAUSE=Kept. STATUS=0 hsm-dojo run --state w");
+    assert_not_contains(&kept, "Kept.");
+    assert_contains(&computer.ok("cat cloudhsm-pkcs11.log.today"), "Kept.");
+
+    computer.ok("hsm-dojo install bin --state w; mkdir -p run");
+    errors("CAUSE=Earlier. STATUS=1 hsm-dojo run --state w");
+    let later = errors("CAUSE=Later. STATUS=1 hsm-dojo run --state w");
+    assert_contains(&later, "Later.");
+    assert_not_contains(&later, "Earlier.");
+    assert_not_contains(&later, "add --state");
+}
+
+#[test]
+fn runs_that_share_a_state_file_can_end_in_either_order() {
+    for (early, late) in [("first", "second"), ("second", "first")] {
+        let computer = Computer::new();
+        computer.0.write_file(
+            "script",
+            r#": > $1.started; until test -e $1.go; do sleep 0.02; done
+            configure-cli -a $2; cat "${PATH%%:*}/../etc/cloudhsm-cli.cfg" > $1.cfg"#,
+        );
+        computer.ok(&format!(
+            r#"start() {{
+                hsm-dojo run --state w -- bash -e script "$@" &
+                until test -e $1.started; do sleep 0.02; done
+            }}
+            start first 10.0.1.10; first=$!; start second 10.0.2.10; second=$!
+            : > {early}.go; wait ${early}; : > {late}.go; wait ${late}"#
+        ));
+        computer.assert_no_lab_is_left();
+        let show = r#"cat "${PATH%%:*}/../etc/cloudhsm-cli.cfg""#;
+        assert_eq!(
+            output_of(&computer, "hsm-dojo run --state w", show),
+            computer.ok(&format!("cat {late}.cfg"))
+        );
+    }
+}
+
+#[test]
+fn only_the_recommended_cluster_keeps_signing_without_its_second_hsm() {
+    let script = r#"export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1
+        test "$(aws cloudhsmv2 describe-backups --query 'Backups[].BackupState' --output text)" = READY
+        cloudhsm-cli key generate-asymmetric-pair ec --curve secp256r1 --public-label verifier \
+            --private-label signer --private-attributes sign=true
+        for position in 0 4; do hsm-dojo fault "$HSM_DOJO_STATE" $position slow && exit 9; done
+        hsm-dojo fault "$HSM_DOJO_STATE" 2 unreachable
+        hsm-dojo fault "$HSM_DOJO_STATE" --json
+        cloudhsm-cli crypto sign ecdsa --key-filter attr.label=signer --hash-function sha256 --data aGk="#;
+    for (preset, status) in [("recommended-cluster", 0), ("active-cluster", 1)] {
+        let prefix = format!("hsm-dojo run --preset {preset}");
+        let result = run_script(&Computer::new(), &prefix, script);
+        assert_status(&result, status);
+        let faulty = result.stdout.lines().find(|it| it.contains("unreachable"));
+        assert_contains(faulty.unwrap(), "10.0.2.10");
+    }
 }
 
 #[test]
@@ -195,6 +305,7 @@ fn the_lab_is_at_the_real_clients_path_or_a_notice_says_why_not() {
         sudo cp ca.crt /opt/cloudhsm/etc/customerCA.crt
         sudo /opt/cloudhsm/bin/configure-cli -a 10.0.1.12
         /opt/cloudhsm/bin/cloudhsm-cli user list
+        test ! -w /opt || echo writable
         ls -A /opt"#,
     );
     assert_eq!(names(), before);
@@ -203,6 +314,8 @@ fn the_lab_is_at_the_real_clients_path_or_a_notice_says_why_not() {
         assert_contains(&result.stderr, "hsm-dojo install /opt/cloudhsm/bin");
     } else {
         assert_status(&result, 0);
+        let is_writable = access("/opt", Access::WRITE_OK).is_ok();
+        assert_eq!(result.stdout.contains("\nwritable\n"), is_writable);
         for name in before {
             assert_contains(&result.stdout, &format!("\n{name}\n"));
         }

@@ -186,9 +186,9 @@ pub(super) fn description(command: Subcommand) -> Page {
         Subcommand::Fault => vec![
             Block::text(
                 "List the HSMs in the state file FILE and any simulated faults they have. To \
-                 inject a fault or make another change to an HSM, specify its IP address as \
-                 ADDRESS, followed by one of the changes below. Use 'add' to create a new HSM from \
-                 a backup of the first HSM.",
+                 inject a fault or make another change to an HSM, specify its IP address or its \
+                 position in that list, starting at 1, as ADDRESS. Follow it with one of the \
+                 changes below. Use 'add' to create a new HSM from a backup of the first HSM.",
             ),
             Block::text(
                 "To give an HSM several faults, separate them with semicolons and quote the list. \
@@ -258,7 +258,7 @@ fn run_description() -> Page {
         Block::text(
             "Run COMMAND in a temporary lab, check the result, and delete the lab. The lab starts \
              from the 'active-cluster' preset unless you choose another. With --state, it uses \
-             that state file and saves its changes there.",
+             that state file, or creates it, and saves its changes there.",
         ),
         Block::text(
             "The simulated tools, aws, and sudo come first on the command's PATH. AWS SDKs get a \

@@ -1,9 +1,17 @@
 //! Builds the command's environment, in which no AWS client can find a real account.
 
-use std::{env, ffi::OsString, process::Command};
+use std::{
+    borrow::Cow,
+    env,
+    ffi::{OsStr, OsString},
+    path::Path,
+    process::Command,
+    sync::LazyLock,
+};
 
 use dojo_cluster::service::network::REGION;
 use dojo_store::{environment::variable, installation::path_error};
+use regex_lite::Regex;
 
 use super::lab::{Lab, Layout};
 use crate::{aws_link::ENDPOINT, failure::Failure};
@@ -17,6 +25,13 @@ const RESOLVED: [&str; 3] = ["HSM_DOJO_PRESET", "HSM_DOJO_SEED", "HSM_DOJO_STRIC
 
 const LIBRARY: &str = "PKCS11_MODULE";
 
+/// A `-Daws.*` option, which outranks the environment in a JVM. Each build tool has its own variable
+/// for such options, so every variable is searched.
+static JVM_PROPERTY: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r#""-Daws\.[^"]*"|'-Daws\.[^']*'|-Daws\.(?:="[^"]*"|='[^']*'|[^\s"'])*"#)
+        .expect("the pattern is valid")
+});
+
 /// Points `command` at `lab`, whose endpoint is at `url`.
 pub(super) fn isolate(command: &mut Command, lab: &Lab, url: &str) -> Result<(), Failure> {
     let outer_url = variable(LAB_ENDPOINT);
@@ -26,8 +41,10 @@ pub(super) fn isolate(command: &mut Command, lab: &Lab, url: &str) -> Result<(),
             if Some(value) == outer_url {
                 command.env(&name, url);
             }
-        } else if text.starts_with("AWS_") || text == LIBRARY || RESOLVED.contains(&&*text) {
+        } else if is_removed(&text, &value, &lab.layout) {
             command.env_remove(&name);
+        } else if let Cow::Owned(rest) = JVM_PROPERTY.replace_all(&value.to_string_lossy(), "") {
+            command.env(&name, rest);
         }
     }
     if variable(ENDPOINT).is_none() {
@@ -43,10 +60,26 @@ pub(super) fn isolate(command: &mut Command, lab: &Lab, url: &str) -> Result<(),
         // `AWS_REGION` would override a script that sets only this one. The SDKs that ignore this
         // variable get the Region from the configuration file.
         .env("AWS_DEFAULT_REGION", REGION)
+        // Without this, every zsh script would read the caller's `~/.zshenv`.
+        .env("ZDOTDIR", lab.layout.home())
         .env(LAB_ENDPOINT, url)
         .env("HSM_DOJO_STATE", &lab.state)
         .envs(lab.library.as_ref().map(|path| (LIBRARY, path)));
     Ok(())
+}
+
+/// Returns `true` for a variable that has the caller's credentials or tools, or could restore them.
+fn is_removed(name: &str, value: &OsStr, layout: &Layout) -> bool {
+    match name {
+        "BASH_ENV" | LIBRARY => true,
+        // This is a shell's startup file, but applications also use it for values such as `test`.
+        "ENV" => value.to_string_lossy().contains(['/', '$']) || Path::new(value).is_file(),
+        _ if let Some(function) = name.strip_prefix("BASH_FUNC_") => {
+            let tool = function.trim_end_matches(['%', '(', ')']);
+            layout.bin().join(tool).exists()
+        }
+        _ => name.starts_with("AWS_") || name.starts_with("TF_AWS_") || RESOLVED.contains(&name),
+    }
 }
 
 /// Sets made-up credentials, and turns off every other place that an SDK looks for them.

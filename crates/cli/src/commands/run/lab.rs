@@ -9,20 +9,21 @@ use std::{
 use dojo_cluster::service::network::REGION;
 use dojo_machine::Flavour;
 use dojo_store::{
-    SharedWorld, State, StateError, StateFile,
+    SharedWorld, State, StateFile,
     client_directory::{ClientDirectory, etc_files},
     installation::{AwsLink, Installation, path_error},
-    paths::absolute,
+    paths::{absolute, directory_of},
     settings::{Settings, WorldOptions},
 };
 use dojo_world::Preset;
 use tempfile::TempDir;
 
-use super::sudo;
+use super::{lease::Lease, library_log::LibraryLog, sudo};
 use crate::{
     args::options::link_names,
     commands::{init, library_copy},
     failure::Failure,
+    terminal::screen,
 };
 
 /// The paths in a lab's temporary directory.
@@ -66,8 +67,11 @@ pub(super) struct Lab {
     /// The PKCS #11 library, unless this copy of `hsm-dojo` didn't come with it.
     pub library: Option<PathBuf>,
     options: WorldOptions,
+    /// Whether the state file outlasts the lab.
+    pub keeps_state: bool,
+    pub log: LibraryLog,
     /// The configuration directory, if it's temporary but the state file isn't.
-    temporary_etc: Option<ClientDirectory>,
+    lease: Option<Lease>,
 }
 
 impl Lab {
@@ -95,9 +99,13 @@ impl Lab {
         let mut settings = Settings::new(options.clone(), None)?;
         let file = StateFile::open(&state)?.recent_records_only();
         if !state.exists() {
-            // Don't create a state file just because its name was mistyped.
+            // The name could be a mistyped one of an existing cluster.
             if keeps_state && !settings.creates_world {
-                return Err(file.error(StateError::Missing).into());
+                screen::print_notice(&format!(
+                    "{} doesn't exist, so it's being created from the '{}' preset.",
+                    state.display(),
+                    Preset::ActiveCluster.id()
+                ));
             }
             settings.preset.get_or_insert(Preset::ActiveCluster);
         }
@@ -118,14 +126,19 @@ impl Lab {
             })
             .map_err(|error| io_failure(directory.path(), &error))?;
 
-        let etc = attach(&file, &settings, installation, &layout.client())?;
+        if keeps_state {
+            Lease::offer(directory.path()).map_err(|error| io_failure(directory.path(), &error))?;
+        }
+        let lease = attach(&file, &settings, installation, &layout.client())?;
         Ok(Self {
+            log: LibraryLog::follow(layout.client().join("run")),
             directory,
             layout,
             state,
             library,
             options,
-            temporary_etc: etc.filter(|_| keeps_state),
+            keeps_state,
+            lease,
         })
     }
 
@@ -134,18 +147,32 @@ impl Lab {
         &self.options
     }
 
-    /// Deletes the lab. A state file from `--state` keeps the client's configuration.
-    pub(super) fn remove(self) -> Result<(), Failure> {
-        if let Some(etc) = &self.temporary_etc {
+    /// Deletes the lab, unless another run is using it. The last run to use a configuration
+    /// directory saves it in the state file, and puts the library's log next to that file.
+    pub(super) fn remove(mut self) -> Result<(), Failure> {
+        if let Some(lease) = &self.lease {
+            let is_own = lease.root == self.layout.0;
             let file = StateFile::open(&self.state)?.recent_records_only();
             let lock = file.lock()?;
-            if let Some(mut state) = lock.read()?
-                && etc.is_linked_from(file.path(), Some(&state))
-                && let State::World(shared) = &mut state
-            {
-                etc.import(&mut shared.world);
-                shared.installation = None;
-                lock.save(&state)?;
+            if lease.end() {
+                if let Some(mut state) = lock.read()?
+                    && lease.etc.is_linked_from(file.path(), Some(&state))
+                    && let State::World(shared) = &mut state
+                {
+                    lease.etc.import(&mut shared.world);
+                    shared.installation = None;
+                    lock.save(&state)?;
+                }
+                let directory = directory_of(&self.state);
+                let copied = self.log.append_to(directory);
+                copied.map_err(|error| io_failure(directory, &error))?;
+                if !is_own {
+                    let removed = fs::remove_dir_all(&lease.root);
+                    removed.map_err(|error| io_failure(&lease.root, &error))?;
+                }
+            } else if is_own {
+                self.directory.disable_cleanup(true);
+                return Ok(());
             }
         }
         self.directory
@@ -154,14 +181,14 @@ impl Lab {
     }
 }
 
-/// Creates the world if necessary, and gives `client` its `etc` and `run` directories. Returns the
-/// configuration directory if it's new. A state file that already has one goes on using it.
+/// Creates the world if necessary, and gives `client` its `etc` and `run` directories. A state
+/// file that already has them goes on using them.
 fn attach(
     file: &StateFile,
     settings: &Settings,
     installation: Installation,
     client: &Path,
-) -> Result<Option<ClientDirectory>, Failure> {
+) -> Result<Option<Lease>, Failure> {
     let lock = file.lock()?;
     let saved = lock.read()?;
     let is_new = saved.is_none();
@@ -172,7 +199,8 @@ fn attach(
     settings.check(file, &state)?;
 
     let mut created = None;
-    if let Some(existing) = ClientDirectory::find(file.path(), Some(&state), None) {
+    let existing = ClientDirectory::find(file.path(), Some(&state), None);
+    if let Some(existing) = &existing {
         let etc = existing.path();
         symlink(&etc, client.join("etc"))
             .and_then(|()| symlink(etc.with_file_name("run"), client.join("run")))
@@ -188,7 +216,7 @@ fn attach(
     } else if created.is_some() {
         lock.save(&state)?;
     }
-    Ok(created)
+    Ok(existing.or(created).and_then(Lease::take))
 }
 
 fn io_failure(path: &Path, error: &io::Error) -> Failure {

@@ -1,12 +1,15 @@
 //! `hsm-dojo run`, which runs one command in a lab, checks the result, and cleans up.
 //!
 //! [`lab`] creates the files, [`environment`] replaces the caller's AWS settings, [`mounts`] shows
-//! the lab at `/opt/cloudhsm`, and [`process`] supervises the command. [`sudo`] is the lab's
+//! the lab at `/opt/cloudhsm`, and [`guardian`] supervises the command. [`sudo`] is the lab's
 //! stand-in for that program.
 
 mod environment;
+pub(crate) mod guardian;
 mod lab;
-pub(crate) mod mounts;
+mod lease;
+mod library_log;
+mod mounts;
 #[cfg(target_os = "linux")]
 mod orphans;
 mod process;
@@ -17,7 +20,10 @@ use std::ffi::OsString;
 use dojo_store::settings::Settings;
 
 pub(crate) use self::environment::LAB_ENDPOINT;
-use self::{lab::Lab, process::Supervisor};
+use self::{
+    lab::Lab,
+    process::{EXIT_CANNOT_RUN, EXIT_NOT_FOUND, Supervisor},
+};
 use super::{check, target::Target};
 use crate::{
     args::{
@@ -51,6 +57,12 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
         0 => check_result(&lab, conditions, allow_unsimulated),
         status => Ok(status),
     });
+    if outcome
+        .as_ref()
+        .is_ok_and(|status| ![0, EXIT_CANNOT_RUN, EXIT_NOT_FOUND].contains(status))
+    {
+        explain_failure(&lab);
+    }
     let removed = lab.remove();
     let status = outcome?;
     match removed {
@@ -66,14 +78,23 @@ fn run_in(
     program: &OsString,
     args: &[OsString],
 ) -> Result<i32, Failure> {
-    let mut command = mounts::command(lab, program)?;
+    let mut command = mounts::command(lab)?;
     let server = BackgroundServer::start(Settings::new(lab.options().clone(), None)?)?;
-    command.args(args);
+    command.arg(program).args(args);
     environment::isolate(&mut command, lab, server.url())?;
 
     let status = supervisor.run(&mut command);
     let server_status = server.stop()?;
     Ok(if status == 0 { server_status } else { status })
+}
+
+fn explain_failure(lab: &Lab) {
+    for cause in lab.log.last_causes() {
+        screen::print_notice(&format!("From the PKCS #11 library's log: {cause}"));
+    }
+    if !lab.keeps_state {
+        screen::print_notice("To keep the cluster and the library's log, add --state FILE.");
+    }
 }
 
 fn check_result(

@@ -6,50 +6,53 @@ use std::{
     time::{Duration, Instant},
 };
 
+use dojo_base::text::escape_control;
 use rustix::process::{Pid, Signal, WaitOptions, getpid, kill_process, set_child_subreaper, wait};
 
+use crate::terminal::screen;
+
 /// How long a process has to finish on its own, such as a `tee` that's copying the last output.
-const TERMINATE_AFTER: Duration = Duration::from_millis(250);
-const KILL_AFTER: Duration = Duration::from_secs(2);
-const GIVE_UP_AFTER: Duration = Duration::from_secs(4);
+const TERMINATE_AFTER: Duration = Duration::from_secs(2);
+const KILL_AFTER: Duration = Duration::from_secs(4);
+const GIVE_UP_AFTER: Duration = Duration::from_secs(6);
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// Makes this process the parent of its orphaned descendants, and stops them when dropped.
-pub(super) struct Orphans {
-    /// The children that a shell started before it replaced itself with `hsm-dojo`.
-    inherited: Vec<Pid>,
+/// Makes this process the parent of its orphaned descendants.
+pub(super) fn adopt() {
+    let _ = set_child_subreaper(Some(getpid()));
 }
 
-impl Orphans {
-    pub(super) fn adopt() -> Self {
-        let _ = set_child_subreaper(Some(getpid()));
-        Self {
-            inherited: running_children(),
+/// Waits for the adopted processes to finish, and stops and names the ones that don't.
+pub(super) fn stop() {
+    let start = Instant::now();
+    let mut stopped = Vec::new();
+    while start.elapsed() < GIVE_UP_AFTER {
+        let orphans = running_children();
+        if orphans.is_empty() {
+            return;
         }
+        for pid in orphans {
+            if start.elapsed() > TERMINATE_AFTER && !stopped.contains(&pid) {
+                report(pid);
+                let _ = kill_process(pid, Signal::TERM);
+                stopped.push(pid);
+            } else if start.elapsed() > KILL_AFTER {
+                let _ = kill_process(pid, Signal::KILL);
+            }
+        }
+        thread::sleep(POLL_INTERVAL);
     }
 }
 
-impl Drop for Orphans {
-    fn drop(&mut self) {
-        let start = Instant::now();
-        let mut terminated = Vec::new();
-        while start.elapsed() < GIVE_UP_AFTER {
-            let mut orphans = running_children();
-            orphans.retain(|pid| !self.inherited.contains(pid));
-            if orphans.is_empty() {
-                return;
-            }
-            for pid in orphans {
-                if start.elapsed() > KILL_AFTER {
-                    let _ = kill_process(pid, Signal::KILL);
-                } else if start.elapsed() > TERMINATE_AFTER && !terminated.contains(&pid) {
-                    let _ = kill_process(pid, Signal::TERM);
-                    terminated.push(pid);
-                }
-            }
-            thread::sleep(POLL_INTERVAL);
-        }
-    }
+/// Leaves out the process's arguments, which could include a password.
+fn report(pid: Pid) {
+    let name = fs::read_to_string(format!("/proc/{pid}/comm")).unwrap_or_default();
+    screen::print_notice(&format!(
+        "Stopped {} (process {pid}), which was still running {} seconds after the command ended. \
+         To let it finish, end your script with 'wait'.",
+        escape_control(name.trim_end()),
+        TERMINATE_AFTER.as_secs()
+    ));
 }
 
 /// Reaps the children that have exited, and returns the others.

@@ -2,7 +2,7 @@
 
 use std::{fs, io, process::Command};
 
-use rustix::process::{Pid, Signal, WaitOptions, kill_process, wait};
+use rustix::process::{Pid, Signal, WaitOptions, getppid, kill_process, wait};
 use signal_hook::{
     consts::{SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2},
     iterator::{SignalsInfo, exfiltrator::WithRawSiginfo},
@@ -15,12 +15,14 @@ const FORWARDED: [i32; 6] = [SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2]
 /// Linux's `si_code` for a signal that no process sent.
 const SI_KERNEL: i32 = 0x80;
 
-const EXIT_CANNOT_RUN: i32 = 126;
-const EXIT_NOT_FOUND: i32 = 127;
+pub(super) const EXIT_CANNOT_RUN: i32 = 126;
+pub(super) const EXIT_NOT_FOUND: i32 = 127;
 
 /// Holds signals from the moment it's created until there's a command to pass them to.
 pub(super) struct Supervisor {
     signals: SignalsInfo<WithRawSiginfo>,
+    /// The process that the command mustn't outlive.
+    parent: Option<Pid>,
 }
 
 impl Supervisor {
@@ -31,17 +33,22 @@ impl Supervisor {
             .into_iter()
             .filter(|signal| ignored & (1 << (signal - 1)) == 0);
         let signals = SignalsInfo::new(handled.chain([SIGCHLD])).map_err(Failure::Terminal)?;
-        Ok(Self { signals })
+        Ok(Self {
+            signals,
+            parent: None,
+        })
+    }
+
+    /// Kills the command if this process's parent ends first.
+    #[cfg(target_os = "linux")]
+    pub(super) fn end_with_parent(&mut self) {
+        self.parent = getppid();
+        // The signal only has to wake `run`, and this one is never ignored or forwarded.
+        let _ = rustix::process::set_parent_process_death_signal(Some(Signal::CHILD));
     }
 
     /// Runs `command` and returns its exit status the way a shell reports it.
     pub(super) fn run(&mut self, command: &mut Command) -> i32 {
-        #[cfg(target_os = "linux")]
-        let _orphans = super::orphans::Orphans::adopt();
-        // This stops the real sudo from gaining privileges when a script calls it by its path.
-        #[cfg(target_os = "linux")]
-        let _ = nix::sys::prctl::set_no_new_privs();
-
         let child = match command.spawn() {
             Ok(child) => Pid::from_child(&child),
             Err(error) => return report_start_error(command, &error),
@@ -53,6 +60,9 @@ impl Supervisor {
                     let signaled = status.terminating_signal().map(|signal| 128 + signal);
                     return status.exit_status().or(signaled).unwrap_or(1);
                 }
+            }
+            if self.parent.is_some() && self.parent != getppid() {
+                let _ = kill_process(child, Signal::KILL);
             }
             for info in self.signals.wait() {
                 // The terminal sends Ctrl-C to the command too, and a second one would interrupt

@@ -1,57 +1,43 @@
 //! Shows the lab at `/opt/cloudhsm`, which many scripts hard-code.
 //!
-//! The mounts are made by a helper process, which is `hsm-dojo` under the name [`HELPER`]. It's
-//! tried once without a command, because some systems let a process enter a namespace and then
-//! deny it the right to do anything there.
+//! The mounts are made by the [`guardian`]. It's tried once without a command, because some systems
+//! let a process enter a namespace and then deny it the right to do anything there.
 
 #[cfg(target_os = "linux")]
 mod namespace;
 
 use std::{
-    env,
-    ffi::{OsStr, OsString},
     fs, io,
-    os::unix::process::CommandExt,
     path::Path,
     process::{Command, Stdio},
 };
 
 use dojo_store::installation::Installation;
 
-use super::{lab::Lab, process::report_start_error};
+use super::{guardian, lab::Lab};
 use crate::{failure::Failure, terminal::screen};
-
-pub(crate) const HELPER: &str = "hsm-dojo-mount";
 
 const CLIENT: &str = "/opt/cloudhsm";
 
 const OTHER_WAYS: &str = "If your script needs that path, run 'hsm-dojo install /opt/cloudhsm/bin \
     --state FILE' and pass the same --state to 'hsm-dojo run', or use the Docker image.";
 
-/// Returns a command that runs `program` with the lab at `/opt/cloudhsm`, if that's possible. Fails
-/// if the program would find a real client there instead.
-pub(super) fn command(lab: &Lab, program: &OsStr) -> Result<Command, Failure> {
+/// Returns a guardian that shows the lab at `/opt/cloudhsm`, if that's possible. Fails if its
+/// command would find a real client there instead.
+pub(super) fn command(lab: &Lab) -> Result<Command, Failure> {
     let client = lab.layout.client();
     let etc = client.join("etc").canonicalize();
     if etc.is_ok_and(|etc| etc.starts_with(CLIENT)) {
-        return Ok(Command::new(program));
+        return guardian::command(None);
     }
 
-    if let Ok(executable) = env::current_exe() {
-        let helper = || {
-            let mut command = Command::new(&executable);
-            command.arg0(HELPER).arg(&client);
-            command
-        };
-        let trial = helper().stderr(Stdio::null()).status();
-        if trial.is_ok_and(|status| status.success()) {
-            let mut command = helper();
-            command.arg(program);
-            return Ok(command);
-        }
+    let mut trial = guardian::command(Some(&client))?;
+    let trial = trial.stderr(Stdio::null()).status();
+    if trial.is_ok_and(|status| status.success()) {
+        return guardian::command(Some(&client));
     }
     screen::print_notice(&explain_fallback(Path::new(CLIENT))?);
-    Ok(Command::new(program))
+    guardian::command(None)
 }
 
 /// Returns the notice for a system where the lab can't be mounted at `client`, or fails if running
@@ -75,26 +61,36 @@ fn explain_fallback(client: &Path) -> Result<String, Failure> {
     )))
 }
 
-/// Runs the helper process. Its arguments are the directory to show and an optional command.
-pub(crate) fn run_helper(mut args: impl Iterator<Item = OsString>) -> Result<i32, Failure> {
-    let client = args.next().unwrap_or_default();
-    enter(Path::new(&client)).map_err(|error| {
-        Failure::Installation(format!("can't show the lab at {CLIENT}: {error}."))
-    })?;
-    let Some(program) = args.next() else {
-        return Ok(0);
-    };
-    let mut command = Command::new(program);
-    let error = command.args(args).exec();
-    Ok(report_start_error(&command, &error))
+/// Shows `client` at `/opt/cloudhsm` to this process and its children.
+pub(super) fn enter(client: &Path) -> Result<namespace::Mounts, Failure> {
+    namespace::enter(client)
+        .map_err(|error| Failure::Installation(format!("can't show the lab at {CLIENT}: {error}.")))
 }
 
-#[cfg(target_os = "linux")]
-use self::namespace::enter;
+/// Keeps anything that the command created beside `/opt/cloudhsm`.
+pub(super) fn leave(mounts: namespace::Mounts) -> Result<(), Failure> {
+    mounts.keep_new_entries().map_err(|error| {
+        Failure::Installation(format!(
+            "can't keep what the command added to /opt: {error}."
+        ))
+    })
+}
 
 #[cfg(not(target_os = "linux"))]
-fn enter(_client: &Path) -> io::Result<()> {
-    Err(io::ErrorKind::Unsupported.into())
+mod namespace {
+    use std::{io, path::Path};
+
+    pub(crate) enum Mounts {}
+
+    pub(super) fn enter(_client: &Path) -> io::Result<Mounts> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
+    impl Mounts {
+        pub(super) fn keep_new_entries(self) -> io::Result<()> {
+            match self {}
+        }
+    }
 }
 
 #[cfg(test)]

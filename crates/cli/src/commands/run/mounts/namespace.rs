@@ -6,6 +6,7 @@ use std::{
     io,
     os::{fd::AsRawFd, unix::fs::symlink},
     path::{Path, PathBuf},
+    process::Command,
 };
 
 use dojo_store::paths::directory_of;
@@ -13,24 +14,66 @@ use nix::{
     mount::{MsFlags, mount},
     sched::{CloneFlags, unshare},
 };
-use rustix::process::{getegid, geteuid};
+use rustix::{
+    fs::{Access, access},
+    process::{getegid, geteuid},
+};
 
 use super::CLIENT;
 
 const NONE: Option<&str> = None;
 
+pub(crate) struct Mounts {
+    /// The real `/opt`, if it had to be covered to add a mount point.
+    covered: Option<Covered>,
+}
+
+struct Covered {
+    original: File,
+    /// What the stand-in for the directory started with.
+    entries: Vec<PathBuf>,
+}
+
+impl Mounts {
+    /// Moves new entries to the real `/opt`, since they'd disappear with the namespace.
+    pub(super) fn keep_new_entries(self) -> io::Result<()> {
+        let Some(Covered { original, entries }) = self.covered else {
+            return Ok(());
+        };
+        let mut added = list(directory_of(Path::new(CLIENT)))?;
+        added.retain(|path| !entries.contains(path));
+        if added.is_empty() {
+            return Ok(());
+        }
+        // `mv` preserves owners, times, and links across file systems. It gets the hidden directory
+        // as its standard input.
+        let mut command = Command::new("mv");
+        command.args(added).arg("/proc/self/fd/0/").stdin(original);
+        let status = command.status()?;
+        let failure = || io::Error::other(format!("mv ended with {status}"));
+        status.success().then_some(()).ok_or_else(failure)
+    }
+}
+
+fn list(directory: &Path) -> io::Result<Vec<PathBuf>> {
+    fs::read_dir(directory)?
+        .map(|entry| Ok(entry?.path()))
+        .collect()
+}
+
 /// Shows the contents of `client` at `/opt/cloudhsm`, and hides `~/.aws` from programs that lose
 /// their environment variables. The process must have only one thread.
-pub(super) fn enter(client: &Path) -> io::Result<()> {
+pub(super) fn enter(client: &Path) -> io::Result<Mounts> {
+    let target = Path::new(CLIENT);
     let entries = fs::read_dir(client)?;
+    let is_writable = access(directory_of(target), Access::WRITE_OK).is_ok();
     unshare_mounts()?;
     // Without this, root's mounts could propagate to the rest of the system.
     mount(NONE, "/", NONE, MsFlags::MS_REC | MsFlags::MS_SLAVE, NONE)?;
 
-    let target = Path::new(CLIENT);
-    if !target.is_dir() {
-        add_mount_point(target)?;
-    }
+    let covered = (!target.is_dir())
+        .then(|| add_mount_point(target, is_writable))
+        .transpose()?;
     // A working directory would otherwise stay in the client that's about to be hidden.
     let hidden_directory = env::current_dir()
         .ok()
@@ -45,10 +88,12 @@ pub(super) fn enter(client: &Path) -> io::Result<()> {
         env::set_current_dir(directory)?;
     }
 
-    match env::home_dir().map(|home| home.join(".aws")) {
-        Some(settings) if settings.is_dir() => cover(&settings),
-        _ => Ok(()),
+    if let Some(settings) = env::home_dir().map(|home| home.join(".aws"))
+        && settings.is_dir()
+    {
+        cover(&settings)?;
     }
+    Ok(Mounts { covered })
 }
 
 /// Root doesn't need a user namespace, and would lose access to other users' files in one. Other
@@ -66,7 +111,7 @@ fn unshare_mounts() -> io::Result<()> {
 }
 
 /// Replaces the parent of `target` with a directory that has the same entries plus `target`.
-fn add_mount_point(target: &Path) -> io::Result<()> {
+fn add_mount_point(target: &Path, is_writable: bool) -> io::Result<Covered> {
     let parent = directory_of(target);
     let handle = File::open(parent)?;
     let original = PathBuf::from(format!("/proc/self/fd/{}", handle.as_raw_fd()));
@@ -93,9 +138,14 @@ fn add_mount_point(target: &Path) -> io::Result<()> {
         mount(Some(&entry.path()), &copy, NONE, flags, NONE)?;
     }
 
-    // A new entry would disappear with the namespace, so make creating one an error.
-    let flags = MsFlags::MS_REMOUNT | MsFlags::MS_BIND | MsFlags::MS_RDONLY;
-    Ok(mount(NONE, parent, NONE, flags, NONE)?)
+    if !is_writable {
+        let flags = MsFlags::MS_REMOUNT | MsFlags::MS_BIND | MsFlags::MS_RDONLY;
+        mount(NONE, parent, NONE, flags, NONE)?;
+    }
+    Ok(Covered {
+        original: handle,
+        entries: list(parent)?,
+    })
 }
 
 /// Mounts an empty directory over `path`.
