@@ -213,8 +213,9 @@ impl<H: Host> Library<H> {
             self.0.log(&[Entry::warning(
                 "HSM Dojo writes the GCM IV during C_EncryptInit, but CloudHSM probably writes it \
                  later. Keep the pIv buffer alive, and read it only after C_Encrypt. \
-                 In Java, use the CloudHSM JCE provider, because SunPKCS11 loses the IV and the \
-                 data can't be decrypted.",
+                 Test decrypting, because the data is lost unless your wrapper library returns \
+                 the HSM's IV. Java's SunPKCS11 and Go's crypto11 1.2.5 don't. In Java, use the \
+                 CloudHSM JCE provider.",
             )]);
         }
         Ok(())

@@ -182,9 +182,10 @@ fn gcm(mechanism: &Mechanism, direction: Direction, new_iv: &[u8]) -> Result<Wra
             return Err(mechanism.bad_parameter(
                 "doesn't accept your own IV, because the HSM generates it. Point pIv at 12 zero \
                  bytes, and read the IV from there after the call. Or use CKM_CLOUDHSM_AES_GCM \
-                 (0x80001087), which puts the IV in front of the ciphertext. In Java, use the \
-                 CloudHSM JCE provider instead, because SunPKCS11 loses the HSM's IV and the data \
-                 can't be decrypted",
+                 (0x80001087), which puts the IV in front of the ciphertext. Test decrypting, \
+                 because the data is lost unless your wrapper library returns the HSM's IV. \
+                 Java's SunPKCS11 and Go's crypto11 1.2.5 don't. In Java, use the CloudHSM JCE \
+                 provider",
             ));
         }
         (MechanismType::AES_GCM, Direction::Decrypt) if iv.len() != GCM_IV_LEN => {

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, fs};
 use dojo_base::reason::Reason;
 use dojo_lab::course::Exercise;
 use dojo_reference::{Cause, answers, errors};
-use dojo_test_lab::root;
+use dojo_test_lab::{assert_contains, root};
 use regex_lite::Regex;
 
 /// Reasons that only the shells, SSH, OpenSSL, and other general-purpose programs report. A feature
@@ -97,6 +97,27 @@ fn a_risky_fix_has_a_caution() {
         }
     }
     assert!(missing.is_empty(), "{missing:#?}");
+}
+
+#[test]
+fn advice_to_zero_an_iv_warns_about_the_libraries_that_lose_it() {
+    let causes = errors().iter().flat_map(|entry| &entry.causes);
+    let fixes = causes.map(|it| (it.fix.clone(), &it.caution));
+    let details = answers()
+        .iter()
+        .map(|it| (it.details.concat(), &it.caution));
+    let zeroing = Regex::new("zeroed 12-byte|12 zero bytes").unwrap();
+    let advice: Vec<_> = fixes
+        .chain(details)
+        .filter(|(text, _)| zeroing.is_match(text))
+        .collect();
+    assert!(!advice.is_empty());
+    for (text, caution) in advice {
+        let text = format!("{text} {}", caution.as_deref().unwrap_or_default());
+        for part in ["return the HSM's IV", "SunPKCS11", "crypto11", "Test "] {
+            assert_contains(&text, part);
+        }
+    }
 }
 
 #[test]
