@@ -1,6 +1,7 @@
 //! Tests searching the error catalog. `messages.tsv` has real tools' output from public reports.
 
 use dojo_reference::{Match, errors, find_matches, search};
+use dojo_test_lab::assert_contains;
 use regex_lite::Regex;
 
 use super::search::assert_found;
@@ -146,5 +147,26 @@ fn only_the_line_that_names_the_cause_makes_a_match_certain() {
         let best = find_matches(&format!("{generic}\n{cause}"))[0];
         assert_eq!(best.article().id, "wrong-passphrase");
         assert!(!best.is_similar(), "{cause}");
+    }
+}
+
+#[test]
+fn an_alarming_line_from_a_successful_run_is_described_as_harmless() {
+    for (output, id) in [
+        (
+            "Unable to enumerate private keys",
+            "pkcs11-private-key-not-found",
+        ),
+        (
+            "thread '<unnamed>' panicked at /build/tokio-1.50.0/src/runtime/handle.rs:90:25:\n\
+             The Tokio context thread-local variable has been destroyed.",
+            "tokio-panic-at-exit",
+        ),
+    ] {
+        let best = find_matches(output)[0].article();
+        assert_eq!(best.id, id);
+        assert_contains(&best.summary, "can be harmless");
+        let entry = errors().iter().find(|it| it.id == id).unwrap();
+        assert_contains(&entry.causes[0].fix, "ignore");
     }
 }
