@@ -62,6 +62,9 @@ impl Query {
         let origin = match Origin::of(&text) {
             // "Can I run this in Docker" names other software, but it isn't that software's error.
             Origin::Elsewhere if is_asked => Origin::Unknown,
+            Origin::Elsewhere if phrasing == Phrasing::Phrase && is_heading(&text) => {
+                Origin::Unknown
+            }
             origin => origin,
         };
         if origin != Origin::CloudHsm {
@@ -141,6 +144,16 @@ impl Query {
 /// Returns `true` for a meaningful word that no entry has.
 fn is_unknown(term: &str) -> bool {
     words::normalize(term).is_some_and(|word| !INDEX.vocabulary.contains_key(&word))
+}
+
+/// Returns `true` if `text` is exactly an entry's title or keyword, such as "Docker container."
+fn is_heading(text: &str) -> bool {
+    let terms = words::terms(text).into_iter().filter_map(words::normalize);
+    let words: Option<Vec<_>> = terms.map(|it| INDEX.vocabulary.get(&it).copied()).collect();
+    words.is_some_and(|words| {
+        let mut documents = INDEX.documents.iter();
+        documents.any(|it| it.headings.contains(&words))
+    })
 }
 
 fn is_stack_frame(line: &str) -> bool {

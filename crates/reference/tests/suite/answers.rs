@@ -227,3 +227,17 @@ fn answering_an_alarm_adds_an_hsm_that_has_every_user() {
     assert_not_contains(&users, "inconsistent");
     reader.finish();
 }
+
+#[test]
+fn creating_a_user_again_adds_it_to_the_hsm_that_was_joining() {
+    let mut reader = Reader::new("user-while-hsm-joins", "active-cluster");
+    reader.play(
+        "export AWS_PAGER=\n$HSM create-hsm --cluster-id {cluster} --availability-zone us-west-2a",
+    );
+    reader.create_crypto_user("app");
+    reader.play("sleep 3600");
+    assert_contains(&reader.follow(), r#""cluster-coverage": "inconsistent""#);
+    reader.follow_with(&["password1", "password1"]);
+    assert_not_contains(&reader.play("$CLI user list"), "inconsistent");
+    reader.finish();
+}
