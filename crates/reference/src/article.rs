@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use dojo_base::{clock::Era, text::pluralize};
 use dojo_lab::course::{COURSES, Course, Entry, catalog};
-use dojo_runbook::Runbook;
+use dojo_runbook::{CHECK_RUNBOOK, Runbook};
 use dojo_view::{GLOSSARY, Term};
 
 use super::{
@@ -12,7 +12,7 @@ use super::{
     commands::{commands, slug},
     errors,
     lessons::teachings,
-    manual::{GUIDE_KEYWORDS, MANUAL},
+    manual::{CHECK_KEYWORDS, GUIDE_KEYWORDS, MANUAL},
 };
 use crate::guides::{self, GuideSection};
 
@@ -213,8 +213,14 @@ fn runbook(id: &str) -> Option<Article> {
     let runbook = Runbook::find(id)?;
     let summary = "A procedure to print or follow on screen. It was tested on HSM Dojo's \
                    simulator, not on AWS.";
+    let keywords = if id == CHECK_RUNBOOK {
+        CHECK_KEYWORDS
+    } else {
+        &[]
+    };
     Some(Article {
         caption: pluralize(runbook.steps().count(), "step"),
+        keywords: keywords.to_vec(),
         ..Article::new(Body::Runbook, id, &runbook.title, summary)
     })
 }

@@ -105,6 +105,14 @@ pub(super) static MANUAL: [Pointer; 8] = [
     },
 ];
 
+/// The reasons that people give for checking a real cluster.
+pub(super) const CHECK_KEYWORDS: &[&str] = &[
+    "inherited cluster",
+    "take over an existing cluster",
+    "taking over a cluster",
+    "cluster handover",
+];
+
 /// Other names for what a guide's section covers, by the section's ID.
 pub(super) static GUIDE_KEYWORDS: &[(&str, &[&str])] = &[
     (
@@ -163,6 +171,7 @@ pub(super) static GUIDE_KEYWORDS: &[(&str, &[&str])] = &[
         "production/the-readiness-review",
         &["go-live checklist", "before going live"],
     ),
+    ("production/check-a-real-cluster", CHECK_KEYWORDS),
     (
         "production/runbooks",
         &[

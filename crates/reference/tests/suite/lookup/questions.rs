@@ -117,6 +117,17 @@ fn typos_and_small_talk_do_not_hide_an_answer() {
 }
 
 #[test]
+fn a_question_about_an_inherited_cluster_finds_check_a_cluster() {
+    let queries = [
+        "inherited cluster",
+        "I inherited a CloudHSM cluster, what should I check?",
+        "we inherited a cluster from another team, where do I start",
+        "I'm taking over a cluster that someone else built",
+    ];
+    assert_found(queries.map(|query| (query, "runbook/review-cluster")));
+}
+
+#[test]
 fn unrelated_questions_match_nothing() {
     for query in ["how do I cook rice", "what is the weather today?", "foo"] {
         assert_eq!(top_three(query), [""; 0], "{query}");
