@@ -49,6 +49,8 @@ pub(super) struct Document {
     pub messages: Vec<Message>,
     /// The error codes in the messages, with their weights.
     pub codes: Vec<(Word, f32)>,
+    /// The error code that this entry is named after.
+    pub own_code: Option<Word>,
 }
 
 impl Document {
@@ -118,6 +120,7 @@ impl Index {
             facts: Vec::new(),
             messages: Vec::new(),
             codes: Vec::new(),
+            own_code: None,
         };
         for heading in [&*article.title].iter().chain(&article.keywords) {
             let heading = self.read(&mut document, heading, HEADING);
@@ -133,6 +136,7 @@ impl Index {
                 for wording in &entry.wordings {
                     self.add_message(&mut document, &wording.text, wording.is_generic);
                 }
+                document.own_code = own_code(&entry.title).and_then(|it| self.intern(it));
                 for cause in &entry.causes {
                     details.extend([&*cause.sign, &cause.cause, &cause.fix]);
                 }
@@ -245,6 +249,14 @@ impl Index {
             self.counts.len() - 1
         }))
     }
+}
+
+/// Returns the error code in a title. A setting such as `CLOUDHSM_PIN` only looks like one.
+fn own_code(title: &str) -> Option<&str> {
+    let is_return_code = |word: &&str| word.starts_with("CKR_") || word.starts_with("RET_");
+    title
+        .strip_prefix("Custom key store error ")
+        .or_else(|| words::split(title).find(is_return_code))
 }
 
 /// Removes names in braces, but not the contents of a JSON object.

@@ -5,9 +5,10 @@
 //! or its error code. Either way, rare words count more than common ones.
 //!
 //! A match is certain if the query and one of the entry's headings or messages say the same thing,
-//! unless that message is generic. Any other is only similar. A person's own words can have typos
-//! and extra words, so their matches are followed by the closest entries by BM25. A program's
-//! output is held to a stricter standard, so that another product's error matches nothing.
+//! unless that message is generic, or if the query has the entry's exact error code. Any other is
+//! only similar. A person's own words can have typos and extra words, so their matches are followed
+//! by the closest entries by BM25. A program's output is held to a stricter standard, so that
+//! another product's error matches nothing.
 //!
 //! A course lesson is also found by its recap, questions, and step titles. A troubleshooting
 //! scenario isn't, because they could give away its cause.
@@ -170,7 +171,7 @@ fn ranked(query: &Query, is_wanted: &dyn Fn(&Article) -> bool) -> Vec<Match> {
         .documents
         .iter()
         .filter(|document| is_wanted(document.article))
-        .map(|document| (score::score(document, query), document.article))
+        .map(|document| (score::score(document, query), document))
         .collect();
     scored.sort_by(|a, b| b.0.points.total_cmp(&a.0.points));
     let best = scored.first().map_or(0.0, |(score, _)| score.points);
@@ -179,13 +180,19 @@ fn ranked(query: &Query, is_wanted: &dyn Fn(&Article) -> bool) -> Vec<Match> {
     let is_error = |article: &Article| matches!(article.body, Body::Error(_));
     let leaders = scored
         .iter()
-        .filter(|(score, it)| score.points >= best * RUNNER_UP && is_error(it));
+        .filter(|(score, it)| score.points >= best * RUNNER_UP && is_error(it.article));
     let is_ambiguous = query.phrasing != Phrasing::Output && leaders.count() > 1;
-    let matches = scored.into_iter().map(|(score, article)| Match {
-        article,
-        is_similar: !score.is_certain
-            || score.points < best * RUNNER_UP
-            || (is_ambiguous && is_error(article)),
+    let matches = scored.into_iter().map(|(score, document)| {
+        let article = document.article;
+        let is_leader = score.points >= best * RUNNER_UP;
+        let is_certain = score.is_certain && is_leader && !(is_ambiguous && is_error(article));
+        // In a log, another line can say more than the code does.
+        let is_named = score::has_exact_code(document, query)
+            && (is_leader || query.phrasing != Phrasing::Output);
+        Match {
+            article,
+            is_similar: !is_certain && !is_named,
+        }
     });
     matches.collect()
 }

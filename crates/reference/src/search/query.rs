@@ -38,6 +38,8 @@ pub(super) struct Query {
     pub is_corrected: bool,
     /// The words that some entry has.
     pub words: BTreeSet<Word>,
+    /// The words with underscores, such as error codes, that needed no correction.
+    pub identifiers: BTreeSet<Word>,
     /// How many words no entry has.
     pub unknown_count: usize,
     /// The words that follow each other.
@@ -125,6 +127,11 @@ impl Query {
             .map(|terms| terms.iter().filter_map(|term| *cache.get(term)?).collect())
             .collect();
         let words = BTreeSet::from_iter(sequence);
+        let identifiers = cache
+            .keys()
+            .filter(|term| term.contains('_'))
+            .filter_map(|term| INDEX.vocabulary.get(&words::normalize(term)?).copied())
+            .collect();
         Self {
             origin,
             phrasing,
@@ -133,6 +140,7 @@ impl Query {
             is_corrected,
             weight: INDEX.weight(&words) + unknown.len() as f32,
             words,
+            identifiers,
             unknown_count: unknown.len(),
             pairs,
             clauses,

@@ -153,6 +153,16 @@ fn quoted_weight(clause: &[Word], query: &Query) -> f32 {
     )
 }
 
+/// Returns `true` if the query is on topic and spells out the entry's own error code.
+pub(super) fn has_exact_code(document: &Document, query: &Query) -> bool {
+    let is_spelled_out = |code| query.identifiers.contains(&code);
+    // Other products have a `USER_NOT_FOUND`, but not in a key store.
+    let title = &document.headings[0];
+    let shared = title.iter().filter(|word| query.words.contains(word));
+    let is_on_topic = query.origin == Origin::CloudHsm || shared.count() * 2 > title.len();
+    document.own_code.is_some_and(is_spelled_out) && is_on_topic
+}
+
 /// Scores an error code in the query. It counts double for the entry that's named after it.
 fn code(document: &Document, query: &Query) -> f32 {
     if query.origin != Origin::CloudHsm {

@@ -170,3 +170,49 @@ fn an_alarming_line_from_a_successful_run_is_described_as_harmless() {
         assert_contains(&entry.causes[0].fix, "ignore");
     }
 }
+
+#[test]
+fn an_exact_code_in_a_sentence_is_a_certain_match() {
+    let titled = errors().iter().filter(|it| it.id.starts_with("ckr-"));
+    let codes = titled.map(|it| (it.id.to_uppercase().replace('-', "_"), &*it.id));
+    let others = [
+        ("RET_USER_LOGIN_FAILURE".to_owned(), "login-failure"),
+        (
+            "INSUFFICIENT_CLOUDHSM_HSMS".to_owned(),
+            "kms-insufficient-cloudhsm-hsms",
+        ),
+    ];
+    let mut missed = Vec::new();
+    for (code, id) in codes.chain(others) {
+        for query in [
+            format!("why do I get {code} when my app logs in?"),
+            format!("our signing service fails with {code} after a restart"),
+            format!("The nightly job stopped with this error: {code}"),
+        ] {
+            let best = find_matches(&query)[0];
+            if best.article().id != id || best.is_similar() {
+                missed.push(format!("{query}: {}", best.article().path()));
+            }
+        }
+    }
+    assert!(missed.is_empty(), "{missed:#?}");
+}
+
+#[test]
+fn a_key_store_code_is_certain_without_a_mention_of_cloudhsm() {
+    let best = find_matches("why does my key store say USER_NOT_FOUND")[0];
+    assert_eq!(best.article().id, "kms-user-not-found");
+    assert!(!best.is_similar());
+}
+
+#[test]
+fn a_misspelled_code_or_a_setting_does_not_make_an_error_certain() {
+    for query in [
+        "why do I get CKR_PIN_INCORECT when my app logs in?",
+        "why does my website return USER_NOT_FOUND?",
+        "what should MODULE_PATH be for CloudHSM?",
+        "why does my cron job need CLOUDHSM_PIN?",
+    ] {
+        assert!(find_matches(query).iter().all(Match::is_similar), "{query}");
+    }
+}
