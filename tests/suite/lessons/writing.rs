@@ -1,4 +1,4 @@
-//! Checks the length and order of the courses' text. CONTRIBUTING.md has the rules.
+//! Checks the length and order of the courses' text. `docs/built-in-lessons.md` has the rules.
 
 use dojo_lab::course::{self, Course};
 use dojo_lesson::{Block, Document, Inline, Lesson};
