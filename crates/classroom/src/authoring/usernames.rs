@@ -34,7 +34,11 @@ pub(super) fn unknown(authored: &LoadedLesson, start: &World) -> Vec<(usize, Str
         .collect();
 
     let mut problems = Vec::new();
-    for condition in authored.conditions.iter().filter(|it| it.field == "goal") {
+    for condition in authored
+        .conditions
+        .iter()
+        .filter(|it| it.field.ends_with(".goal"))
+    {
         for name in names_in(&condition.goal) {
             if !known.contains(&name.to_lowercase()) && !name.contains(['{', '*']) {
                 let suggestion = did_you_mean(name, users.iter().copied());

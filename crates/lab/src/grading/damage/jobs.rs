@@ -4,7 +4,6 @@ use dojo_base::{
     console::{Console, Effect},
     event::ToolEvent,
 };
-use dojo_lesson::Lesson;
 use dojo_world::World;
 
 use crate::staging;
@@ -24,11 +23,4 @@ pub(super) fn works(name: &str, world: &World) -> bool {
         }
     }
     has_worked
-}
-
-/// Returns `true` if one of the lesson's goals asks for a run of the script `name`.
-pub(super) fn is_goal(name: &str, lesson: &Lesson) -> bool {
-    let goals = lesson.steps.iter().flat_map(|step| step.conditions());
-    let mut fields = (goals.flat_map(|goal| goal.event_patterns())).flat_map(|event| &event.fields);
-    fields.any(|(field, value)| field == "script" && value == name)
 }

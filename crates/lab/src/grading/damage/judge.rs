@@ -112,9 +112,8 @@ impl Judge {
     fn broken_jobs(&self, ledger: &Ledger, world: &World) -> impl Iterator<Item = Damage> {
         let scripts = self.lesson.jobs().filter(|_| self.retests);
         scripts.filter_map(move |name| {
-            let is_proven = ledger.has_run_jobs && jobs::is_goal(name, &self.lesson);
-            (!jobs::works(name, world) && (is_proven || jobs::works(name, &self.baseline.world)))
-                .then(|| Damage::broken_job(name))
+            let must_work = || ledger.has_run_jobs || jobs::works(name, &self.baseline.world);
+            (!jobs::works(name, world) && must_work()).then(|| Damage::broken_job(name))
         })
     }
 

@@ -50,7 +50,7 @@ pub(crate) struct Ledger {
     /// A digest of the last mutual TLS settings under which nothing forbidden was damaged.
     #[serde(skip_serializing_if = "String::is_empty")]
     working_tls: String,
-    /// Whether the last goal has been met, so that the scripts that it asks for have to work.
+    /// Whether the last goal has been met, so that all of the scenario's scripts have to work.
     #[serde(skip_serializing_if = "saved::is_default")]
     has_run_jobs: bool,
     /// Whether the last goal is met, so that damage is all that prevents completion.
