@@ -159,7 +159,7 @@ impl std::error::Error for StagingError {}
 /// ones where it succeeds.
 pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
     match &change.action {
-        WorldChange::RunLines(lines) => run_script(lines, world, &mut Console::default()),
+        WorldChange::RunLines(lines) => drop(run_script(lines, world, &mut Console::default())),
         WorldChange::SetConfiguredHsms(addresses) => {
             let addresses: Vec<&str> = addresses.iter().map(String::as_str).collect();
             for (path, text) in world.instance.configurations_for(&addresses) {
@@ -332,7 +332,7 @@ fn change_user(
 ///
 /// The commands have no access to the HSMs' certificates. The web app downloads those separately,
 /// and a lab's starting state must not depend on whether they've arrived yet.
-pub(crate) fn run_script(lines: &[String], world: &mut World, console: &mut Console) {
+pub(crate) fn run_script(lines: &[String], world: &mut World, console: &mut Console) -> Session {
     let mut session = Session::shell(Client::ELSEWHERE, MachineId::Instance, world);
     for line in lines {
         world.clock = world.clock.plus_micros(TYPING_MICROS);
@@ -349,6 +349,7 @@ pub(crate) fn run_script(lines: &[String], world: &mut World, console: &mut Cons
             }
         }
     }
+    session
 }
 
 #[cfg(test)]

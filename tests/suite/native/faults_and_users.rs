@@ -101,7 +101,7 @@ fn prints_faults_users_and_lists_as_json() {
     let list = parse_json_lines(&run_dojo(&native, &["--list", "--json"]).stdout);
     let count = |kind: &str| list.iter().filter(|entry| entry["kind"] == kind).count();
     assert_eq!(count("lesson"), course::catalog().len());
-    assert_eq!(count("preset"), 13);
+    assert_eq!(count("preset"), 14);
 
     assert_status(&run_dojo(&native, &["users", "world", "10.9.9.9"]), 2);
     assert_status(&run_dojo(&native, &["users", "world", "10.0.2.9", "x"]), 2);

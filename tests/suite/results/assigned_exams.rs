@@ -203,7 +203,7 @@ fn only_an_assigned_exam_earns_points() {
         assert_eq!((status, errors.as_str()), (0, ""));
         gradebook
     };
-    let default = gradebook(&[]);
+    let default = gradebook(&["--no-exam", UNAIDED]);
     assert_eq!(
         scores(&default, LESSON),
         [
@@ -410,11 +410,13 @@ fn one_version_warning_leaves_room_for_a_missing_exam() {
 #[test]
 fn an_override_that_an_exam_takes_the_place_of_is_reported() {
     let excused = GradeOverride::parse("1", "Excused", 1).unwrap();
-    for (file, expected) in [(cy(), vec![]), (ana(), vec![(0, excused.clone())])] {
+    // Cy missed the exam, and Ana took it.
+    for file in [cy(), ana()] {
         let mut class = open(&[file]);
         assign(&mut class, UNAIDED);
         assert_eq!(class.results[0].result.exercise, GUIDED);
         class.results[0].grade_override = Some(excused.clone());
-        assert_eq!(report(&class).rows[0].lessons[0].unused_overrides, expected);
+        let unused = &report(&class).rows[0].lessons[0].unused_overrides;
+        assert_eq!(unused, &[(0, excused.clone())]);
     }
 }

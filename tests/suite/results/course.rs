@@ -113,6 +113,14 @@ pub(super) fn open(files: &[String]) -> Submissions {
     class
 }
 
+/// Says that the first lesson wasn't assigned as an exam.
+pub(super) fn assign_no_exam(class: &mut Submissions) {
+    let lesson = Course::find("operate-with-cmu").unwrap().lessons()[0];
+    for version in results::LessonVersion::all(lesson) {
+        class.set_assigned_exam(version, false);
+    }
+}
+
 pub(super) fn report(class: &Submissions) -> CourseReport {
     CourseReport::all(class, &results::grades(&class.results)).remove(0)
 }
@@ -150,7 +158,8 @@ pub(super) fn verify(files: &[String], options: &[&str]) -> (i32, String, String
 
 #[test]
 fn five_learners_get_one_table_and_gradebook() {
-    let class = open(&five_learners());
+    let mut class = open(&five_learners());
+    assign_no_exam(&mut class);
     assert_eq!(class.count_verified(), (4, 5));
     let report = report(&class);
     assert_eq!(

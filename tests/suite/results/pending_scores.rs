@@ -10,7 +10,7 @@ use dojo_lab::{
     course::{Achievement, Course},
 };
 
-use super::course::{blank_exam, course_file, open, report, solved, verify};
+use super::course::{assign_no_exam, blank_exam, course_file, open, report, solved, verify};
 use crate::support::learner::Learner;
 
 const LESSON: &str = "activate-linux";
@@ -98,7 +98,9 @@ fn settled_lessons_keep_the_course_percentage() {
         // The exam decides the score, whatever happened in practice.
         reporting_completion(course_file("Cy", [blank_exam("activate-linux-unaided", 2)])),
     ];
-    assert_eq!(percents(&class(&files)), [Some(0), average(100), Some(0)]);
+    let mut class = class(&files);
+    assign_no_exam(&mut class);
+    assert_eq!(percents(&class), [Some(0), average(100), Some(0)]);
 }
 
 #[test]

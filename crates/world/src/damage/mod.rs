@@ -45,7 +45,7 @@ impl Damage {
 
     /// Describes a script that worked earlier, and would fail if it ran now.
     pub fn broken_job(name: &str) -> Self {
-        let description = format!("`{name}` worked before, but it would fail if it ran now.");
+        let description = format!("`{name}` would fail if it ran now.");
         Self::new(DamageKind::Application, name, description)
     }
 

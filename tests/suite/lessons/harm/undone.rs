@@ -111,6 +111,7 @@ fn no_scenario_is_solved_by_a_line_that_goes_on_to_undo_the_repair() {
         let mut terminal = Terminal::lesson(id);
         let start = terminal.lab.world().clone();
         let mut lines = solution(id);
+        lines.pop_if(|line| line == "^done");
         let last = lines.pop().unwrap();
         terminal.play(&lines);
         // A tool's line can't go on to anything else, so the test above has to do.
