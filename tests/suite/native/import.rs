@@ -482,5 +482,5 @@ fn the_web_apps_reader_opens_a_copy_before_and_after_a_change() {
     assert_eq!(users(&read()), users(&before) - 1);
 
     let text = fs::read_to_string(native.path("copy")).unwrap();
-    assert!(read_world(text.split_inclusive('\n').next().unwrap()).is_err());
+    assert!(read_world(&text[..text.len() / 2]).is_err());
 }

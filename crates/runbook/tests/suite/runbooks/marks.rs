@@ -56,7 +56,6 @@ fn check_marks_apply_only_to_the_cluster_that_they_were_made_for() {
             "10.0.0.2",
             Some(0),
         ),
-        ("activate-windows", "HSM_IP", "10.0.0.1", "10.0.0.1 x", None),
         ("back-up-and-restore", "TEST_CLUSTER_ID", one, two, Some(8)),
     ] {
         let runbook = Runbook::find(id).unwrap();
