@@ -3,6 +3,7 @@
 
 mod asset;
 mod chunks;
+mod imports;
 mod policy;
 mod program;
 mod styles;

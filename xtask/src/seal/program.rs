@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 
-use super::{asset::Asset, chunks};
+use super::{asset::Asset, chunks, imports};
 use crate::{
     document::Document,
     files::Files,
@@ -27,7 +27,8 @@ pub(super) fn rebuild(
     let loader = chunks::add(app, &split, tools)?;
     let bindings = tools.bind("main", &main, &["--target=web", "--keep-lld-exports"])?;
 
-    let main = tools.optimize(&bindings.module, Effort::Thorough)?;
+    let mut main = tools.optimize(&bindings.module, Effort::Thorough)?;
+    let script = imports::renumber(&mut main, &bindings.script)?;
     let Asset { name, integrity } = Asset::add(app, "hsm-dojo", "_bg.wasm", main);
     page.replace(
         &trunk_module,
@@ -35,7 +36,7 @@ pub(super) fn rebuild(
     )?;
 
     let script = tools.minify(
-        &Files::from([(MAIN_SCRIPT, bindings.script), (LOADER, loader)]),
+        &Files::from([(MAIN_SCRIPT, script), (LOADER, loader)]),
         &["--format=esm", "--bundle", ALLOW_DUPLICATE_KEYS],
     )?;
     let Asset { name, integrity } = Asset::add(app, "hsm-dojo", ".js", script);
