@@ -148,7 +148,7 @@ async fn a_rehearsal_that_started_from_a_state_file_asks_for_it_again() {
 }
 
 #[wasm_bindgen_test]
-async fn a_state_file_opens_unless_it_is_a_journal_or_newer() {
+async fn a_state_file_opens_unless_it_is_truncated_or_newer() {
     let sample = include_str!("../samples/saved.txt")
         .lines()
         .find_map(|line| line.strip_prefix("world "))
@@ -160,13 +160,19 @@ async fn a_state_file_opens_unless_it_is_a_journal_or_newer() {
     wait_for_text(&page, "Choose a starting point").await;
 
     let journal = include_str!("../samples/session_keys_5.txt");
-    for (name, text) in [("journal.json", journal), ("newer.json", &with_format(7))] {
+    for (name, text) in [
+        ("cut.json", &journal[..200]),
+        ("newer.json", &with_format(7)),
+    ] {
         choose_files(&page, &[(name, text)]);
         wait_for_text(&page, &format!("Couldn't open {name}")).await;
     }
-    for format in [1, WORLD_FORMAT] {
-        let name = format!("format-{format}.json");
-        choose_files(&page, &[(&name, &with_format(format))]);
+    for (name, text) in [
+        ("oldest.json", &*with_format(1)),
+        ("newest.json", &with_format(WORLD_FORMAT)),
+        ("journal.json", journal),
+    ] {
+        choose_files(&page, &[(name, text)]);
         wait_for_text(&page, &format!("start it over from {name}")).await;
         page.click("Keep the earlier starting point").await;
         wait_for_text(&page, "Open a state file").await;
