@@ -171,7 +171,7 @@ async fn clear_results(page: &TestPage) {
 
 #[wasm_bindgen_test]
 async fn assigned_exams_are_stored_exported_and_erased_like_overrides() {
-    const ASSIGNED: &str = "0%Assigned exam missing";
+    const ASSIGNED: &str = "0%Missed the exam";
     const UNASSIGNED: &str = "100%";
     let files = [("a.json", include_str!("../samples/course_result_1.json"))];
     let mut page = TestPage::fresh("#/instructors/results").await;

@@ -109,7 +109,7 @@ fn unusable_trust_anchor_is_explained() {
     native.bash_ok(SIGN_CSR);
     assert_result(
         &initialize(&native, "signed.crt", "ca.crt"),
-        3,
+        69,
         "a trust anchor whose key isn't RSA, P-256, or P-384",
     );
     assert_result(

@@ -118,7 +118,7 @@ fn examples_in_the_command_guide_work_in_order() {
 #[test]
 fn examples_in_the_ci_guide_work_in_order() {
     real_programs::require("openssl");
-    let session = Session::new(&["cp", "grep", "mkfifo", "openssl", "sleep"]);
+    let session = Session::new(&["cp", "grep", "mkfifo", "openssl", "sh", "sleep"]);
     session.add_program("python3", &PYTHON);
     fs::copy(
         root().join("examples/aws/create_cluster.py"),
