@@ -196,7 +196,7 @@ pub(super) fn remove_recovery_copies(is_wanted: impl Fn(&str) -> bool) {
         return;
     };
     for copy in storage.recovery_copies() {
-        if is_wanted(&copy.original_key()) {
+        if is_wanted(copy.original_key()) {
             _ = storage.remove(&copy.key);
         }
     }
