@@ -10,7 +10,7 @@ use std::{
 use dojo_base::text::Meaning;
 use dojo_lab::{LINE_MAX, Lab, ReplayRunner};
 use dojo_runbook::Values;
-use dojo_world::{COPY_PASSWORD, Preset, World};
+use dojo_world::{COPY_PASSWORD, World};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -253,11 +253,6 @@ impl Rehearsal {
     /// Returns the world before the first step, with the assumptions applied.
     pub fn starting_world(&self) -> &World {
         self.start.lab.world()
-    }
-
-    /// Returns the chosen preset, or the one that has the inferred cluster if there is one.
-    pub fn starting_preset(&self) -> Option<Preset> {
-        self.inference.as_ref()?.preset
     }
 
     fn inferred_setup(&self) -> Option<&Setup> {

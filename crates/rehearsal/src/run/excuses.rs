@@ -44,6 +44,8 @@ pub(super) struct Pending {
     attempts: usize,
     /// Whether a later step could try the same thing.
     could_recur: bool,
+    /// Whether everything that the command names existed when it ran.
+    had_targets: bool,
     reaction: Reaction,
 }
 
@@ -54,6 +56,14 @@ impl Pending {
 
     fn deletes_nothing(&self) -> bool {
         ABSENT.contains(&self.reason) && self.call().mentions("delete")
+    }
+
+    /// Returns `true` if the script seems to treat the failure as the answer to a question.
+    fn is_answer(&self) -> bool {
+        let is_acted_on = self.reaction.acts_on_error
+            || (self.reaction.acts_on_reply && ABSENT.contains(&self.reason))
+            || (self.reaction.is_retry && self.attempts == 1);
+        is_acted_on && !self.call().is_change()
     }
 
     fn is_redone_by(&self, call: &Invocation, login: Option<&String>) -> bool {
@@ -104,6 +114,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             could_recur: tree[index].function.is_some()
                 || self.state.source.matches(verb).count() > 1,
             attempts: 1,
+            had_targets: self.targets_are(call, true),
             reaction,
         };
         let is_in_doubt = doubt.is_some()
@@ -121,6 +132,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         true
     }
 
+    fn targets_are(&self, call: &Invocation, exists: bool) -> bool {
+        (call.targets().iter()).all(|it| self.state.targets.get(it) == Some(&exists))
+    }
+
     fn login_of(&self, tree: &Tree, index: usize) -> Option<String> {
         let own = tree.lineage(index).find_map(|at| tree.calls[at].login());
         own.map(str::to_owned).or(self.state.login.clone())
@@ -132,7 +147,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if tree.is_cloudhsm(index) && !tree.has_failed(index) && tree.rejection(index).is_none() {
             if call.is_change() {
                 self.state.has_changed = true;
-                Rc::make_mut(&mut self.state.targets).extend(call.targets());
+                let exists = !call.mentions("delete");
+                let states = call.targets().into_iter().map(|it| (it, exists));
+                Rc::make_mut(&mut self.state.targets).extend(states);
             }
             let login = self.login_of(tree, index);
             let pending = &mut self.state.pending;
@@ -157,13 +174,15 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     /// Returns why a failure is harmless, if that's already certain.
     fn excuse(&self, failure: &Pending) -> Option<&'static str> {
         let (reaction, call) = (&failure.reaction, failure.call());
-        let is_answer = reaction.acts_on_error
-            || (reaction.acts_on_reply && ABSENT.contains(&failure.reason))
-            || (reaction.is_retry && failure.attempts == 1);
-        let is_gone = failure.deletes_nothing() && call.targets().is_subset(&self.state.targets);
+        // Signing is work in itself, and only "it isn't there" is a sure reason to skip other work.
+        let leaves_work = call.has_any(&["sign"])
+            || (reaction.after_success == Some(Branch::Acts) && !ABSENT.contains(&failure.reason));
+        let is_gone = failure.deletes_nothing()
+            && (call.targets().iter()).all(|it| self.state.targets.contains_key(it))
+            && (!failure.had_targets || self.targets_are(call, false));
         if reaction.after_success == Some(Branch::Fails) {
             Some("the script requires that")
-        } else if !call.is_change() && is_answer {
+        } else if failure.is_answer() && !leaves_work {
             Some("the script acts on that answer")
         } else if reaction.is_noticed && (is_gone || PRESENT.contains(&failure.reason)) {
             Some("there was nothing for it to do")
@@ -210,13 +229,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let due: Vec<_> = self.state.pending.extract_if(.., |it| is_due(it)).collect();
         let mut has_failed = false;
         for failure in due {
+            let sets_flag = failure.reaction.after_success == Some(Branch::Assigns);
             let (status, start) = if failure.deletes_nothing() && failure.reaction.is_noticed {
                 let text = "Nothing creates what this deletes, so the name could be a typo. To find \
                             out, start from a state file that has it. ";
                 (Status::Inconclusive, text)
-            } else if failure.reaction.after_success == Some(Branch::Assigns)
-                && failure.attempts == 1
-            {
+            } else if failure.is_answer() || (sets_flag && failure.attempts == 1) {
                 let text = "The rehearsal can't tell whether this is meant to fail. If it is, \
                             follow it with `&& exit 1`. ";
                 (Status::Inconclusive, text)

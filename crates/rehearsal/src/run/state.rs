@@ -86,8 +86,8 @@ pub(crate) struct State {
     pub(super) has_changed: bool,
     /// Whether a pasted block has gone on without waiting for AWS.
     pub(super) is_rushed: bool,
-    /// The names and IDs that successful changes have had.
-    pub(super) targets: Rc<BTreeSet<String>>,
+    /// The names and IDs that successful changes have had, and whether each still exists.
+    pub(super) targets: Rc<BTreeMap<String, bool>>,
 }
 
 impl State {

@@ -235,15 +235,6 @@ impl StartingCluster {
         }
     }
 
-    /// Returns the preset that has this cluster, if there is one.
-    pub(super) fn preset(&self) -> Option<Preset> {
-        matches!(
-            (self.phase, self.era),
-            (None | Some(Phase::None), _) | (Some(Phase::Initialized), Era::Y2023)
-        )
-        .then_some(self.base)
-    }
-
     /// Builds the HSMs. Add the users before calling [`Self::finish`], which can take a backup.
     pub(super) fn world(&self, software: Software, flavour: Flavour, seed: u64) -> World {
         let mut world = self.base.world_with(software, flavour, seed);

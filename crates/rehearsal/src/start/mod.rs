@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_cluster::cloud::ClusterState;
 use dojo_runbook::Values;
-use dojo_world::{Preset, World};
+use dojo_world::World;
 
 pub use self::choices::{Assumption, Choices};
 pub(crate) use self::{aliases::Aliases, choices::Guess, cluster::create_cluster, ubuntu::Ubuntu};
@@ -66,7 +66,6 @@ impl Setup {
 pub(crate) struct Inference {
     pub choices: Choices,
     pub seed: u64,
-    pub preset: Option<Preset>,
     pub assumptions: Vec<Assumption>,
     pub setup: Setup,
 }
@@ -117,7 +116,6 @@ impl Inference {
             assumptions: decisions.assumptions,
             choices,
             seed,
-            preset: cluster.preset(),
             setup,
         })
     }

@@ -231,3 +231,24 @@ fn an_answer_or_an_early_exit_is_judged_by_its_effect() {
         ("! FAILS\nlog end", Succeeded, "requires that"),
     ]);
 }
+
+#[test]
+fn a_failure_that_leaves_work_undone_is_not_a_pass() {
+    let delete = |role| format!("@cli user delete --username dana --role {role} || true");
+    let (wrong, right) = (delete("admin"), delete("crypto-user"));
+    let sign = "export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1
+        @cli key generate-asymmetric-pair ec --curve secp256r1 --public-label a --private-label b
+        @cli crypto sign ecdsa --key-filter attr.label=b --hash-function sha256 --data aGk=";
+    assert_scripts(&[
+        (&format!("WORKS\n{wrong}"), Inconclusive, ""),
+        (&format!("WORKS\n{wrong}\n{right}"), Succeeded, ""),
+        (&format!("WORKS\n{right}\n{right}"), Succeeded, ""),
+        (&format!("{right}\nWORKS"), Succeeded, ""),
+        (&format!("{sign} || errors=1"), Inconclusive, ""),
+        (
+            &format!("if {IS_PROBE}; then WORKS; else echo failed | tee log; fi"),
+            Inconclusive,
+            "",
+        ),
+    ]);
+}

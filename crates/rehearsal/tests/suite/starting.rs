@@ -173,7 +173,6 @@ fn the_sample_fails_as_it_does_on_its_preset() {
     for (name, value) in values {
         set(&mut rehearsal, name, value);
     }
-    assert_eq!(rehearsal.starting_preset(), Some(Preset::Activation));
     let given = rehearse(SAMPLE, Preset::Activation, &values);
     assert_eq!(rehearsal.starting_world(), given.starting_world());
     assert_eq!(statuses(&finish(rehearsal)), statuses(&given));
