@@ -1,6 +1,10 @@
 //! Tests `hsm-dojo run`: its lab, its exit status, and its isolation from real accounts.
 
-use std::{fs, path::Path};
+use std::{
+    fs,
+    os::{fd::OwnedFd, unix::net::UnixStream},
+    path::Path,
+};
 
 use rustix::{
     fs::{Access, access},
@@ -69,6 +73,16 @@ fn ordinary_mistakes_reach_neither_the_real_aws_nor_its_credentials() {
         format!("practice --endpoint-url {EMULATOR} s3 rm s3://backups --recursive\n")
     );
     computer.assert_no_lab_is_left();
+}
+
+#[test]
+fn a_socket_does_not_make_bash_read_the_callers_startup_file() {
+    let computer = Computer::new();
+    computer.0.write_file(".bashrc", format!("echo {REAL}"));
+    let (socket, _peer) = UnixStream::pair().unwrap();
+    let mut command = computer.command("env -u SHLVL hsm-dojo run -- bash -c 'echo ran'");
+    let output = command.stdin(OwnedFd::from(socket)).output().unwrap();
+    assert_eq!(String::from_utf8_lossy(&output.stdout), "ran\n");
 }
 
 #[test]

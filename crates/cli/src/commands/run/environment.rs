@@ -50,6 +50,10 @@ pub(super) fn isolate(command: &mut Command, lab: &Lab, url: &str) -> Result<(),
     if variable(ENDPOINT).is_none() {
         command.env(ENDPOINT, url);
     }
+    // A top-level Bash whose input is a socket, as under Node.js, reads `~/.bashrc`.
+    if variable("SHLVL").is_none_or(|level| level == "0") {
+        command.env("SHLVL", "1");
+    }
     set_credentials(command, &lab.layout);
     bypass_proxy(command);
 
