@@ -133,7 +133,8 @@ impl Reaction {
         self.acts_on_reply |= acts;
         self.acts_on_error |= acts && is_sharp;
         // A later test might not have run after a success.
-        let passes_on = is_failing && taken == Branch::Fails;
+        let returns = fork.is_some_and(|it| has(&it.avoided, "return"));
+        let passes_on = is_failing && (taken == Branch::Fails || returns);
         if is_failing && avoided == Branch::Fails {
             self.after_success = Some(avoided);
         } else if is_sharp && !passes_on && taken.max(avoided) > Branch::Logs {
