@@ -97,7 +97,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .iter()
             .any(|it| it.words == site.calls[0].words)
             || (self.state.read_as != Source::Runbook
-                && self.state.source.matches(&site.written).count() > 1);
+                && self.state.source.matches(&site.written).nth(1).is_some());
         let is_read = !reaction.carriers.is_empty() || tree.check(index) == Check::Condition;
         if !(reaction.is_noticed || is_read || is_repeated) {
             return false;
@@ -112,7 +112,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             login: self.login_of(tree, index),
             reason: tree.rejection(index).map_or_default(|it| it.reason),
             could_recur: tree[index].function.is_some()
-                || self.state.source.matches(verb).count() > 1,
+                || self.state.source.matches(verb).nth(1).is_some(),
             attempts: 1,
             had_targets: self.targets_are(call, true),
             reaction,

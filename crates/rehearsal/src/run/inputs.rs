@@ -140,25 +140,25 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return None;
         }
         let reason = tree.rejection(index).map(|it| it.reason);
-        let logs_in = regex!(r"CLOUDHSM_PIN=|\blogin(HSM)? +(-|\w+ \S+ \S)")
-            .is_match(&state.source)
-            || state.launch.environment.contains_key("CLOUDHSM_PIN");
+        let logs_in = || {
+            regex!(r"CLOUDHSM_PIN=|\blogin(HSM)? +(-|\w+ \S+ \S)").is_match(&state.source)
+                || state.launch.environment.contains_key("CLOUDHSM_PIN")
+        };
         // A script that uses `sudo` elsewhere is meant for an ordinary user.
-        let is_for_root =
-            !state.launch.is_root && !regex!(r"(?m)^[^#\x22']*\bsudo ").is_match(&state.source);
+        let uses_sudo = || regex!(r"(?m)^[^#\x22']*\bsudo ").is_match(&state.source);
         // Most Unix programs report no event when they can't open a file.
         let says = |text| tree[index].output.contains(text);
         let is_denied = reason == Some(Reason::PermissionDenied)
             || says("Permission denied")
             || says("Operation not permitted");
-        if reason == Some(Reason::NotLoggedIn) && !logs_in && call.program() == "cloudhsm-cli" {
+        if reason == Some(Reason::NotLoggedIn) && !logs_in() && call.program() == "cloudhsm-cli" {
             let variables = ["CLOUDHSM_ROLE=ROLE", "CLOUDHSM_PIN=USER:PASSWORD"];
             Some(format!(
                 "The script never logs in, so it needs a login from its caller. To test it, {}.",
                 state.launch.interface.set_variables(&variables)
             ))
         } else {
-            (is_denied && is_for_root).then(|| self.needs_root())
+            (is_denied && !state.launch.is_root && !uses_sudo()).then(|| self.needs_root())
         }
     }
 }

@@ -98,6 +98,7 @@ pub(crate) struct StepRun<'a, R> {
     is_last_in_step: bool,
     /// Whether the next command follows with no chance to wait for AWS.
     is_pasted: bool,
+    mentions_wait: bool,
     /// Whether the next command tests how the current one ended.
     is_tested: bool,
     /// The HSM tool that the commands that didn't run would have left open.
@@ -134,6 +135,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             is_last_in_script: false,
             is_last_in_step: false,
             is_pasted: false,
+            mentions_wait: waiting::mentions_wait(&[&step.title, &step.text, &step.code]),
             is_tested: false,
             unrun_tool: None,
             has_open_tool: false,

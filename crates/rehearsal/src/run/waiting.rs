@@ -18,7 +18,7 @@ const SLOW_OPERATIONS: [&str; 6] = [
     "connect-custom-key-store",
 ];
 
-fn mentions_wait(texts: &[&str]) -> bool {
+pub(super) fn mentions_wait(texts: &[&str]) -> bool {
     (texts.iter()).any(|text| regex!(r"(?i)\b(wait\w*|until|once|minutes)\b").is_match(text))
 }
 
@@ -48,12 +48,10 @@ impl State {
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Stops waiting after a slow `command`, unless the step or its `next` command says to.
     pub(super) fn plan_wait(&mut self, command: &Command, next: Option<&Command>) {
-        let step = self.step;
         let waits = |next: &Command| {
             syntax::functions(&next.text).next().is_none() && next.invocations().iter().any(is_wait)
         };
-        self.is_pasted =
-            !(next.is_none_or(waits) || mentions_wait(&[&step.title, &step.text, &step.code]));
+        self.is_pasted = !(self.mentions_wait || next.is_none_or(waits));
         self.state.is_rushed |=
             self.is_pasted && SLOW_OPERATIONS.iter().any(|it| command.text.contains(it));
     }

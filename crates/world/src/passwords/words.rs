@@ -304,6 +304,9 @@ impl Scanner<'_> {
         self.end_pipeline();
         self.command.quote = None;
         self.is_in_comment = false;
+        if self.delimiters.is_empty() {
+            return;
+        }
         let may_run_document = |words: &Vec<Word>| {
             let name = words
                 .iter()
