@@ -172,20 +172,19 @@ fn heavy_the_verdict_on_a_script_agrees_with_real_bash() {
             hsm-dojo init lab --preset active-cluster > /dev/null
             hsm-dojo install tools --state lab > /dev/null
             hsm-dojo rehearse rehearsed.sh --state lab --dry-run >&2; echo -n $?
-            PATH=$PWD/tools:$PATH bash real.sh > real.out 2>&1 && echo -n 0 || echo -n 1
-            grep -q 'error_code": 1' real.out && echo -n ' after an error'"#
+            PATH=$PWD/tools:$PATH bash -x real.sh > real.out 2>&1 && echo -n 0 || echo -n 1
+            grep -q 'error_code": 1' real.out && echo -n ' after an error'
+            grep -q 'username nobody' real.out && echo -n ' and a typo'"#
         ));
-        // Bash can lose a tool's error before `&&` or in a sequence, but a rehearsal doesn't.
-        let can_lose_error = ["&&", "() {", "( "].iter().any(|it| script.contains(it))
-            || (script.split("; ").skip(1)).any(|next| {
-                !["}", "then", "else", "fi", "do", "break"]
-                    .iter()
-                    .any(|it| next.starts_with(it))
-            });
         let verdict = output.stdout[..2].to_owned();
+        // Bash goes on after an error that's handled or lost, but a rehearsal needs a reason to.
+        let allowed: &[&str] = match &output.stdout[2..] {
+            "" => &["00", "11"],
+            " after an error" => &["00", "10", "11"],
+            _ => &["10", "30", "11"],
+        };
         assert!(
-            ["00", "11"].contains(&&*verdict)
-                || (can_lose_error && output.stdout == "10 after an error"),
+            allowed.contains(&&*verdict),
             "{}\n{script}\n{}",
             output.stdout,
             output.stderr
