@@ -89,7 +89,7 @@ fn listed_hsm_count(inquiry: &Inquiry) -> Option<usize> {
     }
 }
 
-/// Like [`list`], and formats each name as code.
+/// Like `list`, and formats each name as code.
 pub fn list_names<S: AsRef<str>>(names: impl IntoIterator<Item = S>) -> String {
     list(names.into_iter().map(|name| format!("`{}`", name.as_ref())))
 }

@@ -68,7 +68,7 @@ impl Gap {
 
 /// A list of facts of one kind, such as users. A single setting is a list of one.
 ///
-/// A check can read it only through an [`Inquiry`](super::Inquiry), which notes every gap that the
+/// A check can read it only through an `Inquiry`, which notes every gap that the
 /// check runs into.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Part<T> {
