@@ -134,11 +134,13 @@ impl Reaction {
         self.acts_on_error |= acts && is_sharp;
         // A later test might not have run after a success.
         let returns = fork.is_some_and(|it| has(&it.avoided, "return"));
+        let exits = fork.is_some_and(|it| it.taken.iter().flatten().any(|word| word == "exit"));
         let passes_on = is_failing && (taken == Branch::Fails || returns);
         if is_failing && avoided == Branch::Fails {
             self.after_success = Some(avoided);
         } else if is_sharp && !passes_on && taken.max(avoided) > Branch::Logs {
-            self.after_success.get_or_insert(avoided);
+            let skipped = if exits { Branch::Acts } else { avoided };
+            self.after_success.get_or_insert(skipped);
         }
     }
 

@@ -246,6 +246,11 @@ fn a_failure_that_leaves_work_undone_is_not_a_pass() {
         (&format!("{right}\nWORKS"), Succeeded, ""),
         (&format!("{sign} || errors=1"), Inconclusive, ""),
         (
+            &format!("WORKS\n{IS_PROBE} || {{ log failed; exit 0; }}\n{right}"),
+            Inconclusive,
+            "",
+        ),
+        (
             &format!("if {IS_PROBE}; then WORKS; else echo failed | tee log; fi"),
             Inconclusive,
             "",
