@@ -1,5 +1,5 @@
-//! Tests for Bash patterns that get a notice or that depend on the English locale. The recordings
-//! can't cover these because they use `C.UTF-8`.
+//! Tests for Bash patterns, including those that get a notice or depend on the English locale. The
+//! recordings can't cover those because they use `C.UTF-8`.
 
 use super::helpers::{BASH_4, BASH_5, assert_notice, assert_prints_ok, assert_runs_with_warning};
 
@@ -38,6 +38,24 @@ fn brackets_in_ordinary_words_do_not_cause_a_warning() {
         for era in [BASH_4, BASH_5] {
             assert_prints_ok(era, &format!("touch résumé; {command}; echo ok"));
         }
+    }
+}
+
+#[test]
+fn the_shortest_prefix_is_removed() {
+    let long = "x=$(seq 400); p=$(seq 100 399)";
+    for (setup, expansion, expected) in [
+        ("x=a.b.c", "${x#*.}", "b.c"),
+        ("x=a.b.c", "${x#*}", "a.b.c"),
+        ("x=a.b.c", "${x#b}", "a.b.c"),
+        ("x=a.b.c", "${x#*c}", ""),
+        ("x=é:é:é", "${x#*:?}", ":é"),
+        ("x=", "${x#?}", ""),
+        ("shopt -s extglob\nx=aaab", "${x#@(aaa|a)}", "aab"),
+        (long, r#"${x#*"$p"?}"#, "400"),
+    ] {
+        let script = format!(r#"{setup}; y={expansion}; [[ $y == "{expected}" ]] && echo ok"#);
+        assert_prints_ok(BASH_5, &script);
     }
 }
 

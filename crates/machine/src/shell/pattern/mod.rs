@@ -151,15 +151,22 @@ impl Pattern {
 
     /// Removes a matching prefix from `text`, as `${name#pattern}` and `${name##pattern}` do.
     pub(crate) fn remove_prefix(&self, text: &str, length: MatchLength) -> String {
-        let Some(regex) = self.anchored_regex() else {
-            return text.to_owned();
-        };
-        let is_match = |end: &usize| regex.is_match(&text[..*end]);
         let end = match length {
-            MatchLength::Shortest => char_boundaries(text).find(is_match),
-            MatchLength::Longest => char_boundaries(text).rfind(is_match),
+            MatchLength::Shortest => self.shortest_prefix(text),
+            MatchLength::Longest => self
+                .anchored_regex()
+                .and_then(|regex| char_boundaries(text).rfind(|end| regex.is_match(&text[..*end]))),
         };
         text[end.unwrap_or(0)..].to_owned()
+    }
+
+    /// Returns the length in bytes of the shortest matching prefix. Every longer prefix starts with
+    /// that match, so a binary search finds it. Trying each length in turn takes quadratic time.
+    fn shortest_prefix(&self, text: &str) -> Option<usize> {
+        let regex = compile(&self.regex_source("^", "")?)?;
+        let ends: Vec<_> = char_boundaries(text).collect();
+        let index = ends.partition_point(|&end| !regex.is_match(&text[..end]));
+        ends.get(index).copied()
     }
 
     /// Replaces matches in `text` with the result of calling `replacement` on the matched text.
