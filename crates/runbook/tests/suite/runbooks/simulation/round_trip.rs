@@ -50,7 +50,8 @@ fn review(world: &World) -> Findings {
     findings.into_iter().collect()
 }
 
-/// Has each key owner run the script, or log in interactively if it skips them for having MFA.
+/// Has each key owner run the script, or log in interactively if it skips them for having MFA. If
+/// that fails, they delete the file, as the step advises.
 fn add_keys(operator: &mut Operator, admin_output: &str) {
     let runbook = find(CHECK);
     let step = |id| runbook.steps().find(|step| step.id == id).unwrap();
@@ -60,13 +61,16 @@ fn add_keys(operator: &mut Operator, admin_output: &str) {
         .map(|user| user.name().to_owned())
         .collect();
     let reader = &mut operator.reader;
-    if admin_output.contains("has MFA") {
-        _ = reader.perform(step("save-admin-keys"));
+    if admin_output.contains("has MFA") && reader.perform(step("save-admin-keys")).is_err() {
+        reader.type_lines(r#"rm "$CLUSTER_ID-check/admin-list.keys""#);
     }
     for name in owners {
         let result = reader.perform_as(step("collect-as-owner"), &name, "crypto-user");
         if result.is_err_and(|output| output.contains("has MFA")) {
-            _ = reader.perform_as(step("save-owner-keys"), &name, "crypto-user");
+            let result = reader.perform_as(step("save-owner-keys"), &name, "crypto-user");
+            if result.is_err() {
+                reader.type_lines(&format!(r#"rm "$CLUSTER_ID-check/{name}.keys""#));
+            }
         }
     }
     reader.perform(step("save-backup-copies")).unwrap();
@@ -279,6 +283,19 @@ fn heavy_users_with_mfa_save_their_keys_without_the_script() {
         let (files, _) = save_files(&mut operator);
         assert!(String::from_utf8_lossy(&files[file]).contains("order-data"));
     }
+}
+
+#[test]
+fn heavy_the_check_continues_without_an_owner_whose_interactive_login_fails() {
+    let mut operator = production();
+    for drift in [Drift::OwnerMfa, Drift::OldPasswordOnOneHsm] {
+        drift.apply(&mut operator, 0);
+    }
+    let (files, before) = save_files(&mut operator);
+    assert!(!files.contains_key("orders.keys"));
+    let copy = import(&files, operator.world()).unwrap();
+    let problems = differences(&before, &files, &review(&before), &copy);
+    assert!(problems.is_empty(), "{problems:?}");
 }
 
 #[test]
