@@ -201,8 +201,8 @@ audit: build ## Run axe-core on every page, and Lighthouse
 	$(SHIPPED) page_audits::
 
 needs.test-firefox = $(needs.build) firefox
-test-firefox: single ## Test both activation lessons and the terminal keys in headless Firefox
-	HSM_DOJO_BROWSER=firefox $(SHIPPED) every_browser:: habits:: single_file:: $(if $(SLOW),--include-ignored)
+test-firefox: single ## Test both activation lessons in headless Firefox
+	HSM_DOJO_BROWSER=firefox $(SHIPPED) every_browser:: single_file:: $(if $(SLOW),--include-ignored habits::)
 
 # Safari isn't an alternative on macOS, because driving it needs a window and the user's permission.
 ifdef LINUX

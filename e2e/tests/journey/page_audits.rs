@@ -515,8 +515,17 @@ fn lessons_pass_axe_in_every_theme() {
 }
 
 #[test]
-fn other_pages_pass_axe_in_every_theme() {
-    assert_no_findings(SCENES.iter().filter(|scene| !is_lesson(scene)));
+fn even_other_pages_pass_axe_in_every_theme() {
+    assert_no_findings(other_pages().step_by(2));
+}
+
+#[test]
+fn odd_other_pages_pass_axe_in_every_theme() {
+    assert_no_findings(other_pages().skip(1).step_by(2));
+}
+
+fn other_pages() -> impl Iterator<Item = &'static Scene> {
+    SCENES.iter().filter(|scene| !is_lesson(scene))
 }
 
 fn is_lesson(scene: &Scene) -> bool {
