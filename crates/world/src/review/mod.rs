@@ -13,7 +13,7 @@
 //!    key, or other subject, so that rehearsals and the damage check notice a new one. If it needs a
 //!    new fact, add a part to `evidence/mod.rs`, and read it in `evidence/simulated/` and in
 //!    `crates/import/src/shown/`.
-//! 4. Test each status that the check can return in `crates/world/tests/suite/review.rs`, plant its
+//! 4. Test each status that the check can return in `crates/world/tests/suite/review/`, plant its
 //!    problem in `crates/import/tests/suite/planted/`, and update the totals in
 //!    `tests/suite/native/review.rs` and `tests/suite/lessons/production_course.rs`. If a well-built
 //!    cluster doesn't pass the check, update `crates/runbook/tests/suite/runbooks/mod.rs` and the
