@@ -1,81 +1,63 @@
 //! Stores an instructor's grade overrides, so that they apply again when the results are reopened.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_classroom::results::{AttemptEntry, GradeOverride, ResultFile, StoredOverride};
+use dojo_classroom::results::{GradeOverride, OverrideStore, StoredOverride};
 use serde::{Deserialize, Serialize};
 
-use super::{fallback_store, keys::OVERRIDE_PREFIX};
+use super::{fallback_store, keys::OVERRIDE_PREFIX, migrate};
 
-pub(super) fn key(result: &ResultFile, attempt: Option<&AttemptEntry>) -> String {
-    format!(
-        "{OVERRIDE_PREFIX}attempt.{}",
-        StoredOverride::id(result, attempt)
-    )
-}
+/// The overrides in this browser's storage.
+pub(crate) struct SavedOverrides;
 
-/// Iterates over what an override can be attached to, newest first. `None` is for a result that
-/// was graded before it had any attempts.
-pub(super) fn attempts(result: &ResultFile) -> impl Iterator<Item = Option<&AttemptEntry>> {
-    result.attempts.iter().rev().map(Some).chain([None])
-}
-
-fn read(result: &ResultFile, attempt: Option<&AttemptEntry>) -> Option<GradeOverride> {
-    let stored: StoredOverride = fallback_store::read(&key(result, attempt))?;
-    Some(stored.for_result(result))
-}
-
-/// Returns the override for the graded attempt.
-pub(crate) fn grade_override(result: &ResultFile) -> Option<GradeOverride> {
-    read(result, result.graded())
-}
-
-/// Returns an override for any of the attempts, even one that's no longer graded.
-pub(crate) fn any_grade_override(result: &ResultFile) -> Option<GradeOverride> {
-    attempts(result).find_map(|attempt| read(result, attempt))
-}
-
-/// Sets or removes the graded attempt's override, and removes those of the other attempts.
-pub(crate) fn save_grade_override(result: &ResultFile, grade: Option<&GradeOverride>) {
-    let graded = key(result, result.graded());
-    for key in attempts(result).map(|attempt| key(result, attempt)) {
-        match grade.filter(|_| key == graded) {
-            Some(grade) => fallback_store::replace(&key, &StoredOverride::new(grade, result)),
-            None => fallback_store::remove(&key),
-        }
-    }
+fn attempt_key(id: &str) -> String {
+    format!("{OVERRIDE_PREFIX}attempt.{id}")
 }
 
 fn lesson_key(id: &str) -> String {
     format!("{OVERRIDE_PREFIX}lesson.{id}")
 }
 
-/// Reads every score that the instructor gave for a whole lesson, by its override's ID.
-pub(crate) fn lesson_overrides() -> BTreeMap<String, GradeOverride> {
-    let prefix = lesson_key("");
-    let read = |key: &String| {
-        Some((
-            key.strip_prefix(&prefix)?.to_owned(),
-            fallback_store::read(key)?,
-        ))
-    };
-    fallback_store::keys(&prefix)
-        .iter()
-        .filter_map(read)
-        .collect()
-}
-
-pub(crate) fn save_lesson_override(id: &str, grade: Option<&GradeOverride>) {
-    match grade {
-        Some(grade) => fallback_store::replace(&lesson_key(id), grade),
-        None => fallback_store::remove(&lesson_key(id)),
+impl OverrideStore for SavedOverrides {
+    fn attempt(&self, id: &str) -> Option<StoredOverride> {
+        fallback_store::read(&attempt_key(id))
     }
-}
 
-/// Returns `true` if the graded attempt's override is from when one could stand in for an exam.
-pub(crate) fn has_older_override(result: &ResultFile) -> bool {
-    fallback_store::read::<StoredOverride>(&key(result, result.graded()))
-        .is_some_and(|stored| !stored.is_only_for_attempt)
+    fn set_attempt(&mut self, id: &str, stored: Option<&StoredOverride>) {
+        match stored {
+            Some(stored) => fallback_store::replace(&attempt_key(id), stored),
+            None => fallback_store::remove(&attempt_key(id)),
+        }
+    }
+
+    fn lessons(&self) -> BTreeMap<String, GradeOverride> {
+        let prefix = lesson_key("");
+        let read = |key: &String| {
+            Some((
+                key.strip_prefix(&prefix)?.to_owned(),
+                fallback_store::read(key)?,
+            ))
+        };
+        fallback_store::keys(&prefix)
+            .iter()
+            .filter_map(read)
+            .collect()
+    }
+
+    fn set_lesson(&mut self, id: &str, grade: Option<&GradeOverride>) {
+        match grade {
+            Some(grade) => fallback_store::replace(&lesson_key(id), grade),
+            None => fallback_store::remove(&lesson_key(id)),
+        }
+    }
+
+    fn original_ids(&self) -> BTreeSet<String> {
+        migrate::original_override_ids()
+    }
+
+    fn move_original(&mut self, original_id: &str, id: &str) {
+        migrate::move_original_override(original_id, &attempt_key(id));
+    }
 }
 
 #[derive(Serialize, Deserialize)]

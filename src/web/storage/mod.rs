@@ -74,10 +74,7 @@ pub(crate) use exam_session::ExamSession;
 pub(crate) use export::{EXPORT_WARNING, with_attempts};
 pub use export::{export_everything, lab_file};
 pub(crate) use fallback_store::{in_memory, write_text};
-pub(crate) use grade_overrides::{
-    any_grade_override, excuses, grade_override, has_older_override, lesson_overrides, save_excuse,
-    save_grade_override, save_lesson_override,
-};
+pub(crate) use grade_overrides::{SavedOverrides, excuses, save_excuse};
 pub(crate) use import::unreadable_labs;
 pub use import::{Contents, import, read_file};
 pub(crate) use keys::OVERRIDE_PREFIX;

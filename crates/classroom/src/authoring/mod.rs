@@ -17,7 +17,6 @@ mod key_settings;
 mod lesson_file;
 mod lesson_tests;
 mod originals;
-mod plain_text;
 mod safeguards;
 pub mod script;
 mod suggest;

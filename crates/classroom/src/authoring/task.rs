@@ -12,7 +12,8 @@ use dojo_lesson::{
 use dojo_world::World;
 use serde::{Deserialize, Serialize};
 
-use super::{TaskCriterion, plain_text, suggest::SafeguardKind};
+use super::{TaskCriterion, suggest::SafeguardKind};
+use crate::results::migrate;
 
 /// The UI elements that a task can hide from learners, as `(ID, label)` pairs.
 pub const HIDEABLE: [(&str, &str); 5] = [
@@ -82,7 +83,7 @@ impl From<SavedDraft> for Draft {
             text: if saved.markdown {
                 saved.text
             } else {
-                plain_text::to_markdown(&saved.text)
+                migrate::draft_to_markdown(&saved.text)
             },
             hidden: saved.hidden,
             criteria: saved.criteria,

@@ -12,6 +12,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use strum::VariantArray;
 
+use super::migrate;
+
 /// The outcome that a result file reports for one attempt. It's verified by replaying the attempt's
 /// recorded inputs.
 ///
@@ -256,9 +258,7 @@ impl Claim {
             || goals().any(|(before, now)| now.met && !before.met)
             || (self.complete
                 && (counts(self) != counts(claimed) || self.checked_early < claimed.checked_early));
-        // Releases up to 0.1.2 stopped the clock at the first pause in the finishing line.
-        let only_waited = claimed.complete && counts(self)[1..] == counts(claimed)[1..];
-        keeps_credit && (took_no_more || only_waited) && is_better
+        keeps_credit && (took_no_more || migrate::only_waited(claimed, self)) && is_better
     }
 
     /// Returns the name and value of each field that doesn't depend on the lesson's wording.

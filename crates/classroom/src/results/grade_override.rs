@@ -47,7 +47,7 @@ impl GradeOverride {
     }
 
     /// Returns the points as a percentage of `total`, rounded down.
-    pub fn percent_of(&self, total: usize) -> Option<usize> {
+    pub(super) fn percent_of(&self, total: usize) -> Option<usize> {
         let hundredths = self
             .points
             .saturating_mul(100)
@@ -90,7 +90,7 @@ pub struct StoredOverride {
     out_of: Option<usize>,
     /// Whether this can't stand in for a missed exam. In older records, it did.
     #[serde(default)]
-    pub is_only_for_attempt: bool,
+    pub(super) is_only_for_attempt: bool,
 }
 
 impl StoredOverride {

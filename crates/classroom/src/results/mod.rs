@@ -18,6 +18,7 @@ mod grade;
 mod grade_override;
 mod lesson_record;
 pub mod migrate;
+mod override_store;
 mod related;
 mod remarks;
 mod sample;
@@ -37,6 +38,7 @@ pub use course::{
 pub use file::{AttemptEntry, DatedAttempt, ExamEnd, NAME_MAX, ParsedResult, ResultFile, VERSION};
 pub use grade::{Grade, GradeOutcome, grades};
 pub use grade_override::{GradeOverride, StoredOverride, parse_reason};
+pub use override_store::OverrideStore;
 pub use related::{RelatedAttempt, other_versions};
 pub use remarks::remarks;
 pub use sample::sample_class;

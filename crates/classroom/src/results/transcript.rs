@@ -13,7 +13,8 @@ use dojo_lesson::Lesson;
 
 use super::{
     AttemptEntry, ResultFile,
-    verify::{CatchUp, replay_input, start_lab},
+    migrate::CatchUp,
+    verify::{replay_input, start_lab},
 };
 
 /// The most output to keep for one command, in bytes. A command such as `yes` never stops printing.

@@ -17,7 +17,9 @@ use dojo_lab::{
 use dojo_lesson::Lesson;
 
 use super::{
-    AttemptEntry, CheckedResult, Claim, ParsedResult, ResultFile, VERSION, other_versions,
+    AttemptEntry, CheckedResult, Claim, ParsedResult, ResultFile, VERSION,
+    migrate::{self, CatchUp},
+    other_versions,
     related::RelatedAttempt,
 };
 use crate::authoring::side_effects;
@@ -36,7 +38,7 @@ const MAX_REPLAY_COST: usize = 30_000;
 
 /// The cost of creating a lab for one attempt, expressed as an equivalent number of inputs. It
 /// counts toward [`MAX_REPLAY_COST`].
-const ATTEMPT_START_COST: usize = 50;
+pub(super) const ATTEMPT_START_COST: usize = 50;
 
 const EXAMINED_PASSWORD: &str = "has a command that depends on the characters of a password, which \
     aren't recorded, and the replay ended differently. Read the commands to decide";
@@ -324,9 +326,7 @@ async fn replay(
     };
 
     replay_inputs(&mut lab, &entry.inputs, runner).await?;
-    if entry.version != VERSION && entry.claim.complete {
-        lab.stop_running_lines();
-    }
+    migrate::stop_running_lines(&mut lab, entry);
 
     let mut replayed = Claim::new(lesson, &lab.outcome());
     if lesson.unaided {
@@ -374,46 +374,6 @@ async fn replay_inputs(
         }
     }
     Ok(())
-}
-
-/// Finishes commands that take more ticks now than in the release that recorded the attempt.
-#[derive(Default)]
-pub(super) struct CatchUp {
-    ticks: usize,
-}
-
-impl CatchUp {
-    /// The limit for one attempt. It keeps the total work within twice [`MAX_REPLAY_COST`].
-    const TICKS_MAX: usize = ATTEMPT_START_COST;
-
-    /// Runs the terminal until it's ready for `next`, if that's a line that was typed at a prompt.
-    pub(super) async fn run(
-        &mut self,
-        lab: &mut Lab,
-        next: &RecordingEntry,
-        runner: &mut impl ReplayRunner,
-    ) -> Result<Vec<Effect>, &'static str> {
-        let mut effects = Vec::new();
-        // A line that was typed while a program was busy is recorded without its text.
-        let was_at_prompt = match &next.input {
-            RecordedInput::Line(line) | RecordedInput::Hidden(line) | RecordedInput::Show(line) => {
-                !line.is_empty()
-            }
-            _ => false,
-        };
-        let tick = RecordingEntry {
-            delay_micros: 0,
-            input: RecordedInput::Tick,
-            repeats: 0,
-            job_output: None,
-            ..next.clone()
-        };
-        while was_at_prompt && self.ticks < Self::TICKS_MAX && lab.prompt(next.terminal).is_none() {
-            self.ticks += 1;
-            effects.extend(replay_input(lab, &tick, runner).await?);
-        }
-        Ok(effects)
-    }
 }
 
 /// Replays one input once and returns its effects.

@@ -1,4 +1,4 @@
-//! Tests for tasks, lesson files, and learning platforms.
+//! Tests for tasks, lesson files, grade overrides, and learning platforms.
 
 #![cfg(not(target_arch = "wasm32"))]
 #![allow(
@@ -11,6 +11,7 @@
 mod file_names;
 mod lesson_identity;
 mod many_errors;
+mod overrides;
 mod platform;
 mod task_capture;
 mod task_identity;

@@ -6,8 +6,8 @@
 use std::{cell::RefCell, cmp::Ordering, collections::BTreeMap, rc::Rc};
 
 use dojo_classroom::results::{
-    self, ClassReport, CourseReport, ExerciseSummary, GradeOverride, LessonGrade, LessonVersion,
-    ResultFile, ScoreSource, Submissions,
+    self, ClassReport, CourseReport, ExerciseSummary, GradeOverride, LessonVersion, ResultFile,
+    Submissions,
 };
 use dojo_lab::course::Exercise;
 use dojo_lesson::Lesson;
@@ -18,7 +18,11 @@ use web_sys::StorageEvent;
 use yew::{platform::spawn_local, prelude::*};
 
 use super::assigned_exams;
-use crate::web::{browser, network, storage, teaching::runner::BrowserRunner};
+use crate::web::{
+    browser, network,
+    storage::{self, SavedOverrides},
+    teaching::runner::BrowserRunner,
+};
 
 /// The verified results and the grades that were computed from them.
 #[derive(Default)]
@@ -43,12 +47,6 @@ impl PartialEq for Class {
 }
 
 impl Class {
-    /// Returns the lesson that the result at `index` decides.
-    fn lesson_of(&self, index: usize) -> Option<&LessonGrade> {
-        let rows = self.courses.iter().flat_map(|course| &course.rows);
-        (rows.flat_map(|row| &row.lessons)).find(|lesson| lesson.graded_result() == Some(index))
-    }
-
     fn new(files: Submissions, errors: Vec<String>, is_sample: bool) -> Self {
         let results = &files.results;
         let mut exercises = ExerciseSummary::all(results);
@@ -60,9 +58,9 @@ impl Class {
         let grades = exercises.iter().flat_map(|exercise| &exercise.grades);
         let replaced_overrides = grades
             .clone()
-            .filter(|grade| !is_sample && grade.grade_override.is_none())
+            .filter(|_| !is_sample)
             .filter_map(|grade| {
-                let replaced = storage::any_grade_override(&results[grade.index].result)?;
+                let replaced = files.replaced_override(grade, &SavedOverrides)?;
                 Some((grade.index, replaced))
             })
             .collect();
@@ -189,36 +187,14 @@ fn regrade(choose: impl FnOnce(&mut Submissions, bool)) {
 
 /// Sets or removes the instructor's own grade for the result at `index`.
 pub(crate) fn set_override(index: usize, grade: Option<GradeOverride>) {
-    let class = STORE.with_borrow(|store| Rc::clone(&store.class));
-    regrade(|files, saves| {
-        if let Some(lesson) = class.lesson_of(index) {
-            change_lesson_override(files, saves, &lesson.lesson_override.id, None);
-        }
-        if saves {
-            storage::save_grade_override(&files.results[index].result, grade.as_ref());
-        }
-        files.results[index].grade_override = grade;
-    });
+    regrade(|files, saves| files.set_override(index, grade, saves.then_some(&mut SavedOverrides)));
 }
 
 /// Like [`set_override`], for a lesson that no result decides.
 pub(super) fn set_lesson_override(id: &str, grade: Option<GradeOverride>) {
-    regrade(|files, saves| change_lesson_override(files, saves, id, grade));
-}
-
-fn change_lesson_override(
-    files: &mut Submissions,
-    saves: bool,
-    id: &str,
-    grade: Option<GradeOverride>,
-) {
-    if saves {
-        storage::save_lesson_override(id, grade.as_ref());
-    }
-    match grade {
-        Some(grade) => files.lesson_overrides.insert(id.to_owned(), grade),
-        None => files.lesson_overrides.remove(id),
-    };
+    regrade(|files, saves| {
+        files.set_lesson_override(id, grade, saves.then_some(&mut SavedOverrides));
+    });
 }
 
 /// Leaves a lesson out of one learner's course score, or with `None`, counts it again.
@@ -236,52 +212,9 @@ pub(super) fn set_excuse(id: &str, reason: Option<String>) {
 
 /// Applies the instructor's saved overrides, excuses, and assigned exams.
 fn load_choices(files: &mut Submissions) {
-    // An override can be found through one file and apply to another.
-    for checked in &files.results {
-        storage::migrate::grade_overrides(&checked.result);
-    }
-    for checked in &mut files.results {
-        checked.grade_override = storage::grade_override(&checked.result);
-    }
     assigned_exams::load(files);
     files.excuses = storage::excuses();
-    files.lesson_overrides = storage::lesson_overrides();
-    keep_stand_ins(files);
-    files.share_lesson_overrides();
-}
-
-/// Through 0.2.0, an override of practice replaced a missed exam. This moves each one that still
-/// would to its lesson, so that the score stays the same.
-fn keep_stand_ins(files: &mut Submissions) {
-    if !(files.results.iter()).any(|checked| storage::has_older_override(&checked.result)) {
-        return;
-    }
-    let courses = CourseReport::all(files, &results::grades(&files.results));
-    let rows = courses.iter().flat_map(|course| &course.rows);
-    for lesson in rows.flat_map(|row| &row.lessons) {
-        if lesson.source == Some(ScoreSource::MissingExam)
-            && lesson.lesson_override.grade.is_none()
-            && let Some(checked) = lesson.result.map(|index| &files.results[index])
-            && let Some(old) = checked.grade_override.clone()
-            && storage::has_older_override(&checked.result)
-            && let Some(points) = checked
-                .result
-                .total_points()
-                .and_then(|it| old.percent_of(it))
-        {
-            let (result, id) = (checked.result.clone(), &lesson.lesson_override.id);
-            change_lesson_override(
-                files,
-                true,
-                id,
-                Some(GradeOverride {
-                    points,
-                    ..old.clone()
-                }),
-            );
-            storage::save_grade_override(&result, Some(&old));
-        }
-    }
+    files.load_overrides(&mut SavedOverrides);
 }
 
 /// Records whether the instructor assigned each of `versions` as an exam.

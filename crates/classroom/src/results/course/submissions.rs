@@ -12,10 +12,10 @@ use dojo_lab::{
 };
 use dojo_lesson::Lesson;
 
-use super::{CourseReport, CourseResult, LessonVersion};
+use super::{CourseResult, LessonVersion};
 use crate::results::{
     CheckedResult, ClassReport, GradeOverride, ParsedResult, ResultFile, check,
-    exam_warnings::graded_exam, grades,
+    exam_warnings::graded_exam,
 };
 
 /// The contents of any number of files, after verification.
@@ -177,25 +177,6 @@ impl Submissions {
     /// Returns `true` if the instructor has said whether they assigned `version` as an exam.
     pub(super) fn is_decided(&self, version: LessonVersion) -> bool {
         self.assigned_exams.contains_key(version.id())
-    }
-
-    /// Gives each lesson's override to the result that it replaces, so that every table and export
-    /// has the same score. Call this after setting the results' own overrides.
-    pub fn share_lesson_overrides(&mut self) {
-        if self.lesson_overrides.is_empty() {
-            return;
-        }
-        let courses = CourseReport::all(self, &grades(&self.results));
-        let rows = courses.iter().flat_map(|course| &course.rows);
-        for lesson in rows.flat_map(|row| &row.lessons) {
-            if let Some((index, grade)) = lesson
-                .graded_result()
-                .zip(lesson.lesson_override.grade.as_ref())
-            {
-                let total = self.total_points(index);
-                self.results[index].grade_override = Some(grade.out_of(total));
-            }
-        }
     }
 
     /// Returns what the exercise of the result at `index` is worth. A verified classmate's total is
