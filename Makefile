@@ -37,8 +37,9 @@ JOURNEY = $(E2E) --test journey -- --test-threads $(BROWSERS)
 SHIPPED = HSM_DOJO_DIST="$(CURDIR)/dist" $(JOURNEY)
 # A quick run leaves out the tests whose names start with `heavy_`.
 SKIP_HEAVY = $(if $(filter quick,$(HSM_DOJO_TEST_EFFORT)),-- --skip ::heavy_)
-# SLOW=1 or ONLY=NAME includes the journeys that are too slow for CI.
+# SLOW=1 or ONLY=NAME includes the journeys that CI leaves out.
 SELECTED = $(if $(SLOW)$(ONLY),--include-ignored --skip readme_demo:: --skip screenshots::overwrite) $(ONLY)
+OTHER_BROWSER_TESTS = every_browser:: $(if $(SLOW),--include-ignored single_file:: habits::)
 
 # `cargo xtask` with its own target directory, so that it doesn't wait for the tests' lock on target/debug.
 XTASK_OPTIONS := --locked --package xtask --target-dir target/xtask
@@ -197,18 +198,18 @@ test-shipped: scorm ## Run the journeys in Chromium, including offline mode and 
 	$(SHIPPED) --skip page_audits:: $(SELECTED)
 
 needs.audit = $(needs.build) browser audits
-audit: build ## Run axe-core on every page, and Lighthouse
-	$(SHIPPED) page_audits::
+audit: build ## Run axe-core on every page (SLOW=1 adds every theme, and Lighthouse)
+	$(if $(SLOW),HSM_DOJO_TEST_EFFORT=full) $(SHIPPED) page_audits:: $(if $(SLOW),--include-ignored)
 
 needs.test-firefox = $(needs.build) firefox
-test-firefox: single ## Test both activation lessons in headless Firefox
-	HSM_DOJO_BROWSER=firefox $(SHIPPED) every_browser:: single_file:: $(if $(SLOW),--include-ignored habits::)
+test-firefox: single ## Test the CMU activation in headless Firefox (SLOW=1 adds more)
+	HSM_DOJO_BROWSER=firefox $(SHIPPED) $(OTHER_BROWSER_TESTS)
 
 # Safari isn't an alternative on macOS, because driving it needs a window and the user's permission.
 ifdef LINUX
 needs.test-webkit = $(needs.build) webkit
-test-webkit: single ## Test both activation lessons in WebKit on a virtual display
-	HSM_DOJO_BROWSER=webkit $(SHIPPED) every_browser:: single_file:: $(if $(SLOW),--include-ignored habits::)
+test-webkit: single ## Test the CMU activation in WebKit on a virtual display (SLOW=1 adds more)
+	HSM_DOJO_BROWSER=webkit $(SHIPPED) $(OTHER_BROWSER_TESTS)
 else
 test-webkit:
 	@echo 'SKIPPED: test-webkit needs WebKitGTK on Linux'

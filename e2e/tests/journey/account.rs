@@ -3,6 +3,7 @@
 use crate::{lesson::LINUX, page::Page};
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn diagram_tracks_cluster_setup_and_waits_can_be_skipped() {
     let page = Page::open("#/");
     // Use realistic delays. With short ones, the test could miss an intermediate cluster state.

@@ -9,6 +9,7 @@ use crate::{
 type Announcement = (Option<String>, String);
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn linux_activation_is_announced_once() {
     let page = Page::open(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
@@ -34,7 +35,7 @@ fn linux_activation_is_announced_once() {
 
 /// A phone shows one pane at a time, but changes in the hidden panes must still be announced.
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn steps_are_announced_on_a_phone() {
     let page = Page::open(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
@@ -54,6 +55,7 @@ fn steps_are_announced_on_a_phone() {
 /// The terminal collapses old output into plain text blocks. That changes the DOM, but it must not
 /// make a screen reader announce the output again.
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn long_session_is_announced_once() {
     let page = Page::open("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance_prompt);
@@ -74,6 +76,7 @@ fn long_session_is_announced_once() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn accessibility_tree_contains_each_output_line_once() {
     let page = Page::open(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);

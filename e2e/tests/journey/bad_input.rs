@@ -26,11 +26,13 @@ const TO_RETRY_PROMPT: Lines = &[
 const TO_PASSWORD_PROMPT: Lines = &[("loginHSM PRECO admin -hpswd", PASSWORD_PROMPT)];
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn garbage_records_get_recovery_copies() {
     assert_recovery_copies(|_| "[[[[[[[[\u{0}\u{fffd}\"".to_owned());
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn records_from_newer_version_get_recovery_copies() {
     assert_recovery_copies(|text| {
         let mut record: serde_json::Value =
@@ -97,6 +99,7 @@ fn assert_recovery_copies(corrupt: impl Fn(&str) -> String) {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn ctrl_d_ends_input_at_every_prompt() {
     let page = open_lesson();
     page.type_text("half a line");
@@ -130,6 +133,7 @@ fn ctrl_d_ends_input_at_every_prompt() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn control_characters_are_displayed_harmlessly() {
     let page = open_lesson();
     for (line, displayed) in [
@@ -167,6 +171,7 @@ fn control_characters_are_displayed_harmlessly() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn multiline_paste_runs_each_complete_line() {
     let page = open_lesson();
     page.click(CONNECT_BUTTON);
@@ -208,6 +213,7 @@ fn multiline_paste_runs_each_complete_line() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn lockout_offers_undo_and_start_over() {
     const UNDO_BUTTON: &str = "Undo last command";
     const BACK_BUTTON: &str = "Go back to before this";

@@ -127,11 +127,13 @@ fn take_lessons(is_sample: bool) {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn sample_lessons_show_their_commands_and_warnings() {
     take_lessons(true);
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn the_cluster_panel_makes_room_for_a_question_until_a_tab_is_chosen() {
     let page = open_without_delays(LAPTOP);
     page.goto("#/lesson/plan-cluster");
@@ -145,13 +147,13 @@ fn the_cluster_panel_makes_room_for_a_question_until_a_tab_is_chosen() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn other_lessons_show_their_commands_and_warnings() {
     take_lessons(false);
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn the_last_screen_and_the_home_page_offer_the_runbook_and_the_next_course() {
     let page = open_without_delays(LAPTOP);
     page.goto(&format!("#/lesson/{LAST_LESSON}"));

@@ -39,6 +39,7 @@ pub(crate) fn get_cert_with_retries(page: &Page) {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn missing_certificates_show_notice_and_are_fetched_again() {
     let page = Page::open("#/");
     page.site().set_fault("assets.pem", Fault::Dropped);

@@ -58,6 +58,7 @@ fn home_page_leads_to_a_report_and_a_copy_that_can_be_removed() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn bad_file_is_named_as_text_and_loses_nothing() {
     let page = Page::open("#/check");
     add_sample(&page);
@@ -88,6 +89,7 @@ fn bad_file_is_named_as_text_and_loses_nothing() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn rehearsal_on_the_copy_waits_for_it_after_a_reload() {
     let page = Page::open("#/check");
     add_sample(&page);
@@ -116,6 +118,7 @@ fn rehearsal_on_the_copy_waits_for_it_after_a_reload() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn sample_report_takes_one_click_and_is_never_mixed_with_real_files() {
     let page = Page::open("#/check");
     page.click("See a sample report");

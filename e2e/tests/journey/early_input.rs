@@ -24,6 +24,7 @@ fn open_preview() -> Page {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn early_lines_run_once_in_order_and_the_rest_stays_in_the_input() {
     let page = open_preview();
     let prompt: String = page.eval("document.querySelector('.prompt').textContent");
@@ -52,6 +53,7 @@ fn early_lines_run_once_in_order_and_the_rest_stays_in_the_input() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn no_key_is_lost_while_the_app_replaces_the_preview() {
     let page = open_preview();
     page.site().clear_fault();
@@ -65,6 +67,7 @@ fn no_key_is_lost_while_the_app_replaces_the_preview() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn ctrl_c_discards_early_lines_and_a_paste_keeps_its_line_breaks() {
     let page = open_preview();
     page.send_keys("echo discarded" + Key::Enter);
@@ -79,6 +82,7 @@ fn ctrl_c_discards_early_lines_and_a_paste_keeps_its_line_breaks() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn early_lines_never_reach_another_lab() {
     let page = open_preview();
     page.send_keys("dir" + Key::Enter);
@@ -90,6 +94,7 @@ fn early_lines_never_reach_another_lab() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn the_preview_has_no_input_if_the_lab_is_saved() {
     let page = open_preview();
     page.send_keys(SSH + Key::Enter);
@@ -105,6 +110,7 @@ fn the_preview_has_no_input_if_the_lab_is_saved() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_failure_replaces_the_preview_with_its_explanation() {
     let page = Page::start_nonblocking();
     page.site().set_fault("_bg.wasm", Fault::Truncated);

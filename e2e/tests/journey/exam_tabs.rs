@@ -30,6 +30,7 @@ fn solve_in_second_tab() -> Page {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn submitting_after_loading_the_other_version_earns_full_marks() {
     let page = solve_in_second_tab();
     page.click("Load other version");

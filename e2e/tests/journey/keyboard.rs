@@ -8,6 +8,7 @@ use crate::{
 };
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn stable_names_appear_in_accessibility_tree() {
     let page = open_lesson();
     let tree = page.accessible_nodes();
@@ -33,6 +34,7 @@ fn stable_names_appear_in_accessibility_tree() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn hidden_input_never_enters_history() {
     let page = open_cmu();
     page.run_with_keystrokes("loginHSM PRECO admin -hpswd", PASSWORD_PROMPT);
@@ -57,6 +59,7 @@ fn hidden_input_never_enters_history() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn ctrl_c_copies_selection_instead_of_interrupting() {
     let page = open_cmu();
     page.run_with_keystrokes("listUsers", CMU_PROMPT);
@@ -90,6 +93,7 @@ fn ctrl_c_copies_selection_instead_of_interrupting() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn rendered_lines_match_terminal_output() {
     let page = Page::open(WINDOWS.route);
     page.await_prompt(WINDOWS.laptop_prompt);
@@ -136,6 +140,7 @@ fn open_cmu() -> Page {
 /// Yew can let the browser handle keys between changing the page and running effects, which it does
 /// when rendering is slow. The observer runs at the first moment that a key could arrive.
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn the_focus_never_leaves_the_prompt_when_it_becomes_hidden() {
     let page = Page::open("#/sandbox?preset=activation");
     page.await_prompt(LINUX.instance_prompt);
@@ -169,6 +174,7 @@ fn the_focus_never_leaves_the_prompt_when_it_becomes_hidden() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn the_focus_moves_to_redo_when_there_is_nothing_left_to_undo() {
     let page = Page::open("#/sandbox?preset=activation");
     page.run("pwd", LINUX.instance_prompt);

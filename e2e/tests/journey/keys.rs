@@ -5,6 +5,7 @@ use crate::{lesson::LINUX, page::Page};
 const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli";
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn generated_key_signs_after_reload() {
     let page = Page::open("#/sandbox?preset=active-cluster");
     page.await_prompt(LINUX.instance_prompt);

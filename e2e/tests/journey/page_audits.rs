@@ -1,4 +1,4 @@
-//! Checks every page's accessibility in every theme with axe-core, which `make audit` installs.
+//! Checks every page's accessibility with axe-core, which `make audit` installs.
 
 use std::{collections::BTreeMap, fs};
 
@@ -477,12 +477,6 @@ const THEMES: &[Theme] = &[
     },
 ];
 
-/// How many of the [`THEMES`], counting from the first, every scene is checked in.
-const COMMON_THEMES: usize = 2;
-
-/// The other themes rotate among the scenes, so each one is checked on one scene in this many.
-const THEME_ROTATION: usize = 8;
-
 /// The panes that a phone shows one at a time.
 const PANES: [&str; 3] = ["Lesson", "Terminal", "Cluster"];
 
@@ -510,17 +504,17 @@ const RUN_AXE: &str = "
             [id, target.join(' '), failureSummary].join(': ')));";
 
 #[test]
-fn lessons_pass_axe_in_every_theme() {
+fn lessons_pass_axe() {
     assert_no_findings(SCENES.iter().filter(|scene| is_lesson(scene)));
 }
 
 #[test]
-fn even_other_pages_pass_axe_in_every_theme() {
+fn even_other_pages_pass_axe() {
     assert_no_findings(other_pages().step_by(2));
 }
 
 #[test]
-fn odd_other_pages_pass_axe_in_every_theme() {
+fn odd_other_pages_pass_axe() {
     assert_no_findings(other_pages().skip(1).step_by(2));
 }
 
@@ -535,17 +529,17 @@ fn is_lesson(scene: &Scene) -> bool {
 fn assert_no_findings(scenes: impl Iterator<Item = &'static Scene>) {
     let page = Page::open("#/");
     let mut findings = Vec::new();
-    for (index, scene) in scenes.enumerate() {
+    for scene in scenes {
         page.clear_local_storage();
         page.goto(scene.route);
         (scene.setup)(&page);
-        findings.extend(axe_findings(&page, scene.name, index));
+        findings.extend(axe_findings(&page, scene.name));
     }
     assert!(findings.is_empty(), "{findings:#?}");
 }
 
 #[test]
-fn phone_layout_passes_axe_in_every_theme() {
+fn phone_layout_passes_axe() {
     let page = Page::open(LINUX.route);
     page.emulate_phone(360);
     page.click(CONNECT_BUTTON);
@@ -554,9 +548,9 @@ fn phone_layout_passes_axe_in_every_theme() {
     page.run("loginHSM CO admin password", CMU_PROMPT);
 
     let mut findings = Vec::new();
-    for (index, pane) in PANES.into_iter().enumerate() {
+    for pane in PANES {
         page.click(pane);
-        findings.extend(axe_findings(&page, pane, index));
+        findings.extend(axe_findings(&page, pane));
     }
     assert!(findings.is_empty(), "{findings:#?}");
 }
@@ -564,16 +558,13 @@ fn phone_layout_passes_axe_in_every_theme() {
 /// Runs axe on the current page. Returns the affected themes for each finding. Each finding's text
 /// is prefixed with `scene` to identify the page state.
 ///
-/// Only `make test-long` checks every theme. Otherwise, `shard` selects the less common ones. The
-/// first theme is checked against every rule. The others only need [`COLOR_RULES`].
-fn axe_findings(page: &Page, scene: &str, shard: usize) -> BTreeMap<String, Vec<&'static str>> {
+/// The first theme is checked against every rule. Only a run at full effort checks the others, which
+/// need just the [`COLOR_RULES`].
+fn axe_findings(page: &Page, scene: &str) -> BTreeMap<String, Vec<&'static str>> {
     page.execute(&read_npm_file("axe-core/axe.min.js"), Vec::new());
 
     let mut findings = BTreeMap::<String, Vec<_>>::new();
-    let (common, others) = THEMES.split_at(COMMON_THEMES);
-    let themes = common
-        .iter()
-        .chain(effort::shard(others, shard, THEME_ROTATION));
+    let themes = THEMES.iter().take(effort::select(1, 1, THEMES.len()));
     for (index, theme) in themes.enumerate() {
         page.emulate_media(theme.media_features);
         page.execute(

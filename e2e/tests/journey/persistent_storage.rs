@@ -3,6 +3,7 @@
 use crate::{lesson::LINUX, page::Page};
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn persistent_storage_is_requested_once_after_first_save() {
     let page = Page::open("#/");
     page.add_init_script(

@@ -11,6 +11,7 @@ const UNCLIPPED_VALUES: &str = "[...document.querySelectorAll('.printed-value')]
     .map(value => value.textContent)";
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn long_values_print_in_full() {
     for (route, fields) in [("#/worksheet", 8), ("#/summary/run-a-cluster", 1)] {
         let page = Page::open(route);

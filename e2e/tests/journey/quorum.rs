@@ -130,7 +130,7 @@ fn run_in_cli(page: &Page, line: &str, error_code: u8) {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn quorum_configured_in_cloudhsm_cli_works_in_both_tools() {
     let page = Page::open("#/sandbox?preset=quorum");
     page.await_prompt(LINUX.instance_prompt);
@@ -200,6 +200,7 @@ fn quorum_configured_in_cloudhsm_cli_works_in_both_tools() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn officer_logs_in_with_two_factor_authentication() {
     let page = Page::open("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance_prompt);
@@ -243,7 +244,7 @@ fn officer_logs_in_with_two_factor_authentication() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn show_me_pauses_for_learner_passphrase() {
     let passphrase = "my-own-one";
     let page = Page::open("#/lesson/quorum-first-time");
@@ -270,6 +271,7 @@ fn show_me_pauses_for_learner_passphrase() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn show_me_points_to_recovery_in_other_terminal() {
     let page = Page::open("#/lesson/second-officer");
     page.click("Connect to the client instance");

@@ -41,6 +41,7 @@ fn output_of(page: &Page, line: &str) -> String {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn an_unedited_or_repeated_command_uses_the_real_passphrase() {
     let page = open();
     let generate = "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -aes256";
@@ -64,6 +65,7 @@ fn an_unedited_or_repeated_command_uses_the_real_passphrase() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn an_edited_command_and_a_look_alike_ask_which_password_is_meant() {
     let page = open();
     let create = format!("{CLI} user create --role crypto-user --password Finch-Bark31 --username");
@@ -97,6 +99,7 @@ fn an_edited_command_and_a_look_alike_ask_which_password_is_meant() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn visiting_another_page_forgets_nothing_and_a_pasted_answer_is_not_stored() {
     let page = Page::open("#/sandbox?preset=empty-account");
     page.await_prompt(PROMPT);

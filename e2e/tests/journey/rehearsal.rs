@@ -85,6 +85,7 @@ fn sample_can_be_corrected_by_keyboard_across_a_reload() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn markup_stays_text_and_keys_are_generated_in_the_worker() {
     let page = Page::open("#/rehearse");
     paste(
@@ -99,6 +100,7 @@ fn markup_stays_text_and_keys_are_generated_in_the_worker() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_stored_rehearsal_from_another_tab_is_not_overwritten() {
     let page = Page::open("#/rehearse");
     paste(&page, "    pwd");
@@ -112,6 +114,7 @@ fn a_stored_rehearsal_from_another_tab_is_not_overwritten() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn an_edit_that_conflicts_with_another_tab_can_be_restored() {
     let page = Page::open("#/rehearse");
     paste(
@@ -133,6 +136,7 @@ fn an_edit_that_conflicts_with_another_tab_can_be_restored() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn an_assumption_can_be_changed_and_survives_a_reload() {
     let page = Page::open("#/rehearse");
     paste(
@@ -159,6 +163,7 @@ fn an_assumption_can_be_changed_and_survives_a_reload() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn nothing_can_be_changed_until_the_finished_steps_have_been_rerun() {
     let page = Page::open("#/rehearse");
     paste(&page, "1. One\n\n       pwd\n\n2. Two\n\n       ls\n");
@@ -183,6 +188,7 @@ fn nothing_can_be_changed_until_the_finished_steps_have_been_rerun() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_runbook_that_is_closed_while_it_runs_does_not_replace_the_next_one() {
     let page = Page::open("#/rehearse");
     paste(&page, "    echo closed-runbook");
@@ -205,6 +211,7 @@ fn a_runbook_that_is_closed_while_it_runs_does_not_replace_the_next_one() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_skip_that_the_first_release_saved_stays_with_its_step() {
     let page = Page::open("#/rehearse");
     page.await_button("Rehearse pasted text");
@@ -233,6 +240,7 @@ fn a_skip_that_the_first_release_saved_stays_with_its_step() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_script_keeps_its_arguments_and_root_and_asks_for_its_environment_after_a_reload() {
     let page = Page::open("#/rehearse");
     paste(

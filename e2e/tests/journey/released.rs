@@ -37,6 +37,7 @@ fn a_lab_keeps_its_screen_and_history() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn the_build_runbook_keeps_its_values_and_marks() {
     let page = open("#/runbook/build-a-cluster");
     page.await_text("CLUSTER_ID='cluster-abcdefghijk'");
@@ -58,6 +59,7 @@ fn the_build_runbook_keeps_its_values_and_marks() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_rehearsed_script_keeps_its_skip_and_its_edit() {
     let page = open("#/rehearse");
     page.await_text("1 skipped");

@@ -73,25 +73,25 @@ fn output_at_prompt(page: &Page, name: &str, prompt: &str) -> Option<String> {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn quorum_first_time_survives_reloads() {
     complete_with_reloads("quorum-first-time", effort::stride(3, 3));
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn full_cluster_setup_survives_reloads() {
     complete_with_reloads("the-whole-road", effort::stride(8, 8));
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn verify_identity_survives_reloads() {
     complete_with_reloads("verify-identity", effort::stride(8, 8));
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn lessons_after_activation_survive_reloads() {
     for id in [
         "second-admin-and-hsm",
@@ -104,7 +104,7 @@ fn lessons_after_activation_survive_reloads() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn windows_cluster_setup_survives_reloads() {
     for id in [
         "create-cluster-windows",

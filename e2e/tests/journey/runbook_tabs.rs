@@ -20,6 +20,7 @@ fn await_cluster(page: &Page, id: &str) {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_second_tab_never_changes_the_cluster_without_asking() {
     let page = Page::open(ROUTE);
     enter_cluster(&page, "cluster-aaaaaaaaaaa");
@@ -53,6 +54,7 @@ fn a_second_tab_never_changes_the_cluster_without_asking() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_prerequisite_that_was_saved_by_its_text_stays_checked() {
     let page = Page::open(ROUTE);
     let text = "You know which other Regions have copies of the cluster's backups.";

@@ -84,6 +84,7 @@ windows! {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_long_overview_gives_way_to_the_first_command_until_it_is_asked_for() {
     let page = open(900, 640, 100);
     let lessons = course::lessons();
@@ -103,6 +104,7 @@ fn a_long_overview_gives_way_to_the_first_command_until_it_is_asked_for() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_resize_or_the_next_command_shows_the_left_edge() {
     let page = open(1440, 900, 100);
     page.click(CONNECT_BUTTON);
@@ -126,6 +128,7 @@ fn a_resize_or_the_next_command_shows_the_left_edge() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_coach_note_and_its_buttons_fit_on_a_phone() {
     let page = open(360, 740, 100);
     page.emulate_touch_screen();

@@ -108,6 +108,7 @@ fn assert_ending_in_view(page: &Page, questions: usize) {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn both_regions_stay_in_view_and_a_question_comes_before_its_answer() {
     let page = open_without_delays(LAPTOP);
     let id = "recover-in-another-region";
@@ -132,6 +133,7 @@ fn both_regions_stay_in_view_and_a_question_comes_before_its_answer() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_hint_is_four_keystrokes_from_the_terminal_and_keeps_the_focus_in_view() {
     let page = activate(3);
     page.focus_terminal();
@@ -154,6 +156,7 @@ fn activation_steps_are_in_view_on_a_laptop() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn activation_steps_are_in_view_on_a_tablet() {
     assert_steps_in_view(TABLET, is_activation);
 }
@@ -164,13 +167,14 @@ fn activation_steps_are_in_view_on_a_phone() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn other_lessons_steps_are_in_view_on_a_laptop() {
     assert_steps_in_view(LAPTOP, |id| !is_activation(id));
 }
 
 /// In this lesson, one step opens a second terminal and the next one runs `exit` there.
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn show_me_is_available_again_after_it_closes_its_own_terminal() {
     assert_steps_in_view(LAPTOP, |id| id == "sign-a-release");
 }
@@ -188,6 +192,7 @@ fn activate(count: usize) -> Page {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn following_the_aws_page_ends_with_the_password_test_on_offer() {
     let page = activate(7);
     page.await_in_view(".lesson-summary > h2, .offered-step, .question-text");
@@ -202,6 +207,7 @@ fn following_the_aws_page_ends_with_the_password_test_on_offer() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn closing_the_second_terminal_counts_as_leaving_cmu() {
     let page = activate(6);
     page.click("Open a second terminal");
@@ -224,6 +230,7 @@ fn closing_the_second_terminal_counts_as_leaving_cmu() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn later_lessons_in_the_same_course_start_connected() {
     let page = activate(1);
     page.goto("#/lesson/users");
@@ -239,6 +246,7 @@ fn later_lessons_in_the_same_course_start_connected() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn toolbar_menu_works_by_keyboard() {
     let page = activate(0);
     assert!(!page.has_button("Larger text"));

@@ -47,7 +47,7 @@ fn a_learner_can_stop_and_go_back_by_keyboard() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn every_steps_buttons_are_in_view_on_a_laptop() {
     for id in [
         "build-a-cluster",

@@ -23,6 +23,7 @@ fn assert_has_room(page: &Page) {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn the_terminal_keeps_twelve_lines() {
     let page = open_without_delays(LAPTOP);
     page.goto(LINUX.route);
@@ -41,6 +42,7 @@ fn the_terminal_keeps_twelve_lines() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn skipped_time_takes_no_room_from_the_terminal() {
     let page = Page::open("#/sandbox?preset=active-cluster");
     page.resize(LAPTOP.0, LAPTOP.1);
@@ -56,6 +58,7 @@ fn skipped_time_takes_no_room_from_the_terminal() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn the_undo_history_opens_at_its_end_and_is_easy_to_close() {
     const IS_OPEN: &str = "document.querySelector('.undo-history').checkVisibility()";
     let page = Page::open("#/sandbox");

@@ -45,6 +45,7 @@ fn open_user_list() -> Page {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_match_can_cross_a_prompt_a_command_and_a_password() {
     let page = open_user_list();
     page.run("loginHSM PRECO admin password", CMU_PROMPT);
@@ -61,6 +62,7 @@ fn a_match_can_cross_a_prompt_a_command_and_a_password() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_pasted_query_scrolls_to_a_match_in_restored_scrollback() {
     let page = open_user_list();
     page.run("quit", LINUX.instance_prompt);

@@ -38,6 +38,7 @@ fn open() -> Page {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn the_activation_shows_the_same_text_while_it_is_translated() {
     let control = open();
     let page = open();
@@ -70,6 +71,7 @@ const EXPOSED_LITERALS: &str = r"(() => {
 })()";
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn commands_output_and_ids_are_marked_as_not_for_translation() {
     let page = open_without_delays(LAPTOP);
     let assert_marked = || assert_eq!(page.eval::<Vec<String>>(EXPOSED_LITERALS), [""; 0]);

@@ -13,6 +13,7 @@ const NOTHING_IS_CLIPPED: &str = "[...document.querySelectorAll('.lesson-body, .
     && document.documentElement.scrollWidth <= innerWidth";
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn activation_can_be_finished_when_zoomed() {
     for zoom in [2, 4] {
         let page = Page::open("#/");
@@ -40,6 +41,7 @@ fn activation_can_be_finished_when_zoomed() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_mistake_is_readable_on_a_phone_with_large_text() {
     let page = Page::open("#/");
     page.put_record("hsm-dojo.1.settings", "text=200");

@@ -18,7 +18,7 @@ fn linux_activation_completes_without_network_requests() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn windows_activation_completes_without_network_requests() {
     activate_without_reloads(&WINDOWS);
 }

@@ -26,22 +26,25 @@ fn activate_linux_by_keyboard() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn activate_windows_by_keyboard() {
     activate_by_keyboard(&WINDOWS);
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn activate_linux_by_touch() {
     activate_by_touch(&LINUX);
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn activate_windows_by_touch() {
     activate_by_touch(&WINDOWS);
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn long_input_line_wraps_and_shows_caret() {
     let page = Page::open_in_frame("#/sandbox?preset=single", PHONE_WIDTH, PHONE_HEIGHT);
     page.await_prompt(LINUX.instance_prompt);
@@ -141,6 +144,7 @@ fn nest(open: &str, middle: &str, close: &str, depth: usize) -> String {
 
 /// WebAssembly has a smaller stack than a native test, and a 32-bit `usize`.
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn shell_runs_input_at_its_limits() {
     let page = Page::open("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance_prompt);
@@ -170,6 +174,7 @@ fn shell_runs_input_at_its_limits() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn shell_shows_notice_past_its_limits() {
     let page = Page::open("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance_prompt);

@@ -29,48 +29,55 @@ const SETTINGS_KEY: &str = "hsm-dojo.1.settings";
 const SETTINGS: &str = r#"{"format":1,"chosen":[["theme","dark"]]}"#;
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn reports_faults_in_wasm_module() {
     visit_with_each_fault("_bg.wasm", 0);
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn reports_faults_in_script() {
     visit_with_each_fault("hsm-dojo-", 1);
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn reports_faults_in_style_sheet() {
     visit_with_each_fault("styles-", 2);
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn reports_faults_in_lesson_file() {
     visit_with_each_fault(WINDOWS_LESSON_FILE, 3);
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn tolerates_faults_in_icon() {
     visit_with_each_fault("icon.svg", 0);
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn tolerates_faults_in_manifest() {
     visit_with_each_fault("manifest", 1);
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn tolerates_faults_in_certificates() {
     visit_with_each_fault("assets.pem", 2);
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn tolerates_faults_in_service_worker() {
     visit_with_each_fault("sw.js", 3);
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn corrupt_index_page_does_not_appear_to_load_forever() {
     let page = Page::start_nonblocking();
     for fault in [Fault::BitFlip, Fault::Truncated] {
@@ -90,7 +97,7 @@ fn corrupt_index_page_does_not_appear_to_load_forever() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn slow_app_replaces_loading_warning_when_it_starts() {
     let page = Page::start_nonblocking();
     for file in ["styles-", "_bg.wasm"] {
@@ -125,6 +132,7 @@ fn home_page_is_readable_before_the_app_loads() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn default_lesson_overview_is_readable_before_the_app_loads() {
     let overview = "whose default password is public";
     let page = Page::start_nonblocking();
@@ -139,6 +147,7 @@ fn default_lesson_overview_is_readable_before_the_app_loads() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn default_lesson_opens_without_fetching_its_file() {
     let page = Page::start_nonblocking();
     page.site().set_fault("activate-linux-", Fault::Hangs);

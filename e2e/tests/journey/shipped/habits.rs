@@ -17,6 +17,7 @@ fn open_shell() -> Page {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn reverse_search_runs_its_match_on_enter() {
     let page = open_shell();
     for line in ["echo one", "echo two", "pwd"] {
@@ -40,6 +41,7 @@ fn reverse_search_runs_its_match_on_enter() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn words_can_be_skipped_cut_and_yanked() {
     let page = open_shell();
     page.type_text("ls /opt/cloudhsm/etc");
@@ -70,6 +72,7 @@ fn words_can_be_skipped_cut_and_yanked() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn alt_period_inserts_earlier_arguments() {
     let page = open_shell();
     page.run_with_keystrokes("touch 'my file'", PROMPT);
@@ -83,6 +86,7 @@ fn alt_period_inserts_earlier_arguments() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn ctrl_c_leaves_the_typed_text_on_screen() {
     let page = open_shell();
     page.type_text("rm -rf notes");
@@ -94,6 +98,7 @@ fn ctrl_c_leaves_the_typed_text_on_screen() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn tab_leaves_the_terminal_only_from_an_empty_line() {
     let page = open_shell();
     page.type_text("no-such-comm" + Key::Tab);
@@ -109,6 +114,7 @@ fn tab_leaves_the_terminal_only_from_an_empty_line() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn tab_completes_aws_operations_and_ids() {
     let page = open_shell();
     // Running the program waits for its chunk, which has the completion tables.
@@ -122,6 +128,7 @@ fn tab_completes_aws_operations_and_ids() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn double_click_selects_a_whole_id_path_or_address() {
     let page = open_shell();
     for (word, part) in [
@@ -152,6 +159,7 @@ fn saved_text(page: &Page, file: &str) -> String {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn vi_has_modes_and_basic_commands() {
     let page = open_shell();
     open_editor(&page, "vi notes");
@@ -171,6 +179,7 @@ fn vi_has_modes_and_basic_commands() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn focus_follows_the_editor_in_a_narrow_window_on_a_slow_device() {
     let page = Page::open_in_frame("#/sandbox?preset=single", 360, 640);
     page.await_prompt(PROMPT);
@@ -187,6 +196,7 @@ fn focus_follows_the_editor_in_a_narrow_window_on_a_slow_device() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn vi_writes_with_the_permissions_of_its_user() {
     let page = open_shell();
     page.run("echo a | sudo tee /etc/notes", PROMPT);
@@ -203,6 +213,7 @@ fn vi_writes_with_the_permissions_of_its_user() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn nano_saves_with_ctrl_o_and_exits_with_ctrl_x() {
     let page = open_shell();
     open_editor(&page, "nano notes");

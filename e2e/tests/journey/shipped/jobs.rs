@@ -83,6 +83,7 @@ fn long_tasks_during_key_generation(page: &Page) -> Option<u32> {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn key_generation_keeps_app_responsive_and_can_be_interrupted() {
     let page = Page::open_exclusive(SANDBOX_ROUTE);
     page.await_prompt(LINUX.instance_prompt);
@@ -108,6 +109,7 @@ fn key_generation_keeps_app_responsive_and_can_be_interrupted() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn certificate_operations_keep_app_responsive() {
     let page = Page::open_exclusive("#/lesson/repair-same-file");
     page.click(CONNECT_BUTTON);
@@ -149,6 +151,7 @@ fn certificate_operations_keep_app_responsive() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn worker_is_fetched_once_on_first_job() {
     let page = open_without_service_worker();
     page.run("pwd", LINUX.instance_prompt);
@@ -170,7 +173,7 @@ fn worker_is_fetched_once_on_first_job() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn command_resumes_once_failed_worker_loads() {
     let page = open_without_service_worker();
     let worker_wasm = fs::read_dir(dist_dir())
@@ -204,6 +207,7 @@ fn command_resumes_once_failed_worker_loads() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn key_generation_works_offline_after_one_visit() {
     let page = Page::open_with_service_worker(SANDBOX_ROUTE);
     await_offline_ready(&page);

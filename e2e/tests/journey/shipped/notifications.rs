@@ -19,6 +19,7 @@ fn open_with_notification(width: u32, height: u32) -> Page {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn notification_leaves_the_step_and_the_terminal_uncovered() {
     for (width, height) in [(1440, 900), (360, 740)] {
         let page = open_with_notification(width, height);
@@ -41,6 +42,7 @@ fn notification_leaves_the_step_and_the_terminal_uncovered() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn notification_does_not_move_or_resize_the_lab_on_phone() {
     let page = open_with_notification(360, 740);
     let positions = "[...document.querySelectorAll('.pane-switcher, main')]

@@ -49,7 +49,7 @@ fn app_works_offline_after_first_load() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn lessons_open_offline_without_earlier_visit() {
     let page = Page::open_with_service_worker("#/");
     await_offline_ready(&page);
@@ -71,6 +71,7 @@ fn lessons_open_offline_without_earlier_visit() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn a_repeated_controller_event_is_not_an_update() {
     let page = open_cached_lesson();
     page.execute(
@@ -87,6 +88,7 @@ fn a_repeated_controller_event_is_not_an_update() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn certificates_are_available_offline() {
     let page = Page::open_with_service_worker(certificates::SANDBOX_ROUTE);
     page.await_prompt(LINUX.instance_prompt);
@@ -100,6 +102,7 @@ fn certificates_are_available_offline() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn failed_lesson_loads_once_server_is_back() {
     let page = Page::open_with_service_worker("#/");
     page.add_init_script("delete Navigator.prototype.serviceWorker");
@@ -126,6 +129,7 @@ fn failed_lesson_loads_once_server_is_back() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn service_worker_does_not_intercept_other_pages() {
     let page = open_cached_lesson();
     page.reload();
@@ -139,6 +143,7 @@ fn service_worker_does_not_intercept_other_pages() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn icons_and_social_image_exist_but_are_not_loaded() {
     let page = Page::open_with_service_worker("#/");
     page.add_init_script("delete Navigator.prototype.serviceWorker");
@@ -213,7 +218,7 @@ fn update_waits_for_learner_then_replaces_every_file() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn update_is_not_offered_during_lesson() {
     let page = open_cached_sandbox();
     let version_b = build_version_b();
@@ -233,7 +238,7 @@ fn update_is_not_offered_during_lesson() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn update_applied_in_one_tab_is_offered_in_other() {
     let page = open_cached_lesson();
 
@@ -253,7 +258,7 @@ fn update_applied_in_one_tab_is_offered_in_other() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn failed_update_keeps_old_version_and_is_retried() {
     let page = open_cached_sandbox();
     let version_b = build_version_b();
@@ -284,7 +289,7 @@ fn failed_update_keeps_old_version_and_is_retried() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn app_works_without_service_workers() {
     for disable_workers in [
         "delete Navigator.prototype.serviceWorker",

@@ -3,6 +3,7 @@
 use crate::{driver, lesson::LINUX, lighthouse, site::Site};
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn home_and_lesson_pages_get_perfect_lighthouse_scores() {
     let _lock = driver::lock_machine();
     let site = Site::start();

@@ -59,6 +59,7 @@ fn unpack(name: &str) -> TempDir {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn manifests_match_their_schemas() {
     for (name, manifest) in [
         ("scorm12", "imsmanifest.xml"),
@@ -305,6 +306,7 @@ fn close_scorm_lesson(page: &Page) -> Value {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn scorm_12_resumes_in_new_profile_and_reports_score() {
     SCORM_12.check_resume_and_complete();
 }
@@ -315,7 +317,7 @@ fn scorm_2004_resumes_in_new_profile_and_reports_score() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn scorm_reports_failed_drill_and_ends_attempt() {
     SCORM_12.check_failed_drill(
         ("cmi.student_data.mastery_score", "90"),
@@ -327,6 +329,7 @@ fn scorm_reports_failed_drill_and_ends_attempt() {
 /// Breaks each API function in turn. The lesson must keep working, and must warn the learner if
 /// the failure affects their saved progress.
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn scorm_2004_lesson_survives_api_failures() {
     const THROW: &str = "{ throw new Error('down') }";
     const RETURN_FALSE: &str = "'false'";
@@ -390,6 +393,7 @@ fn launch_cmi5(package: &TempDir, lrs: &Lrs) -> Page {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn cmi5_resumes_in_new_profile_and_reports_score() {
     let package = unpack("cmi5");
     let lrs = Lrs::start();
@@ -422,6 +426,7 @@ fn cmi5_resumes_in_new_profile_and_reports_score() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn cmi5_reports_mistake_and_failure_once_across_sessions() {
     let package = unpack("cmi5");
     let lrs = Lrs::start();
@@ -463,6 +468,7 @@ fn cmi5_reports_mistake_and_failure_once_across_sessions() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn cmi5_redirects_to_course_even_if_session_cannot_be_ended() {
     let package = unpack("cmi5");
     let lrs = Lrs::start();
@@ -479,7 +485,7 @@ fn cmi5_redirects_to_course_even_if_session_cannot_be_ended() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn cmi5_saves_progress_in_next_session_after_failed_writes() {
     let package = unpack("cmi5");
     for fault in [LrsFault::Status(500), LrsFault::Dropped, LrsFault::Hangs] {
@@ -502,7 +508,7 @@ fn cmi5_saves_progress_in_next_session_after_failed_writes() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn cmi5_lesson_survives_failed_launch_requests() {
     let package = unpack("cmi5");
     // These patterns match the requests for the token, the launch data, and the saved work.
@@ -530,6 +536,7 @@ fn cmi5_lesson_survives_failed_launch_requests() {
 /// Browsers limit the total size of pending `keepalive` requests, so the app only uses `keepalive`
 /// when the session ends.
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn cmi5_does_not_use_keepalive_during_session() {
     let package = unpack("cmi5");
     let lrs = Lrs::start();
@@ -592,6 +599,7 @@ fn answer_and_try_unaided(page: &Page) -> String {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn scorm_2004_receives_answer_and_unaided_result() {
     let package = unpack(SCORM_2004.package);
     let page = SCORM_2004.launch(&package, &json!({ "cmi.learner_id": "ann" }));
@@ -609,6 +617,7 @@ fn scorm_2004_receives_answer_and_unaided_result() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn cmi5_receives_answer_and_unaided_result() {
     let package = unpack("cmi5");
     let lrs = Lrs::start();
@@ -627,6 +636,7 @@ fn cmi5_receives_answer_and_unaided_result() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn cmi5_reports_the_rest_after_a_repeated_verb_is_forbidden() {
     let package = unpack("cmi5");
     let lrs = Lrs::start();

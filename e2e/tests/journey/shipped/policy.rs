@@ -4,6 +4,7 @@
 use crate::{lesson::LINUX, page::Page, site::Site};
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn policy_comes_first_and_is_strict() {
     let page = Page::open_with_service_worker("#/");
     let policy: String = page.eval("document.head.firstElementChild.content");
@@ -68,6 +69,7 @@ fn injected_script_does_not_run() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn style_attribute_has_no_effect() {
     let page = open_lesson();
     let display: String = page.eval(
@@ -79,6 +81,7 @@ fn style_attribute_has_no_effect() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn cross_origin_requests_are_blocked() {
     let page = open_lesson();
     let other_origin = Site::start();
@@ -92,6 +95,7 @@ fn cross_origin_requests_are_blocked() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn app_renders_no_style_attributes_or_scripts() {
     let page = Page::open_with_service_worker("#/");
     for route in ["#/", LINUX.route, "#/sandbox", "#/nowhere"] {

@@ -94,6 +94,7 @@ fn exam_with_key_generation_verifies_natively_and_in_another_browser() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn input_queued_before_chunk_loads_is_replayed() {
     let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let page = Page::start_nonblocking();
@@ -127,6 +128,7 @@ fn class_table(page: &Page) -> Vec<Vec<String>> {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn sample_class_has_the_same_grades_as_the_command_line() {
     let page = Page::open("#/instructors/results");
     page.click("Explore a sample class");

@@ -12,6 +12,7 @@ use crate::{
 const LAB_KEY: &str = "hsm-dojo.1.lab.activate-linux";
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn exported_lab_imports_into_another_browser() {
     let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let path = directory.path().join("hsm-dojo-activate-linux.json");
@@ -46,6 +47,7 @@ fn exported_lab_imports_into_another_browser() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn saved_work_can_be_downloaded_when_app_fails_to_start() {
     let directory = tempfile::tempdir().expect("failed to create a temporary directory");
     let path = directory.path().join("hsm-dojo-everything.json");
@@ -68,6 +70,7 @@ fn saved_work_can_be_downloaded_when_app_fails_to_start() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn learner_resolves_conflict_between_tabs() {
     let page = Page::open_with_service_worker(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
@@ -107,6 +110,7 @@ fn learner_resolves_conflict_between_tabs() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn lab_that_crashes_app_can_be_reset_with_recovery_copy() {
     let page = open_cmu();
     // While this lab is in local storage, force a crash whenever the app renders the step list.

@@ -56,24 +56,25 @@ const CHECK_FOR_UPDATE: &str = "(async () => {
 type Scenario = fn(&Page, &dyn Fn());
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn recovers_from_redirect_during_first_visit() {
     check_redirects(redirect_during_first_visit, 0);
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn recovers_from_redirect_before_first_visit() {
     check_redirects(redirect_before_first_visit, 1);
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn recovers_from_redirect_during_update() {
     check_redirects(redirect_during_update, 2);
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn recovers_from_redirect_with_empty_cache() {
     check_redirects(redirect_with_empty_cache, 3);
 }
@@ -159,18 +160,19 @@ const CORRUPTIONS: [&str; 10] = [
 ];
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn corrupt_cached_page_or_lesson_is_repaired() {
     check_cache_repair(&["/", "/activate-linux-"], 0);
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn corrupt_cached_wasm_module_is_repaired() {
     check_cache_repair(&["_bg.wasm"], 2);
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn corrupt_cached_script_or_style_sheet_is_repaired() {
     check_cache_repair(&[".js", ".css"], 3);
 }
@@ -248,7 +250,7 @@ const FOREIGN_WORKERS: [Fault; 10] = [
 ];
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn recovers_from_foreign_service_worker() {
     let page = Page::start_nonblocking();
     for script in FOREIGN_WORKERS.into_iter().step_by(effort::stride(2, 2)) {
@@ -269,7 +271,7 @@ fn recovers_from_foreign_service_worker() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn unusual_headers_allow_offline_mode_or_show_message() {
     let page = Page::start_nonblocking();
     for fault in [Fault::VaryStar, Fault::WrongContentType] {
@@ -288,6 +290,7 @@ fn unusual_headers_allow_offline_mode_or_show_message() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn repair_page_removes_offline_copy() {
     let page = Page::start_nonblocking();
     reset_browser(&page);

@@ -84,7 +84,7 @@ fn activates_cluster_from_linux() {
 }
 
 #[test]
-#[ignore = "slow, so it runs in `make test-long`"]
+#[ignore = "runs in `make test-long`"]
 fn activates_cluster_from_windows() {
     activate(&WINDOWS);
 }
@@ -98,6 +98,7 @@ fn generates_keys_and_signatures() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn guides_explain_exams_and_saving() {
     let file = AppFile::new(|html| html);
     let page = file.open("#/instructors");
@@ -123,6 +124,7 @@ fn guides_explain_exams_and_saving() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn reports_truncated_file() {
     let file = AppFile::new(|html| html[..html.len() / 2].to_owned());
     file.open("")
@@ -130,6 +132,7 @@ fn reports_truncated_file() {
 }
 
 #[test]
+#[ignore = "runs in `make test-long`"]
 fn works_when_storage_is_blocked() {
     // Some corporate browser policies deny storage to local files.
     let block_storage = "<script>Object.defineProperty(window, 'localStorage', \
