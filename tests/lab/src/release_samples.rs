@@ -1,7 +1,8 @@
 //! Reads and writes the samples that `make save-release` records.
 //!
 //! Each kind of sample has a directory in `tests/samples/`, with one compressed JSON Lines file per
-//! release. A file is named after the commit that recorded it.
+//! release. A file is named after the commit that recorded it, and a new one leaves out the samples
+//! that an earlier file already has.
 
 use std::{collections::BTreeSet, fs, io};
 
@@ -23,11 +24,46 @@ pub fn read(kind: &str) -> Vec<Value> {
     samples
 }
 
-/// Leaves new samples where `make save-release` picks them up.
+/// Like [`read`], but a sample that several releases recorded appears only once.
+pub fn read_distinct(kind: &str) -> Vec<Value> {
+    let mut seen = BTreeSet::new();
+    let mut samples = read(kind);
+    samples.retain(|sample| seen.insert(identity(sample)));
+    samples
+}
+
+/// Returns the samples that no release has recorded yet.
+pub fn unrecorded<'a>(kind: &str, samples: &'a [Value]) -> impl Iterator<Item = &'a Value> {
+    let mut seen: BTreeSet<_> = read(kind).iter().map(identity).collect();
+    samples.iter().filter(move |it| seen.insert(identity(it)))
+}
+
+/// Leaves the [`unrecorded`] samples where `make save-release` picks them up.
 pub fn write(kind: &str, samples: &[Value]) {
     let directory = root().join("target/tmp");
     fs::create_dir_all(&directory).unwrap();
     let path = directory.join(format!("{kind}.jsonl"));
-    let lines: String = samples.iter().map(|it| format!("{it}\n")).collect();
-    fs::write(path, lines).unwrap();
+    let lines = unrecorded(kind, samples).map(|it| format!("{it}\n"));
+    fs::write(path, lines.collect::<String>()).unwrap();
+}
+
+/// Returns text that's the same for two samples if they differ only in which build recorded them.
+fn identity(sample: &Value) -> String {
+    let mut sample = sample.clone();
+    remove_build(&mut sample);
+    sample.to_string()
+}
+
+/// Removes the version from each result and attempt, along with the checksums that cover it.
+fn remove_build(value: &mut Value) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(remove_build),
+        Value::Object(fields) => {
+            if fields.contains_key("program") || fields.contains_key("claim") {
+                fields.retain(|name, _| name != "version" && name != "seal");
+            }
+            fields.values_mut().for_each(remove_build);
+        }
+        _ => {}
+    }
 }

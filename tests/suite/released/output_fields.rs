@@ -15,7 +15,10 @@ use dojo_rehearsal::{Kind, Status};
 use serde_json::{Value, json};
 use strum::VariantArray;
 
-use super::results::{check, samples};
+use super::{
+    results::{KIND, check},
+    samples,
+};
 use crate::support::{learner::Learner, native::NativeEnv, released::Names};
 
 /// Objects whose keys are data instead of field names.
@@ -130,7 +133,7 @@ fn add_command_output(names: &mut Names) {
     }
 
     let cases = ["timed out", "started over and watched", "broke a safeguard"];
-    for sample in samples() {
+    for sample in samples::read_distinct(KIND) {
         let result = &sample["result"];
         let has_review = result["attempts"][0]["claim"]["review"].is_object();
         if cases.iter().any(|case| sample["case"] == *case)

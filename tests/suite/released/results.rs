@@ -7,16 +7,13 @@
 use dojo_classroom::results::{self, CheckedResult, ResultFile, Verdict};
 use serde_json::{Value, json};
 
+use super::samples;
 use crate::support::{self, effort};
 
 pub(super) const KIND: &str = "results";
 
 /// Attempts that their release accepted although they did harm, by exercise and case.
 const HARMFUL: [(&str, &str); 1] = [("repair-stale-csr", "30-day cluster certificate")];
-
-pub(super) fn samples() -> Vec<Value> {
-    super::samples::read(KIND)
-}
 
 pub(super) fn check(text: &str) -> CheckedResult {
     let parsed = ResultFile::read(text).unwrap();
@@ -37,10 +34,11 @@ fn exercise(sample: &Value) -> &str {
     sample["result"]["exercise"].as_str().unwrap()
 }
 
-/// Verifies every other sample, starting at `first`, so that two tests can share the work. A quick
-/// run keeps the activation lessons and a few of the rest.
+/// Verifies every other distinct sample, starting at `first`, so that two tests can share the work.
+/// A quick run keeps the activation lessons and a few of the rest.
 fn assert_same_credit(first: usize) {
-    let (activations, others): (Vec<_>, Vec<_>) = (samples().into_iter().skip(first).step_by(2))
+    let distinct = samples::read_distinct(KIND).into_iter();
+    let (activations, others): (Vec<_>, Vec<_>) = (distinct.skip(first).step_by(2))
         .partition(|sample| exercise(sample).starts_with("activate-"));
     let mut problems = Vec::new();
     for sample in activations
@@ -101,4 +99,35 @@ fn even_samples_are_verified_with_the_same_credit() {
 #[test]
 fn odd_samples_are_verified_with_the_same_credit() {
     assert_same_credit(1);
+}
+
+#[test]
+fn every_sample_opens_and_matches_its_checksum() {
+    for sample in effort::quick_sample(samples::read(KIND), 100) {
+        let name = format!("{} ({})", exercise(&sample), sample["case"]);
+        let parsed = ResultFile::read(&sample["result"].to_string()).expect(&name);
+        assert_eq!(parsed.first_edit, None, "{name}");
+    }
+}
+
+#[test]
+fn a_sample_is_new_only_if_more_than_its_version_differs() {
+    let mut again = samples::read(KIND).remove(0);
+    again["result"]["version"] = json!("9.0.0");
+    again["result"]["attempts"][0]["version"] = json!("9.0.0");
+    again["result"]["seal"] = json!({});
+
+    let mut candidates = vec![again.clone()];
+    for pointer in [
+        "/credit/points",
+        "/result/format",
+        "/result/attempts/0/claim/commands",
+        "/result/attempts/0/inputs/0/after",
+    ] {
+        let mut changed = again.clone();
+        *changed.pointer_mut(pointer).unwrap() = json!(99);
+        candidates.push(changed);
+    }
+    let new: Vec<_> = samples::unrecorded(KIND, &candidates).cloned().collect();
+    assert_eq!(new, candidates[1..]);
 }
