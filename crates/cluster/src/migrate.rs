@@ -1,8 +1,9 @@
-//! Converts what earlier releases saved: CMU's states, and key stores that lack some fields.
+//! Converts what earlier releases saved: CMU's states, key stores that lack some fields, and
+//! recorded passwords.
 
 use std::collections::BTreeMap;
 
-use dojo_base::clock::LabTime;
+use dojo_base::{clock::LabTime, passwords::PasswordMemory};
 use serde::Deserialize;
 
 use crate::{
@@ -23,6 +24,12 @@ use crate::{
 /// The maximum number of keys to rebuild from an older save, which recorded only a key count. No
 /// HSM holds this many, so the limit matters only if the count is corrupt.
 const RESTORED_KEYS_MAX: u32 = 20_000;
+
+/// Returns the stand-in for a password that's made of `parts`, in a recording from version 0.2.0,
+/// which used the parts themselves as the key.
+pub(crate) fn joined_password(memory: &PasswordMemory, parts: &str) -> Option<String> {
+    memory.joined(parts)
+}
 
 /// The variants of CMU's [`State`], and after `Running`, the ones that earlier releases saved in its
 /// place. They had a separate state for each prompt and file.
