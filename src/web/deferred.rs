@@ -293,7 +293,6 @@ pub fn register_rest() {
     registry::register(DEFERRED_TOOL_CODE);
     registry::register(OTHER_CODE);
     registry::register_review();
-    dojo_lab::register_password_prompts();
     SAVED.set(Some(&SAVED_LABS));
     LEARNER.set(Some(&LEARNER_PAGES));
 }

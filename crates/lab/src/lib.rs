@@ -57,7 +57,6 @@ pub use edits::FILE_MAX;
 pub use failure::FailedCommand;
 pub use grading::task_goals::{GoalResult, UNMET_PREFIX};
 pub use input::{Input, LINE_MAX, LineError};
-pub use passwords::register_password_prompts;
 pub use recording::{Attempt, Outcome, RecordedInput, RecordingEntry};
 pub use runner::ReplayRunner;
 pub use state::Start;

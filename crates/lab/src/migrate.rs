@@ -8,7 +8,7 @@ use dojo_base::{
 };
 use dojo_lesson::{EventPattern, Lesson};
 
-use crate::{Lab, Start, state::State};
+use crate::{FIRST_TERMINAL, Input, Lab, Start, state::State};
 
 /// The lessons whose attempts at revision 1 didn't record it.
 const UNRECORDED_REVISION_1: [&str; 5] = [
@@ -65,7 +65,24 @@ fn indexed_patterns<'a>(
     Some(goal.event_patterns())
 }
 
+/// Works out how a finished surprise ended, which releases up to 0.1.2 didn't save.
+pub(crate) fn record_missing_ending(lab: &mut Lab) {
+    lab.record_ending();
+}
+
 impl Lab {
+    /// Presses Ctrl-C wherever a line is holding up the lesson, and asks for the work to be checked.
+    /// Replay does this for an earlier release, which completed a lesson in the middle of a line.
+    pub fn stop_running_lines(&mut self) {
+        let now = self.world().clock;
+        for id in self.terminals().collect::<Vec<_>>() {
+            if !self.is_complete() && self.unfinished_terminal(id) == Some(id) {
+                self.apply(now, id, Input::Interrupt);
+                self.apply(now, FIRST_TERMINAL, Input::Check);
+            }
+        }
+    }
+
     /// Returns a warning if this lab's files or shell state may have been damaged by an earlier
     /// release, which masked anything that looked like a password when saving. Only the first call
     /// can return the warning.

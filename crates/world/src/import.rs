@@ -1,16 +1,16 @@
 //! The record that marks a [`World`] as a copy of a real cluster.
 
-use std::{any::Any, cell::OnceCell, rc::Rc};
+use std::cell::OnceCell;
 
 use dojo_base::{
     clock::LabTime,
     saved::{self, Value},
 };
-use dojo_lesson::{ReviewCheck, ReviewStatus};
 use serde::{Deserialize, Serialize};
 
 use crate::{
     World,
+    migrate::Basis,
     review::evidence::{Record, Shown},
 };
 
@@ -22,28 +22,16 @@ pub const COPY_PASSWORD: &str = "DojoCopy1";
 pub struct Import {
     /// When the files were imported.
     pub at: LabTime,
-    /// A [`Record`], or null if version 0.2.0 made the copy. It's left as JSON so that saving a lab
-    /// doesn't need the review's code.
+    /// A [`Record`], or null if version 0.2.0 made the copy. It can list thousands of keys, so
+    /// it's parsed on first use.
     #[serde(default, skip_serializing_if = "Value::is_null")]
     evidence: Value,
-    /// The parsed `evidence`. Naming its type would add the code to drop it to every download.
+    /// The parsed `evidence`.
     #[serde(skip)]
-    record: OnceCell<Rc<dyn Any>>,
+    record: OnceCell<Record>,
     /// What version 0.2.0 saved instead of `evidence`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) checks: Vec<Basis>,
-}
-
-/// What one review check had to go on, in a copy that version 0.2.0 made.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Basis {
-    pub check: ReviewCheck,
-    /// The names of the files that the check's data came from.
-    pub evidence: Vec<String>,
-    /// The most urgent result that the files can't support, along with every less urgent one.
-    pub doubts: Option<ReviewStatus>,
-    pub gap: String,
-    pub advice: String,
 }
 
 impl Import {
@@ -53,7 +41,7 @@ impl Import {
         Self {
             at: copy.clock,
             evidence: saved::to_value(&record),
-            record: OnceCell::from(Rc::new(record) as Rc<dyn Any>),
+            record: OnceCell::from(record),
             checks: Vec::new(),
         }
     }
@@ -64,7 +52,7 @@ impl Import {
             return None;
         }
         let parse = || saved::try_from_value::<Record>(&self.evidence).unwrap_or_default();
-        self.record.get_or_init(|| Rc::new(parse())).downcast_ref()
+        Some(self.record.get_or_init(parse))
     }
 }
 

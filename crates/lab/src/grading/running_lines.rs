@@ -6,7 +6,7 @@
 use dojo_base::{console::PromptKind, program::Waiting};
 use dojo_lesson::{Fact, Inline, Step};
 
-use crate::{FIRST_TERMINAL, Input, Lab, TerminalId};
+use crate::{Lab, TerminalId};
 
 impl Lab {
     /// Returns a terminal whose line has to finish before an input to `acting` can complete the
@@ -81,17 +81,5 @@ impl Lab {
                  be checked yet. Let it finish, or press Ctrl-C there."
             ))]
         })
-    }
-
-    /// Presses Ctrl-C wherever a line is holding up the lesson, and asks for the work to be checked.
-    /// Replay does this for an earlier release, which completed a lesson in the middle of a line.
-    pub fn stop_running_lines(&mut self) {
-        let now = self.world().clock;
-        for id in self.terminals().collect::<Vec<_>>() {
-            if !self.is_complete() && self.unfinished_terminal(id) == Some(id) {
-                self.apply(now, id, Input::Interrupt);
-                self.apply(now, FIRST_TERMINAL, Input::Check);
-            }
-        }
     }
 }

@@ -4,7 +4,7 @@
 //! that needs one, the input is held until the learner enters the password. The prompt and its
 //! answers aren't recorded, and a reload drops the held input.
 
-use std::{cell::Cell, ops::ControlFlow};
+use std::ops::ControlFlow;
 
 use dojo_base::{
     clock::LabTime,
@@ -33,27 +33,6 @@ const TRIAL_BUDGET: u32 = 2_000;
 const JOB_COST: u32 = 1;
 const TIMER_COST: u32 = 20;
 const BUSY_TURN_COST: u32 = 500;
-
-type PromptCode =
-    fn(&mut Lab, LabTime, TerminalId, Input, &mut Console) -> ControlFlow<(), Prepared>;
-
-thread_local! {
-    static PROMPT_CODE: Cell<Option<PromptCode>> = const { Cell::new(None) };
-}
-
-/// Makes labs ask for forgotten passwords. The web app's release build calls this when it downloads
-/// the code to reopen a lab, which keeps it out of a new lab's download. Other builds needn't.
-pub fn register_password_prompts() {
-    PROMPT_CODE.set(Some(Lab::prepare_or_ask));
-}
-
-fn prompt_code() -> Option<PromptCode> {
-    if cfg!(in_parts) {
-        PROMPT_CODE.get()
-    } else {
-        Some(Lab::prepare_or_ask)
-    }
-}
 
 /// The inputs that are waiting for a password.
 #[derive(Clone, Debug, Default)]
@@ -141,25 +120,6 @@ impl Lab {
         if !input.is_for_program() {
             return ControlFlow::Continue(Prepared::without_line(input));
         }
-        if let Some(prepare) = prompt_code() {
-            return prepare(self, at, terminal, input, console);
-        }
-        let prepared = Prepared {
-            echo: input.line().map(|line| self.echo(terminal, line)),
-            recorded: self.remember_passwords(terminal, &input),
-            input,
-        };
-        self.share_passwords();
-        ControlFlow::Continue(prepared)
-    }
-
-    fn prepare_or_ask(
-        &mut self,
-        at: LabTime,
-        terminal: TerminalId,
-        input: Input,
-        console: &mut Console,
-    ) -> ControlFlow<(), Prepared> {
         let position = self.asking.held.iter().position(|(id, _)| *id == terminal);
         let held = position.map(|position| self.asking.held.remove(position).1);
         let prepared = match (held, input) {

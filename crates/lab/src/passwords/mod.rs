@@ -14,7 +14,6 @@ use dojo_base::{
     text::{Meaning, Text},
 };
 
-pub use self::asking::register_password_prompts;
 pub(super) use self::asking::{Asking, Prepared};
 use super::{
     Input, Lab, TerminalId,

@@ -258,8 +258,7 @@ impl SavedLab {
             asking: Asking::for_restored(&state),
             ..Lab::with_state(start, lesson, state)
         };
-        // Releases up to 0.1.2 didn't save how a surprise ended.
-        lab.record_ending();
+        migrate::record_missing_ending(&mut lab);
         lab
     }
 }

@@ -6,7 +6,7 @@ use super::problems::Problem;
 
 /// One kind of trouble. A finding combines all of its check's issues.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Issue {
+pub(crate) struct Issue {
     pub status: ReviewStatus,
     /// What's wrong, with no final period.
     pub title: String,

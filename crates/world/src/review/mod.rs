@@ -26,7 +26,6 @@ pub mod evidence;
 mod finding;
 mod inventory;
 mod issue;
-mod older_copy;
 pub(crate) mod problems;
 
 use dojo_base::{clock::LabTime, text::pluralize};

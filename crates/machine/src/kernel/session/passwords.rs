@@ -17,9 +17,8 @@ pub(super) struct Passwords {
     pub memory: Option<PasswordMemory>,
     /// Whether the lab is prompting for a password in place of the session's own prompt.
     pub is_asking: bool,
-    /// Set while a restored session may have stand-ins. It's a pointer so that the code to save and
-    /// restore a session stays out of a new lab's download.
-    recall: Option<fn(&mut Session, &PasswordMemory, &Extension)>,
+    /// Set while a restored session may have stand-ins.
+    has_forgotten: bool,
 }
 
 impl PartialEq for Passwords {
@@ -31,7 +30,7 @@ impl PartialEq for Passwords {
 impl Passwords {
     pub(super) fn restored() -> Self {
         Self {
-            recall: Some(Session::recall_passwords),
+            has_forgotten: true,
             ..Self::default()
         }
     }
@@ -41,8 +40,8 @@ impl Session {
     /// Makes the session leave the passwords in `memory` out whenever it's saved, and gives it the
     /// text of any that it was saved without.
     pub fn use_passwords(&mut self, memory: &PasswordMemory, extension: &Extension) {
-        if let Some(recall) = self.passwords.recall {
-            recall(self, memory, extension);
+        if self.passwords.has_forgotten {
+            self.recall_passwords(memory, extension);
         }
         self.passwords.memory = Some(memory.clone());
     }
@@ -64,12 +63,12 @@ impl Session {
         {
             *self = session;
         }
-        self.passwords.recall = has_forgotten.then_some(Self::recall_passwords);
+        self.passwords.has_forgotten = has_forgotten;
     }
 
     /// Returns `true` if [`Self::use_passwords`] has left any stand-ins.
     pub fn has_forgotten_passwords(&self) -> bool {
-        self.passwords.recall.is_some()
+        self.passwords.has_forgotten
     }
 
     /// Notes the passwords that a program had already been given when the session was saved. OpenSSL

@@ -7,7 +7,7 @@ use crate::review::issue::Issue;
 
 /// Everything that a check read and reported.
 #[derive(Default)]
-pub(in crate::review) struct Notes {
+pub(crate) struct Notes {
     pub issues: Vec<Issue>,
     pub gaps: Vec<Gap>,
     pub sources: Vec<Source>,

@@ -18,7 +18,6 @@ use dojo_base::clock::LabTime;
 use dojo_cluster::{aws_cli::NetworkChange, cloud::Cluster};
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::simulated::with_known_passwords;
 pub use self::{
     holdings::{Export, Key, Member, Role},
     items::*,
@@ -27,11 +26,9 @@ pub use self::{
     simulated::KNOWN_PASSWORDS,
     topics::Topic,
 };
+pub(super) use self::{inquiry::Inquiry, simulated::Failure};
+pub(crate) use self::{inquiry::Notes, simulated::with_known_passwords};
 use self::{inquiry::Reading, simulated::Scene};
-pub(super) use self::{
-    inquiry::{Inquiry, Notes},
-    simulated::Failure,
-};
 use crate::{Import, World};
 
 /// What a part describes, which decides where it comes from for a cluster that's created on a copy.

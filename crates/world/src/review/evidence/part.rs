@@ -58,7 +58,7 @@ impl Gap {
         }
     }
 
-    pub(in crate::review) fn imported_too_early() -> Self {
+    pub(crate) fn imported_too_early() -> Self {
         Self::new(
             "This copy was imported by an earlier version",
             "Import the files again.",
