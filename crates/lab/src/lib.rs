@@ -72,7 +72,7 @@ use self::{
     undo::UndoHistory,
 };
 use crate::{
-    course::{Counter, Exercise, ExerciseKind, Tally},
+    course::{Counter, Exercise, ExerciseKind, InputSource, Tally},
     grading::damage::DamageCache,
 };
 
@@ -209,6 +209,15 @@ impl Lab {
 
     /// Advances the clock to `at`, handles the input, and then checks the lesson's goals.
     fn advance(&mut self, at: LabTime, terminal: TerminalId, input: Input) -> Vec<Effect> {
+        if input.is_for_program()
+            && let Some(mut effects) = self.cancel_unsaved(at, terminal)
+        {
+            if input.line().is_some() {
+                effects.extend(self.advance(at, terminal, input));
+            }
+            return effects;
+        }
+
         let mut console = Console::default();
         let input = self.filter_input(input, &mut console);
         let ControlFlow::Continue(prepared) = self.prepare(at, terminal, input, &mut console)
@@ -235,7 +244,10 @@ impl Lab {
         self.align_baseline();
         self.set_clock(at);
 
-        let cause = input.cause();
+        let cause = match input {
+            Input::Interrupt if self.has_unsaved_program(terminal) => InputSource::Other,
+            _ => input.cause(),
+        };
         match input {
             Input::Undo => self.undo(terminal, &mut console),
             Input::Redo => self.redo(terminal, &mut console),
@@ -269,6 +281,7 @@ impl Lab {
             input => self.pass_to_program(terminal, input, echo, &recorded, &mut console),
         }
         self.share_passwords();
+        self.remember_accepted_passwords();
 
         let effects = self.finish_input(terminal, console, cause);
         self.record_joined_passwords();

@@ -129,6 +129,9 @@ pub enum RecordedInput {
     AddHsm,
     Undo,
     Redo,
+    /// The lab was reopened without the state of the processes with these IDs, because it had a
+    /// password in it. The next input is the Ctrl-C that ends them.
+    Forget(Vec<u32>),
     /// The terminal was opened. Holds the machine that its shell runs on.
     Open(MachineId),
     /// The terminal was closed.
@@ -587,6 +590,12 @@ impl Lab {
             RecordedInput::Open(machine) => {
                 let session = Session::shell(Client(terminal), machine, self.world());
                 self.state.sessions.entry(terminal).or_insert(session);
+                return Vec::new();
+            }
+            RecordedInput::Forget(ids) => {
+                if let Some(session) = self.state.sessions.get_mut(&terminal) {
+                    session.forget_programs(&ids);
+                }
                 return Vec::new();
             }
             RecordedInput::Close => Input::CloseTerminal,

@@ -391,7 +391,8 @@ impl Lab {
             }
             Input::EndOfInput if at_command => "Ctrl-D".to_owned(),
             Input::Connect if at_command => CONNECT_LABEL.to_owned(),
-            Input::Interrupt if !in_shell => "Ctrl-C".to_owned(),
+            // Undoing the Ctrl-C for an unsaved program would only cause another.
+            Input::Interrupt if !in_shell && !self.has_unsaved_program(id) => "Ctrl-C".to_owned(),
             _ => return,
         };
         self.push_undo(label);

@@ -1,6 +1,8 @@
 //! Detects mistakes that programs don't report, such as typing a password at a prompt that echoes.
 
-use dojo_base::{event::ToolEvent, program::InputKind, text::find_placeholder};
+use dojo_base::{
+    event::ToolEvent, passwords::has_stand_in, program::InputKind, text::find_placeholder,
+};
 use dojo_cluster::{cloudhsm_cli, cmu, secret};
 use dojo_world::{Session, World};
 
@@ -39,7 +41,8 @@ pub(super) fn typing_mistakes(line: &str, session: &Session, world: &World) -> V
     if is_at_tool && (SHELL_COMMANDS.contains(first) || is_path(first) || first.ends_with(".exe")) {
         mistakes.push(ToolEvent::ShellCommandTyped);
     }
-    if words.len() == 1 && looks_like_password(first, world) {
+    let is_earlier_answer = is_at_tool && has_stand_in(first);
+    if words.len() == 1 && (is_earlier_answer || looks_like_password(first, world)) {
         mistakes.push(ToolEvent::PasswordShown { alone: true });
     }
     if has_password_option && (is_at_tool || line.contains(cloudhsm_cli::PROGRAM)) {

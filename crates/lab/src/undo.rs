@@ -5,7 +5,10 @@
 
 use std::rc::Rc;
 
-use dojo_base::console::{Console, Effect};
+use dojo_base::{
+    console::{Console, Effect},
+    passwords::PasswordMemory,
+};
 use serde::{Deserialize, Serialize};
 
 use super::{Lab, TerminalId, state::State};
@@ -100,9 +103,17 @@ impl UndoHistory {
         self.undo.iter_mut().chain(&mut self.redo)
     }
 
-    /// Returns a copy with only the top `steps_max` snapshots of each stack.
-    pub(crate) fn truncated(&self, steps_max: usize) -> Self {
-        let top = |stack: &[Snapshot]| stack[stack.len().saturating_sub(steps_max)..].to_vec();
+    /// Returns a copy with only the top `steps_max` snapshots of each stack. A label can predate
+    /// one of the `passwords`, so they're masked again.
+    pub(crate) fn to_save(&self, steps_max: usize, passwords: &PasswordMemory) -> Self {
+        let masked = |snapshot: &Snapshot| Snapshot {
+            label: passwords.mask(&snapshot.label),
+            ..snapshot.clone()
+        };
+        let top = |stack: &[Snapshot]| {
+            let kept = &stack[stack.len().saturating_sub(steps_max)..];
+            kept.iter().map(masked).collect()
+        };
         Self {
             undo: top(&self.undo),
             redo: top(&self.redo),

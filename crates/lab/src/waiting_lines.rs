@@ -33,6 +33,7 @@ impl Lab {
         // KMU's `-p` is an ordinary option in many shell commands.
         let is_kmu_login = line.to_lowercase().contains("loginhsm");
         echo.0.iter().any(|span| span.meaning == Meaning::Secret)
+            || !self.passwords.find(line).is_empty()
             || dojo_world::may_hold_password(line)
             || !cmu::passwords(line, self.world().cluster.current()).is_empty()
             || !cloudhsm_cli::line::password_ranges(line).is_empty()

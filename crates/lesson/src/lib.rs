@@ -23,6 +23,7 @@ mod question;
 mod resource;
 mod review;
 mod setup;
+mod shown_passwords;
 mod spelling;
 mod values;
 

@@ -49,7 +49,7 @@ pub use kernel::{
     program::ProgramCode,
     run::{Interactive, PartialCommand, Run, SimpleProgram, View},
     session::{
-        SavedSession, Session,
+        PasswordPlace, SavedSession, Session,
         line_use::{LineUse, Syntax},
     },
 };

@@ -4,14 +4,22 @@
 //! The interpreter therefore still accepts older steps in `finish_test`, `is_in_condition`, and
 //! `report_syntax_error`.
 
-use dojo_base::crypto::{
-    Job, JobOutput,
-    x509::{Extension, TaskOutput},
+use dojo_base::{
+    crypto::{
+        Job, JobOutput,
+        x509::{Extension, TaskOutput},
+    },
+    passwords::has_stand_in,
+    saved::Value,
 };
 use serde::{Deserialize, Deserializer};
 
 use crate::{
-    kernel::{process::Process, program::Program},
+    kernel::{
+        process::Process,
+        program::{Program, State},
+        unsaved::{Unsaved, any_string},
+    },
     shell::quoting::ends_with_escape,
 };
 
@@ -70,4 +78,42 @@ pub(crate) fn finished_jobs<'de, D: Deserializer<'de>>(
         .flat_map(|certificate| certificate.extensions)
         .any(|(_, extension)| matches!(extension, Extension::Other(oid) if oid == ALT_NAMES_OID));
     Ok(if lacks_names { Vec::new() } else { jobs })
+}
+
+/// Returns a replacement for a program's unreadable `state`, if version 0.3.0 corrupted it. That
+/// version put a stand-in wherever a password appeared, even in a key's hexadecimal digits.
+pub(crate) fn corrupted_program(state: &Value) -> Option<Box<dyn State>> {
+    any_string(state, &has_stand_in).then(|| Box::<Unsaved>::default() as _)
+}
+
+/// Empties the binary data that version 0.3.0 corrupted in a saved session's shells and pipes.
+/// Returns `true` if there was any.
+pub(crate) fn clear_corrupted_bytes(session: &mut Value) -> bool {
+    let mut found = false;
+    for (name, value) in session.as_object_mut().into_iter().flatten() {
+        match value {
+            Value::Array(programs) if name == "stack" => {
+                for shell in programs.iter_mut().filter_map(|it| it.get_mut("shell")) {
+                    found |= clear_corrupted_hex(shell);
+                }
+            }
+            other => found |= clear_corrupted_hex(other),
+        }
+    }
+    found
+}
+
+fn clear_corrupted_hex(tree: &mut Value) -> bool {
+    if let Some(Value::String(digits)) = tree.get_mut("hex")
+        && has_stand_in(digits)
+    {
+        digits.clear();
+        return true;
+    }
+    let clear = |found, value| clear_corrupted_hex(value) | found;
+    match tree {
+        Value::Array(items) => items.iter_mut().fold(false, clear),
+        Value::Object(fields) => fields.values_mut().fold(false, clear),
+        _ => false,
+    }
 }

@@ -68,6 +68,9 @@ pub trait World: Any {
         None
     }
 
+    /// Called when a program takes `text` as a password, wherever that came from.
+    fn password_accepted(&self, _text: &str) {}
+
     /// Returns `true` if every stand-in in `arguments` is where the command `name` takes a password.
     fn takes_as_passwords(&self, _name: &str, _arguments: &[String]) -> bool {
         false

@@ -94,6 +94,10 @@ impl dojo_machine::World for World {
         self.salt.memory.as_ref()
     }
 
+    fn password_accepted(&self, text: &str) {
+        self.salt.remember(text);
+    }
+
     fn takes_as_passwords(&self, name: &str, arguments: &[String]) -> bool {
         crate::passwords::takes_as_passwords(name, arguments)
     }

@@ -92,7 +92,9 @@ fn is_safe_to_store(lab: &Lab, terminal: TerminalId, lines: &[&str]) -> bool {
     let commands = CONTINUATIONS
         .iter()
         .fold(lines.join("\n"), |text, ending| text.replace(ending, ""));
-    let mut readings = lines.iter().copied().chain(commands.lines());
+    let readings = lines.iter().copied().chain(commands.lines());
+    // A here-document's answers are found only in the whole command.
+    let mut readings = readings.chain([commands.as_str()]);
     !readings.any(|line| lab.may_hold_password(terminal, line))
 }
 

@@ -1,5 +1,7 @@
 //! Runs the cluster setup and repair lessons against the simulated service.
 
+use dojo_base::passwords::PasswordMemory;
+
 use crate::support::{self, Terminal, aws_shell::Shell, lessons};
 
 #[test]
@@ -13,11 +15,18 @@ fn heavy_reloading_after_each_line_does_not_affect_cluster_setup() {
     ] {
         let mut uninterrupted = Terminal::lesson(id);
         let mut reloaded = Terminal::lesson(id);
+        let mut passwords = PasswordMemory::default();
         let lesson = uninterrupted.lab.lesson().unwrap().clone();
         for line in lesson.steps.iter().flat_map(|step| &step.solution) {
             uninterrupted.play(&[line]);
             reloaded.play(&[line]);
-            reloaded = Terminal::from_lab(support::load_lab(&reloaded.lab.save()).unwrap());
+            let mut lab = support::load_lab(&reloaded.lab.save()).unwrap();
+            // A command that has a passphrase continues only if the tab stayed open.
+            if lab.terminals().all(|id| lab.prompt(id).is_some()) {
+                passwords = PasswordMemory::default();
+            }
+            lab.set_password_memory(passwords.clone());
+            reloaded = Terminal::from_lab(lab);
             assert_eq!(
                 reloaded.lab.world(),
                 uninterrupted.lab.world(),

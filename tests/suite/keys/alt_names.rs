@@ -128,7 +128,7 @@ fn command_that_an_earlier_release_paused_still_copies_the_names() {
     shell.ok(&format!(
         "{REQUEST} -addext subjectAltName=DNS:b.example -out web.csr"
     ));
-    shell.ok("openssl pkey -in ca.key -aes256 -passout pass:phrase -out locked.key");
+    shell.ok("openssl pkey -in ca.key -aes256 -passout pass:Own-Secret -out locked.key");
     let mut terminal = shell.0;
     terminal.play(&[
         "openssl x509 -req -in web.csr -CA ca.crt -CAkey locked.key \
@@ -140,7 +140,7 @@ fn command_that_an_earlier_release_paused_still_copies_the_names() {
     assert_contains(&saved, names);
     terminal.lab = load_lab(&saved.replace(names, r#"{\"other\":\"2.5.29.17\"}"#)).unwrap();
     terminal.screen.clear();
-    terminal.play(&["phrase"]);
+    terminal.play(&["Own-Secret"]);
     assert_eq!(
         terminal.screen.trim_start(),
         format!("{TITLE}\n    DNS:b.example\n{}", terminal.prompt())

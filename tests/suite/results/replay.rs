@@ -195,17 +195,18 @@ fn unrecorded_input_is_reported_as_not_replayed() {
 #[test]
 fn stray_password_is_recorded_as_a_digest_that_cannot_be_used_to_log_in() {
     let mut learner = Learner::start("users", 1, None);
-    let digest = dojo_cluster::secret::stand_in(&learner.lab.world().salt, "co12345");
-    learner.play(&[
-        "^connect",
-        "^start",
-        "co12345",
-        &format!("loginHSM CO admin {digest}"),
-    ]);
+    let digest = dojo_cluster::secret::stand_in(&learner.lab.world().salt, "own12345");
+    learner.play(&["^connect", "^start", "^as-admin"]);
+    learner.play(&["changePswd CO admin own12345", "y", "logoutHSM"]);
+    learner.reload();
+    learner.play(&["own12345", &format!("loginHSM CO admin {digest}")]);
 
     let text = learner.result("Ann").write();
-    assert!(!text.contains("co12345"));
-    assert!(!learner.lab.progress().unwrap().done().contains("log-in"));
+    assert!(!text.contains("own12345"));
+    let session = learner.lab.session(dojo_lab::FIRST_TERMINAL).unwrap();
+    let logins = session.logins(learner.lab.world().cluster.current());
+    assert!(!logins.is_empty());
+    assert!(logins.iter().all(|(_, user)| user.is_none()));
     assert!(
         matches!(verdict(&text), Verdict::Verified(_)),
         "{}",

@@ -3,17 +3,29 @@
 use std::{
     borrow::Cow,
     cell::RefCell,
-    collections::{BTreeMap, BTreeSet},
+    collections::{BTreeMap, BTreeSet, VecDeque, btree_map::Entry},
     fmt,
     ops::Range,
     rc::Rc,
 };
 
+use sha2::{Digest, Sha256};
+
 use super::{mask, replace, stand_ins};
-use crate::text::{MASK, Meaning, Span, Text, escape_control};
+use crate::{
+    bytes::to_hex,
+    saved::{self, Value},
+    text::{MASK, Meaning, Span, Text, escape_control},
+};
 
 /// Shorter text turns up everywhere, so it's recognized only as a whole value or after `USER:`.
 const SUBSTRING_BYTES_MIN: usize = 4;
+
+/// Enough for every terminal in a lab and in the undo steps that are saved with it.
+const HELD_STATES_MAX: usize = 64;
+
+/// Enough for the passwords of commands that are still waiting for a confirmation or an HSM.
+const OFFERED_MAX: usize = 8;
 
 /// The passwords that have been entered since the lab was opened. It's never saved, and its clones
 /// share their contents, so undo doesn't affect it.
@@ -24,8 +36,14 @@ pub struct PasswordMemory(Rc<RefCell<Remembered>>);
 struct Remembered {
     /// Each password, by its stand-in.
     passwords: BTreeMap<String, String>,
-    /// Each way that a password has been written, and what to save instead. The longest is first.
-    spellings: Vec<(String, String)>,
+    /// The passwords that aren't secret, which are never concealed.
+    published: BTreeSet<String>,
+    /// Each way that a password has been written. The longest is first.
+    spellings: Vec<Spelling>,
+    /// The latest passwords that HSM tools were given, which may be wrong. The newest is last.
+    offered: VecDeque<String>,
+    /// The programs' states that were left out of recent saves, by key. The newest is last.
+    held_states: VecDeque<(String, Value)>,
     /// What to save instead of each line that had a password.
     lines: BTreeMap<String, String>,
     /// Everything that was entered at a hidden prompt, even an HSM tool's.
@@ -37,9 +55,37 @@ struct Remembered {
     joined: JoinedPasswords,
 }
 
+struct Spelling {
+    text: String,
+    /// What to save instead.
+    concealed: String,
+    /// Whether a recorded line has the stand-in, so that a replay has it too. If a tool got the
+    /// password some other way, a replay has the text.
+    is_recorded: bool,
+}
+
 /// The stand-ins for passwords that the shell put together, as it does for `"${name}Secret1"`, by a
 /// digest of their parts. A replay can't work these out, so they're recorded.
 pub type JoinedPasswords = BTreeMap<String, String>;
+
+impl Remembered {
+    fn add_spelling(&mut self, text: &str, concealed: &str, is_recorded: bool) {
+        if text.is_empty() || self.published.contains(text) {
+            return;
+        }
+        if let Some(known) = self.spellings.iter_mut().find(|it| it.text == text) {
+            known.is_recorded |= is_recorded;
+            return;
+        }
+        let index = (self.spellings).partition_point(|it| it.text.len() >= text.len());
+        let spelling = Spelling {
+            text: text.to_owned(),
+            concealed: concealed.to_owned(),
+            is_recorded,
+        };
+        self.spellings.insert(index, spelling);
+    }
+}
 
 impl PasswordMemory {
     /// Returns `true` if there's nothing to conceal.
@@ -47,20 +93,76 @@ impl PasswordMemory {
         self.0.borrow().spellings.is_empty()
     }
 
-    /// Remembers the password that `stand_in` replaces.
+    /// Remembers the password that `stand_in` replaces in a recorded line.
     pub fn insert(&self, stand_in: &str, password: &str) {
+        self.insert_accepted(stand_in, password);
         self.insert_spelling(password, stand_in);
-        let passwords = &mut self.0.borrow_mut().passwords;
-        passwords.insert(stand_in.to_owned(), password.to_owned());
+    }
+
+    /// Remembers a password that a tool has accepted. This never changes how a line is recorded,
+    /// or what a saved screen shows.
+    pub fn insert_accepted(&self, stand_in: &str, password: &str) {
+        let known = &mut *self.0.borrow_mut();
+        (known.passwords).insert(stand_in.to_owned(), password.to_owned());
+        known.add_spelling(password, stand_in, false);
+    }
+
+    /// Notes a password that an HSM hasn't checked yet. A wrong guess can be any word, so this
+    /// conceals nothing.
+    pub fn offer(&self, password: &str) {
+        let offered = &mut self.0.borrow_mut().offered;
+        offered.retain(|other| other != password);
+        if offered.len() == OFFERED_MAX {
+            offered.pop_front();
+        }
+        offered.push_back(password.to_owned());
+    }
+
+    /// Removes and returns the [offered](Self::offer) passwords that `is_accepted` picks.
+    pub fn take_offered(&self, is_accepted: &dyn Fn(&str) -> bool) -> Vec<String> {
+        // Checking a password can use the memory.
+        let offered = std::mem::take(&mut self.0.borrow_mut().offered);
+        let (accepted, rest): (Vec<_>, _) = offered.into_iter().partition(|it| is_accepted(it));
+        self.0.borrow_mut().offered = rest.into();
+        accepted
     }
 
     /// Saves `concealed` wherever `spelling` appears. [`Self::recall`] must turn it back.
     pub fn insert_spelling(&self, spelling: &str, concealed: &str) {
-        let spellings = &mut self.0.borrow_mut().spellings;
-        if !spelling.is_empty() && spellings.iter().all(|(known, _)| known != spelling) {
-            let index = spellings.partition_point(|(known, _)| known.len() >= spelling.len());
-            spellings.insert(index, (spelling.to_owned(), concealed.to_owned()));
+        self.0.borrow_mut().add_spelling(spelling, concealed, true);
+    }
+
+    /// Marks `password` as one that's saved as text, unless it's already a secret. An earlier save
+    /// may have its `stand_in`.
+    pub fn publish(&self, stand_in: String, password: &str) {
+        let known = &mut *self.0.borrow_mut();
+        if let Entry::Vacant(entry) = known.passwords.entry(stand_in) {
+            entry.insert(password.to_owned());
+            known.published.insert(password.to_owned());
         }
+    }
+
+    /// Returns `true` if `password` has been [published](Self::publish).
+    pub fn is_published(&self, password: &str) -> bool {
+        self.0.borrow().published.contains(password)
+    }
+
+    /// Keeps a program's `state` in place of a save, and returns the key to save instead.
+    pub fn hold_state(&self, state: Value) -> String {
+        let key = to_hex(&Sha256::digest(saved::write(&state))[..8]);
+        let held = &mut self.0.borrow_mut().held_states;
+        held.retain(|(other, _)| *other != key);
+        if held.len() == HELD_STATES_MAX {
+            held.pop_front();
+        }
+        held.push_back((key.clone(), state));
+        key
+    }
+
+    /// Returns the state that [`Self::hold_state`] returned `key` for, if it was recent.
+    pub fn held_state(&self, key: &str) -> Option<Value> {
+        let held = &self.0.borrow().held_states;
+        Some(held.iter().find(|(other, _)| other == key)?.1.clone())
     }
 
     /// Like [`Self::insert_spelling`], for a line whose passwords were found by their position.
@@ -91,14 +193,16 @@ impl PasswordMemory {
     /// Replaces each known password in `text` with its stand-in.
     pub fn conceal<'a>(&self, text: &'a str) -> Cow<'a, str> {
         match self.0.borrow().lines.get(text) {
-            Some(concealed) => Cow::Owned(concealed.clone()),
+            Some(line) => Cow::Owned(splice(line, self.find(line)).into_owned()),
             None => splice(text, self.find(text)),
         }
     }
 
-    /// Replaces the known passwords that are part of `password`, however short they are.
+    /// Replaces the recorded passwords that are part of `password`, however short they are.
     pub fn conceal_parts<'a>(&self, password: &'a str) -> Cow<'a, str> {
-        let is_part = |range: &Range<usize>| range.len() < password.len();
+        let is_part = |range: &Range<usize>, spelling: &Spelling| {
+            spelling.is_recorded && range.len() < password.len()
+        };
         splice(password, self.find_where(password, &is_part))
     }
 
@@ -109,53 +213,56 @@ impl PasswordMemory {
 
     /// Returns where the known passwords are in `text`, in order, with what to save for each.
     pub fn find(&self, text: &str) -> Vec<(Range<usize>, String)> {
-        self.find_where(text, &|range| {
-            let (before, after) = (&text[..range.start], &text[range.end..]);
-            // A password such as `cloudhsm` can also be a directory in `PATH`.
-            let is_directory = before.ends_with('/') && after.starts_with('/');
-            (range.len() >= SUBSTRING_BYTES_MIN && !is_directory)
-                || ((before.is_empty() || before.ends_with([':', '\n']))
-                    && (after.is_empty() || after.starts_with('\n')))
-        })
+        self.find_where(text, &|range, _| stands_out(text, range))
+    }
+
+    /// Like [`Self::find`], for the passwords that a replay has only as stand-ins.
+    pub fn find_recorded(&self, text: &str) -> Vec<(Range<usize>, String)> {
+        self.find_where(text, &|range, it| it.is_recorded && stands_out(text, range))
     }
 
     fn find_where(
         &self,
         text: &str,
-        accepts: &dyn Fn(&Range<usize>) -> bool,
+        accepts: &dyn Fn(&Range<usize>, &Spelling) -> bool,
     ) -> Vec<(Range<usize>, String)> {
         let mut found: Vec<(Range<usize>, String)> = Vec::new();
         let mut is_taken = Vec::new();
-        for (spelling, concealed) in &self.0.borrow().spellings {
-            for (start, _) in text.match_indices(spelling.as_str()) {
+        for spelling in &self.0.borrow().spellings {
+            for (start, _) in text.match_indices(spelling.text.as_str()) {
                 if is_taken.is_empty() {
                     is_taken = vec![false; text.len()];
                     for (start, stand_in) in stand_ins(text) {
                         is_taken[start..][..stand_in.word.len()].fill(true);
                     }
                 }
-                let range = start..start + spelling.len();
-                if accepts(&range) && !is_taken[range.clone()].contains(&true) {
+                let range = start..start + spelling.text.len();
+                if accepts(&range, spelling) && !is_taken[range.clone()].contains(&true) {
                     is_taken[range.clone()].fill(true);
                     let index = found.partition_point(|(other, _)| other.start < start);
-                    found.insert(index, (range, concealed.clone()));
+                    found.insert(index, (range, spelling.concealed.clone()));
                 }
             }
         }
         found
     }
 
-    /// Like [`Self::find`], and also finds a password that a shell has quoted, as `declare -p` does.
+    /// Like [`Self::find_recorded`], and also finds a password that a shell has quoted, as `declare -p` does.
     fn find_on_screen(&self, text: &str) -> Vec<Range<usize>> {
-        let mut ranges: Vec<_> = self.find(text).into_iter().map(|it| it.0).collect();
+        let mut ranges: Vec<_> = self
+            .find_recorded(text)
+            .into_iter()
+            .map(|it| it.0)
+            .collect();
         let is_quoting = |character| matches!(character, '\\' | '\'');
         if !text.contains(is_quoting) {
             return ranges;
         }
         let plain = text.replace(is_quoting, "");
         let mut offsets = Vec::new();
-        for password in self.0.borrow().passwords.values() {
-            let password = password.replace(is_quoting, "");
+        let known = self.0.borrow();
+        for spelling in known.spellings.iter().filter(|it| it.is_recorded) {
+            let password = spelling.text.replace(is_quoting, "");
             if password.len() < SUBSTRING_BYTES_MIN {
                 continue;
             }
@@ -261,6 +368,16 @@ impl PasswordMemory {
     pub fn take_joined(&self) -> JoinedPasswords {
         std::mem::take(&mut self.0.borrow_mut().joined)
     }
+}
+
+/// Returns `true` if the match at `range` is unlikely to be a coincidence.
+fn stands_out(text: &str, range: &Range<usize>) -> bool {
+    let (before, after) = (&text[..range.start], &text[range.end..]);
+    // A password such as `cloudhsm` can also be a directory in `PATH`.
+    let is_directory = before.ends_with('/') && after.starts_with('/');
+    (range.len() >= SUBSTRING_BYTES_MIN && !is_directory)
+        || ((before.is_empty() || before.ends_with([':', '\n']))
+            && (after.is_empty() || after.starts_with('\n')))
 }
 
 fn splice(text: &str, replacements: Vec<(Range<usize>, String)>) -> Cow<'_, str> {

@@ -5,15 +5,11 @@
 //! salted hash, none of whose characters are special to a shell. A lab that's reopened or replayed
 //! runs with the stand-ins, and notes when a command needs more than the hash.
 
-mod concealed;
 mod memory;
 
 use std::{borrow::Cow, ops::Range};
 
-pub use self::{
-    concealed::Concealed,
-    memory::{JoinedPasswords, PasswordMemory},
-};
+pub use self::memory::{JoinedPasswords, PasswordMemory};
 use crate::text::MASK;
 
 /// A stand-in starts with punctuation so that it can follow a variable's name.

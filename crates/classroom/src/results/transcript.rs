@@ -205,6 +205,7 @@ fn describe(input: &RecordedInput) -> Option<String> {
         | RecordedInput::Tick
         | RecordedInput::Job
         | RecordedInput::WaitUntil(_)
+        | RecordedInput::Forget(_)
         | RecordedInput::Open(_)
         | RecordedInput::Close
         | RecordedInput::Leave => return None,

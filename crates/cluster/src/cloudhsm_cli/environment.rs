@@ -64,7 +64,7 @@ impl Environment {
                 let (username, password) = value.split_once(':').unwrap_or(("", value));
                 *pin = Some(Pin {
                     name: username.to_owned(),
-                    password: Secret::new(salt, password),
+                    password: Secret::entered(salt, password),
                 });
             }
             _ => return false,

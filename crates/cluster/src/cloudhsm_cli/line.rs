@@ -222,6 +222,25 @@ pub fn is_command(line: &str) -> bool {
         .is_some_and(|first| ROOT.find(&first.text).is_some())
 }
 
+/// Counts the password prompts of the command that `words` starts with.
+pub fn password_prompts(words: &[String]) -> usize {
+    let mut position = Position::default();
+    for word in words {
+        if is_password_option(word.split('=').next().unwrap_or_default()) {
+            return 0;
+        }
+        if !position.advance(word) {
+            break;
+        }
+    }
+    match position.path.first() {
+        _ if !position.takes_password() => 0,
+        Some(command) if command.name == "login" => 1,
+        // Any other command sets a password, and asks for it twice.
+        _ => 2,
+    }
+}
+
 /// Returns the byte ranges of possible passwords in `line`, so that the caller can mask them.
 pub fn password_ranges(line: &str) -> Vec<Range<usize>> {
     password_words(line)

@@ -275,7 +275,7 @@ impl CloudhsmCli {
             } => {
                 // The terminal doesn't echo Enter at a hidden prompt, so print the newline here.
                 context.console.print("\n");
-                entries.push(Secret::new(context.salt, line));
+                entries.push(Secret::entered(context.salt, line));
                 self.read_password(request, entries, context)
             }
             State::Replaying {

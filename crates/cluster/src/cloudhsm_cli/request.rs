@@ -125,7 +125,7 @@ impl Request {
             command,
             username: matches.get("username").unwrap_or_default().to_owned(),
             role: matches.get("role").and_then(Role::from_name),
-            password: password.map(|text| Secret::new(salt, text)),
+            password: password.map(|text| Secret::entered(salt, text)),
             options,
             lists,
             mechanism: mechanism.to_owned(),

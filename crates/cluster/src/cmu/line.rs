@@ -172,6 +172,23 @@ pub(super) fn parse(line: &str, salt: &Salt, server_mode: bool) -> Parsed {
     }
 }
 
+/// Returns `true` if the first word of `line` is a command or an abbreviation of one.
+pub fn is_command(line: &str) -> bool {
+    let first = line.split_whitespace().next();
+    first.is_some_and(|word| !table::candidates(word).is_empty())
+}
+
+/// Counts the password prompts of the command that `words` starts with.
+pub fn password_prompts(words: &[String]) -> usize {
+    let names = words.first().map(|word| table::candidates(word));
+    match names.as_deref() {
+        Some([name]) if words.iter().any(|word| word == "-hpswd") => {
+            table::find(name).map_or(0, |command| command.hidden_prompts.len())
+        }
+        _ => 0,
+    }
+}
+
 /// Returns the byte ranges in `line` that may contain a password, even if the command is
 /// misspelled.
 ///
@@ -298,7 +315,7 @@ fn build_request(
     for (index, (argument, kind)) in arguments.iter().zip(bound).enumerate() {
         match kind {
             ParamKind::Password if *argument == "-hpswd" => request.hpswd = true,
-            ParamKind::Password => request.secret = Some(Secret::new(salt, argument)),
+            ParamKind::Password => request.secret = Some(Secret::entered(salt, argument)),
             ParamKind::OptionalLiteral(_) => {}
             // Skip `-2fa` itself, and keep only the path that follows it.
             ParamKind::TwoFactor if bound[index - 1] != ParamKind::TwoFactor => {}

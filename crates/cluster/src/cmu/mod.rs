@@ -35,7 +35,7 @@ use dojo_base::{
     program::{Event, FileRequest, InputKind, Outcome, Waiting},
 };
 pub use line::password_argument;
-pub use line::{Request, passwords};
+pub use line::{Request, is_command, password_prompts, passwords};
 use serde::{Deserialize, Serialize};
 pub use table::{COMMANDS, CmuCommand, NAMES, Param, ParamKind, complete};
 use task::{Bytes, Task, TaskInput, WaitsFor};

@@ -225,7 +225,7 @@ impl Cmu {
             WaitsFor::Line { hidden: true, .. } => {
                 // The terminal doesn't echo Enter at a hidden prompt, so CMU prints the newline.
                 context.console.print("\n");
-                let secret = Secret::new(context.salt, line);
+                let secret = Secret::entered(context.salt, line);
                 self.proceed(
                     task.with_input(TaskInput::Other(Recorded::Secret(secret))),
                     context,

@@ -144,7 +144,7 @@ impl Kmu {
                 // The terminal doesn't echo Enter at a hidden prompt, so KMU prints the newline.
                 context.console.print("\n");
                 let request = Request {
-                    password: Some(Secret::new(context.salt, &line)),
+                    password: Some(Secret::entered(context.salt, &line)),
                     ..request
                 };
                 self.begin(request, context)

@@ -352,6 +352,11 @@ pub fn find(name: &str) -> Option<&'static KmuCommand> {
     COMMANDS.iter().find(|command| command.name == name)
 }
 
+/// Returns `true` if the first word of `line` is a command.
+pub fn is_command(line: &str) -> bool {
+    line.split_whitespace().next().and_then(find).is_some()
+}
+
 impl KmuCommand {
     fn all_flags(&self) -> impl Iterator<Item = &'static Flag> + Clone {
         self.flags.iter().copied().flatten()
@@ -516,7 +521,7 @@ pub(super) fn parse(words: &[&str], salt: &Salt) -> Parsed {
         return Parsed::usage_error(wording::error(flag.missing_error) + &command.help());
     }
 
-    let password = flags.remove("-p").map(|text| Secret::new(salt, &text));
+    let password = flags.remove("-p").map(|text| Secret::entered(salt, &text));
     Parsed::Request(Request {
         command: command.name.to_owned(),
         flags,

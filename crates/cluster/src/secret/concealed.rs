@@ -2,7 +2,7 @@
 
 use dojo_base::{
     bytes::{from_hex, to_hex},
-    passwords::{self, StandIn},
+    passwords::{self, PasswordMemory, StandIn},
 };
 
 use super::{Hex, Salt, Secret, recorded::MISTAKE_SUFFIXES};
@@ -10,15 +10,37 @@ use crate::migrate;
 
 impl Salt {
     /// Returns the [stand-in](passwords) for `password`, and remembers the password. Text that
-    /// already has a stand-in is returned unchanged.
+    /// is published or already has a stand-in is returned unchanged.
     pub fn conceal(&self, password: &str) -> String {
-        let is_plain = !password.is_empty() && !passwords::has_stand_in(password);
-        let Some(memory) = self.memory.as_ref().filter(|_| is_plain) else {
+        let Some(memory) = self.memory_for(password) else {
             return password.to_owned();
         };
         let stand_in = self.stand_in(password);
         memory.insert(&stand_in, password);
         stand_in
+    }
+
+    /// Keeps a password that a program has accepted out of what's saved from now on.
+    pub fn remember(&self, password: &str) {
+        if let Some(memory) = self.memory_for(password) {
+            memory.insert_accepted(&self.stand_in(password), password);
+        }
+    }
+
+    /// Notes a password that an HSM tool was given. If it turns out to be a user's, the lab
+    /// [remembers](Self::remember) it.
+    pub fn offer(&self, password: &str) {
+        if let Some(memory) = self.memory_for(password)
+            && Secret::from_stand_in(password).is_none()
+        {
+            memory.offer(password);
+        }
+    }
+
+    /// Returns `None` if there's no need or no way to conceal `password`.
+    fn memory_for(&self, password: &str) -> Option<&PasswordMemory> {
+        let is_plain = !password.is_empty() && !passwords::has_stand_in(password);
+        (self.memory.as_ref()).filter(|memory| is_plain && !memory.is_published(password))
     }
 
     /// Like [`Self::conceal`], without remembering the password.
@@ -97,7 +119,7 @@ impl Secret {
 
 #[cfg(test)]
 mod tests {
-    use dojo_base::{passwords::PasswordMemory, saved};
+    use dojo_base::saved;
 
     use super::*;
 

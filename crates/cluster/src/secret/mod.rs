@@ -59,6 +59,12 @@ impl Secret {
         Self::from_shell_text(salt, text)
     }
 
+    /// Like [`Secret::new`], for a password that a tool was given. See [`Salt::offer`].
+    pub fn entered(salt: &Salt, text: &str) -> Self {
+        salt.offer(text);
+        Self::new(salt, text)
+    }
+
     fn from_password(salt: &Salt, text: &str) -> Self {
         let mut hasher = Sha256::new();
         hasher.update(salt.bytes.0);

@@ -11,22 +11,22 @@ use dojo_base::{
     console::{Console, Effect},
     passwords::{has_stand_in, stand_ins},
     saved,
-    text::Text,
+    text::{Meaning, Text},
 };
+use dojo_machine::{LineUse, PasswordPlace};
 
-use super::masks::{Masks, fill_masks, first_mask_context};
+use super::masks::{Masks, describe_mask, fill_masks};
 use crate::{Input, Lab, State, TerminalId, terminals::first_line};
 
-const ASK: &str = "This command needs a password that you entered earlier. Passwords aren't saved, \
-    so enter it again, or press Ctrl-C to cancel.";
+const ENTER_AGAIN: &str = "Passwords aren't saved, so enter it again, or press Ctrl-C to cancel.";
 const WRONG: &str = "That isn't the password that you entered earlier. Try again, or press Ctrl-C \
     to cancel.";
 const CANNOT_ASK: &str = "This command was canceled because it needs a password that was entered \
     in an earlier session. Passwords aren't saved, so set it again first.";
 const FROM_INSTRUCTOR: &str = "This command was canceled because it needs the text of a password \
     that the task's author entered. The task has only its hash, which is enough to log in.";
-const ONLY_A_MASK: &str = "This command was canceled because ******** only hides a password. \
-    Replace it with the password itself.";
+const ONLY_A_MASK: &str = "This line didn't run, because ******** only hides a password. Enter it \
+    again with the password itself.";
 
 /// How far a trial follows a command. Anything that it needs later is asked for when it gets there.
 const TRIAL_BUDGET: u32 = 2_000;
@@ -51,6 +51,7 @@ struct Held {
     wanted: Vec<String>,
     /// Whether the answer takes the place of a mask in the line.
     fills_mask: bool,
+    prompt: String,
 }
 
 impl Asking {
@@ -65,8 +66,9 @@ impl Asking {
         }
     }
 
-    pub(super) fn is_waiting(&self, terminal: TerminalId) -> bool {
-        self.held.iter().any(|(id, _)| *id == terminal)
+    pub(super) fn prompt(&self, terminal: TerminalId) -> Option<String> {
+        let (_, held) = self.held.iter().find(|(id, _)| *id == terminal)?;
+        Some(held.prompt.clone())
     }
 
     pub(crate) fn cancel(&mut self, terminal: TerminalId) {
@@ -84,7 +86,7 @@ pub(crate) struct Prepared {
 }
 
 impl Prepared {
-    fn without_line(input: Input) -> Self {
+    pub(super) fn without_line(input: Input) -> Self {
         Self {
             input,
             echo: None,
@@ -102,10 +104,10 @@ impl Lab {
 
     /// Returns `true` if the prompt in `terminal` is the lab's own, for a forgotten password.
     pub fn is_asking_for_password(&self, terminal: TerminalId) -> bool {
-        self.asking.is_waiting(terminal)
+        self.asking.prompt(terminal).is_some()
     }
 
-    /// Returns the input to handle, or breaks if the lab is now waiting for a password.
+    /// Returns the input to handle, or breaks if it was rejected or is waiting for a password.
     pub(crate) fn prepare(
         &mut self,
         at: LabTime,
@@ -123,6 +125,15 @@ impl Lab {
         let position = self.asking.held.iter().position(|(id, _)| *id == terminal);
         let held = position.map(|position| self.asking.held.remove(position).1);
         let prepared = match (held, input) {
+            // No program has seen the line, so there's nothing to interrupt.
+            (Some(held), Input::Interrupt | Input::EndOfInput) if held.input.line().is_some() => {
+                let text = Text::of(Meaning::Typed, "^C");
+                console.emit(Effect::Typed {
+                    text,
+                    newline: true,
+                });
+                ControlFlow::Break(())
+            }
             (_, Input::Interrupt) | (Some(_), Input::EndOfInput) => {
                 ControlFlow::Continue(Prepared::without_line(Input::Interrupt))
             }
@@ -220,6 +231,10 @@ impl Lab {
                     Vec::new()
                 };
                 if needed.is_empty() {
+                    if self.is_unknown_command(terminal, &input) {
+                        // A replay has only the stand-in, and both must fail in the same way.
+                        input = Input::Line(recorded.clone());
+                    }
                     return ControlFlow::Continue(Prepared {
                         input,
                         echo,
@@ -236,22 +251,60 @@ impl Lab {
         }
         if let Some(reason) = self.reason_not_to_ask(&wanted) {
             console.notice(reason);
-            return ControlFlow::Continue(Prepared::without_line(Input::Interrupt));
+            // A command that's already running can't continue, but a line can just be dropped.
+            return match input.line() {
+                Some(_) => ControlFlow::Break(()),
+                None => ControlFlow::Continue(Prepared::without_line(Input::Interrupt)),
+            };
         }
-        console.notice(ASK);
-        if let Some(words) = input
-            .line()
-            .filter(|_| fills_mask)
-            .and_then(first_mask_context)
-        {
-            console.notice(format!("Start with the one after \"{words}\"."));
-        }
+        let (request, prompt) = match input.line().filter(|_| fills_mask) {
+            Some(line) => describe_mask(line),
+            None => self.describe_password(terminal, &wanted[0]),
+        };
+        console.notice(format!("{request} {ENTER_AGAIN}"));
         let held = Held {
             input,
             wanted,
             fills_mask,
+            prompt,
         };
         self.hold(terminal, held)
+    }
+
+    fn is_unknown_command(&self, terminal: TerminalId, input: &Input) -> bool {
+        let (Input::Line(line), Some(session)) = (input, self.session(terminal)) else {
+            return false;
+        };
+        matches!(
+            session.line_use(line, self.world()),
+            LineUse::UnknownCommand
+        ) && !session.is_standalone()
+    }
+
+    /// Returns a sentence that says which password `stand_in` is for, and the prompt for it.
+    fn describe_password(&self, terminal: TerminalId, stand_in: &str) -> (String, String) {
+        let place = self
+            .session(terminal)
+            .and_then(|it| it.find_password(stand_in));
+        let (which, prompt) = match place {
+            Some(PasswordPlace::Variable(name)) => (
+                format!("the password that you put in {name}"),
+                format!("Password in {name}: "),
+            ),
+            _ if self.world().has_access_key(stand_in) => (
+                "the secret access key that you gave aws configure".to_owned(),
+                "Secret access key: ".to_owned(),
+            ),
+            Some(PasswordPlace::Command(line)) => (
+                format!("the password that you typed in \"{line}\""),
+                "Password from that command: ".to_owned(),
+            ),
+            None => (
+                "the password that you gave it before the lab was reopened".to_owned(),
+                "Password for this command: ".to_owned(),
+            ),
+        };
+        (format!("This command needs {which}."), prompt)
     }
 
     fn reason_not_to_ask(&self, wanted: &[String]) -> Option<&'static str> {

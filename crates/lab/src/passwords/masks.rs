@@ -87,7 +87,9 @@ impl Lab {
             return Masks::None;
         }
         let candidates = recallable.iter().flat_map(|earlier| stand_ins(earlier));
-        Masks::OneOf(candidates.map(|(_, it)| it.word.to_owned()).collect())
+        let candidates = candidates.map(|(_, it)| it.word.to_owned());
+        let is_secret = |word: &String| !self.passwords.is_published(&self.passwords.recall(word));
+        Masks::OneOf(candidates.filter(is_secret).collect())
     }
 
     /// Notes the stand-ins in a recalled `line` that aren't where a password goes. Their characters
@@ -120,12 +122,18 @@ fn last_word(text: &str) -> &str {
     }
 }
 
-/// Returns the word before the first mask in `line`, if it has several.
-pub(super) fn first_mask_context(line: &str) -> Option<&str> {
-    let mut offsets = mask_offsets(line);
-    let (first, _) = offsets.next().zip(offsets.next())?;
-    let words = line[..first].split_whitespace().map(str::len);
-    let length = words.rev().take(2).sum::<usize>() + 1;
-    let before = line[..first].trim_end();
-    before.get(before.len().saturating_sub(length)..)
+/// Returns a sentence that says which password the first mask in `line` needs, and the prompt for it.
+pub(super) fn describe_mask(line: &str) -> (String, String) {
+    let before = line[..mask_offsets(line).next().unwrap_or_default()].trim_end();
+    let word = before.rsplit(' ').next().unwrap_or_default();
+    // Two words tell `-passin pass:` from `-passout pass:`.
+    let start = before
+        .rmatch_indices(' ')
+        .nth(1)
+        .map_or(0, |(at, _)| at + 1);
+    let words = &before[start..];
+    (
+        format!("The {MASK} after \"{words}\" hides a password that you entered earlier."),
+        format!("Password after \"{word}\": "),
+    )
 }

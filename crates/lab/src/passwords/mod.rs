@@ -2,11 +2,15 @@
 //!
 //! An HSM tool hashes the passwords that it reads, so this covers the lines that other programs
 //! get, at the positions that `crates/world/src/passwords/` lists. Programs always get the text.
-//! [`asking`] gets it back after the lab is reopened. A lesson's setup, **Show me**, and a rehearsal
-//! add no passwords, because the learner couldn't be asked for them.
+//! [`asking`] gets it back after the lab is reopened. A [`published`] password is ordinary text,
+//! and so is everything in a rehearsal.
 
 mod asking;
 mod masks;
+mod published;
+mod unsaved;
+
+use std::rc::Rc;
 
 use dojo_base::{
     console::Effect,
@@ -26,6 +30,7 @@ impl Lab {
     pub fn set_password_memory(&mut self, memory: PasswordMemory) {
         self.passwords = memory;
         self.share_passwords();
+        self.share_passwords_with_history();
     }
 
     /// Returns `true` if a replayed command has depended on the characters of a password, which a
@@ -42,11 +47,32 @@ impl Lab {
 
     /// Connects the current state to the lab's passwords, which undo and saving don't affect.
     pub(super) fn share_passwords(&mut self) {
+        self.publish_lesson_passwords();
         let world = &mut self.state.world;
         world.salt.memory = self.record.is_none().then(|| self.passwords.clone());
         for (id, session) in &mut self.state.sessions {
             session.use_passwords(&self.passwords);
-            session.set_asking(self.asking.is_waiting(*id));
+            session.set_password_prompt(self.asking.prompt(*id));
+        }
+    }
+
+    /// Remembers the passwords that an HSM has accepted, however they reached the tool.
+    pub(super) fn remember_accepted_passwords(&self) {
+        let world = self.world();
+        for password in self
+            .passwords
+            .take_offered(&|it| world.is_user_password(it))
+        {
+            world.salt.remember(&password);
+        }
+    }
+
+    /// Makes undo snapshots that were loaded leave out the passwords that the lab learns later.
+    pub(super) fn share_passwords_with_history(&mut self) {
+        for snapshot in self.history.snapshots_mut() {
+            for session in Rc::make_mut(&mut snapshot.state).sessions.values_mut() {
+                session.use_passwords(&self.passwords);
+            }
         }
     }
 
@@ -55,6 +81,11 @@ impl Lab {
         let (line, session) = match (input, self.session(terminal)) {
             (Input::Line(line), Some(session)) if self.record.is_none() => {
                 (first_line(line), session)
+            }
+            (Input::Show(line), Some(session)) => {
+                let line = first_line(line);
+                self.publish_demonstrated(&session.typed_passwords(line, self.world()));
+                return line.to_owned();
             }
             (Input::Line(line) | Input::Show(line), _) => return first_line(line).to_owned(),
             _ => return String::new(),

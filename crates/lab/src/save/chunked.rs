@@ -328,7 +328,7 @@ impl Lab {
         steps_max: usize,
         chunk_writer: &mut ChunkWriter,
     ) -> ChunkedSave {
-        let mut history = self.history.truncated(steps_max);
+        let mut history = self.history.to_save(steps_max, &self.passwords);
         let mut detached = Detached::default();
         for snapshot in history.snapshots_mut() {
             detached.add(Rc::make_mut(&mut snapshot.state), chunk_writer);

@@ -258,6 +258,7 @@ impl SavedLab {
             asking: Asking::for_restored(&state),
             ..Lab::with_state(start, lesson, state)
         };
+        lab.share_passwords();
         migrate::record_missing_ending(&mut lab);
         lab
     }
@@ -280,7 +281,7 @@ impl Lab {
     pub fn save_undo_history(&self, steps_max: usize) -> String {
         write(
             &self.start,
-            &self.history.truncated(steps_max),
+            &self.history.to_save(steps_max, &self.passwords),
             &self.tally,
             None,
         )
@@ -326,6 +327,7 @@ impl Lab {
 
         history.renumber(self.history.last_number());
         self.history = history;
+        self.share_passwords_with_history();
         Ok(())
     }
 }

@@ -22,3 +22,4 @@ pub(crate) mod search_path;
 pub(crate) mod session;
 pub(crate) mod streams;
 pub(crate) mod system_paths;
+pub(crate) mod unsaved;

@@ -7,7 +7,11 @@ use super::{
     context::ProgramContext,
     streams::{PIPE_MAX, PipeId, Sink, chunk_end},
 };
-use crate::{files::FileError, system::flavour::Flavour};
+use crate::{
+    files::FileError,
+    shell::text::{Edit, ShellText},
+    system::flavour::Flavour,
+};
 
 /// Buffered output is written in multiples of this many bytes.
 pub(super) const BLOCK_SIZE: usize = 4096;
@@ -29,6 +33,12 @@ impl PendingOutput {
 
     pub(super) fn has_buffered_bytes(&self) -> bool {
         self.buffer.as_ref().is_some_and(|it| !it.0.is_empty())
+    }
+}
+
+impl ShellText for PendingOutput {
+    fn edit_text(&mut self, edit: Edit) {
+        self.buffer.edit_text(edit);
     }
 }
 

@@ -3,7 +3,6 @@
 use std::{any::Any, fmt};
 
 use dojo_base::{
-    passwords::{Concealed, PasswordMemory},
     program::{Event, Outcome, Waiting},
     saved::{self, Value},
 };
@@ -16,8 +15,9 @@ use super::{
     context::ProgramContext,
     installed::InstalledProgram,
     run::{INTERRUPTED, Interactive, Run, View},
+    unsaved::Unsaved,
 };
-use crate::{Extension, Flavour, shell::Shell};
+use crate::{Extension, Flavour, migrate, shell::Shell};
 
 /// The program name shared by all shells. It also identifies a shell in saved sessions.
 const SHELL: &str = "shell";
@@ -25,7 +25,7 @@ const SHELL: &str = "shell";
 /// A dyn-compatible interface for running, cloning, and saving any program's state.
 pub trait State: Run + Any {
     fn clone_box(&self) -> Box<dyn State>;
-    fn save(&self, passwords: Option<&PasswordMemory>) -> Value;
+    fn save(&self) -> Value;
 }
 
 impl<T: Run + Any + Clone + Serialize> State for T {
@@ -33,8 +33,8 @@ impl<T: Run + Any + Clone + Serialize> State for T {
         Box::new(self.clone())
     }
 
-    fn save(&self, passwords: Option<&PasswordMemory>) -> Value {
-        saved::to_value(&Concealed(self, passwords))
+    fn save(&self) -> Value {
+        saved::to_value(self)
     }
 }
 
@@ -46,13 +46,13 @@ impl Clone for Box<dyn State> {
 
 impl PartialEq for dyn State {
     fn eq(&self, other: &Self) -> bool {
-        self.save(None) == other.save(None)
+        self.save() == other.save()
     }
 }
 
 impl fmt::Debug for dyn State {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.save(None).fmt(f)
+        self.save().fmt(f)
     }
 }
 
@@ -232,16 +232,13 @@ impl Interactive for Unloaded {
     }
 }
 
-/// A program to save, with the passwords to leave out.
-pub(super) struct ProgramToSave<'a>(pub &'a Program, pub Option<&'a PasswordMemory>);
-
 /// Serializes like an externally tagged enum: `{"id": state}`.
-impl Serialize for ProgramToSave<'_> {
+impl Serialize for Program {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self.0 {
-            Program::Shell(shell) => serializer.collect_map([(SHELL, Concealed(shell, self.1))]),
-            Program::Other(installed, state) => {
-                let state = state.as_deref().map(|state| state.save(self.1));
+        match self {
+            Self::Shell(shell) => serializer.collect_map([(SHELL, shell)]),
+            Self::Other(installed, state) => {
+                let state = state.as_deref().map(State::save);
                 serializer.collect_map([(installed.id, state)])
             }
         }
@@ -268,23 +265,37 @@ impl SavedProgram {
         };
 
         let installed = extension.installed().find(|installed| installed.id == id);
-        let Some((
-            installed,
-            CodeKind::Other {
-                new,
-                open: Some(open),
-            },
-        )) = installed.zip(code_of(&id, extension))
-        else {
-            return Err(format!("{id}: unknown program"));
-        };
-
-        let state = match state {
-            Value::Null => new(),
-            state => open(&state).map_err(|error| format!("{id}: {error}"))?,
+        let installed = installed.ok_or_else(|| unknown(&id))?;
+        let state = match Unsaved::read(&state) {
+            Some(unsaved) => Box::new(unsaved),
+            None => open_state(&id, &state, extension)
+                .or_else(|error| migrate::corrupted_program(&state).ok_or(error))?,
         };
         Ok(Program::Other(installed, Some(state)))
     }
+}
+
+/// Parses the saved state of the program with the given ID.
+pub(super) fn open_state(
+    id: &str,
+    state: &Value,
+    extension: &Extension,
+) -> Result<Box<dyn State>, String> {
+    let Some(CodeKind::Other {
+        new,
+        open: Some(open),
+    }) = code_of(id, extension)
+    else {
+        return Err(unknown(id));
+    };
+    match state {
+        Value::Null => Ok(new()),
+        state => open(state).map_err(|error| format!("{id}: {error}")),
+    }
+}
+
+fn unknown(id: &str) -> String {
+    format!("{id}: unknown program")
 }
 
 impl<'de> Deserialize<'de> for SavedProgram {

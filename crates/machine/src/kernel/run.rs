@@ -106,6 +106,17 @@ pub trait Interactive {
         false
     }
 
+    /// Returns `true` if the program is at its own command prompt, and `line` isn't a command.
+    fn rejects_as_command(&self, _line: &str) -> bool {
+        false
+    }
+
+    /// Returns `true` if the state is saved even when a known password appears in it. That's right
+    /// for a program that hashes the passwords that it reads, and for one that only edits a file.
+    fn is_always_saved(&self) -> bool {
+        false
+    }
+
     /// Returns an editor's unsaved text, if there is any.
     fn draft(&self) -> Option<&str> {
         None

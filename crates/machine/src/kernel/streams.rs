@@ -9,7 +9,10 @@ use dojo_base::{bytes::Bytes, console::Console};
 use serde::{Deserialize, Serialize};
 
 use super::open_files::OpenFiles;
-use crate::files::Path;
+use crate::{
+    files::Path,
+    shell::text::{Edit, ShellText},
+};
 
 /// Identifies a pipe within a session. IDs start at 1 and are never reused.
 pub(crate) type PipeId = u32;
@@ -168,6 +171,19 @@ pub(crate) struct Pipes {
     roles: BTreeMap<PipeId, PipeRole>,
     #[serde(default, skip_serializing_if = "OpenFiles::is_empty")]
     pub(crate) files: OpenFiles,
+}
+
+/// A copy of a file is left alone, because the file itself is saved as it is.
+impl ShellText for Pipes {
+    fn edit_text(&mut self, edit: Edit) {
+        for (id, pipe) in &mut self.open {
+            if self.files.input(*id).is_none()
+                && let Some(edited) = str::from_utf8(pipe.unread()).ok().and_then(&mut *edit)
+            {
+                *pipe = Bytes(edited.into_bytes()).into();
+            }
+        }
+    }
 }
 
 impl Pipes {

@@ -43,6 +43,10 @@ impl<const KIND: char> Interactive for Editor<KIND> {
         Waiting::Editor(self.path.clone())
     }
 
+    fn is_always_saved(&self) -> bool {
+        true
+    }
+
     fn draft(&self) -> Option<&str> {
         self.draft.as_deref()
     }

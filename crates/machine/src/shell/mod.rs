@@ -16,6 +16,7 @@ mod completion;
 mod longest_match;
 mod pattern;
 mod redirection;
+pub(crate) mod text;
 
 use dojo_base::{
     console::Console,
@@ -287,6 +288,16 @@ impl Shell {
             Flavour::Linux => self.bash.exported(),
             Flavour::Windows => self.cmd.exported(),
         }
+    }
+
+    /// Returns the name of a variable whose value contains `text`.
+    pub(crate) fn variable_with(&self, text: &str) -> Option<&str> {
+        let bash = (self.bash.variables.iter()).map(|(name, variable)| (name, &variable.value));
+        let powershell = self.cmd.powershell.iter().flat_map(|it| &it.variables);
+        let mut variables = bash.chain(&self.cmd.variables).chain(powershell);
+        // Bash keeps the previous command's last argument in `_`.
+        let (name, _) = variables.find(|(name, value)| *name != "_" && value.contains(text))?;
+        Some(name)
     }
 
     /// Returns the state that the simulator has derived from the shell's environment variables.

@@ -148,7 +148,7 @@ impl<H: Host> Library<H> {
             let (name, password) = split_pin(pin)?;
             let user = User {
                 name: name.to_owned(),
-                password: Secret::new(context.salt, password),
+                password: Secret::entered(context.salt, password),
             };
             slot.set_user(None);
             let mut client = slot.client(context.reborrow())?;

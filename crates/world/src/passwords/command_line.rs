@@ -4,8 +4,8 @@ use dojo_base::passwords::TypedPassword;
 use dojo_machine::Syntax;
 
 use super::{
-    positions,
-    words::{self, Letter},
+    positions::{self, Prompts},
+    words::{self, Input, Letter},
 };
 
 /// The words that can come before a command's name.
@@ -73,7 +73,12 @@ pub(crate) fn find(command: &str, syntax: Syntax) -> Vec<TypedPassword> {
 
 /// Adds the letters of `text` that belong to a password to `found`.
 fn collect(text: &[Letter], syntax: Syntax, depth: usize, found: &mut Vec<Letter>) {
-    for command in words::commands(text, syntax) {
+    let scan = words::scan(text, syntax);
+    for input in scan.inputs.iter().filter(|_| depth > 0) {
+        collect(&input.text, syntax, depth - 1, found);
+        collect_answers(input, found);
+    }
+    for command in scan.commands {
         let words: Vec<String> = command.iter().map(|word| words::text(word)).collect();
         let is_one_of = |word: &String, names: &[&str]| {
             let name = word.rsplit(['/', '\\']).next().unwrap_or_default();
@@ -122,6 +127,25 @@ fn collect(text: &[Letter], syntax: Syntax, depth: usize, found: &mut Vec<Letter
                 collect(nested, syntax, depth - 1, found);
             }
         }
+    }
+}
+
+/// Adds the letters of the lines in `input` that answer a hidden prompt. A tool's command is never
+/// an answer, because the command before it may fail without prompting.
+fn collect_answers(input: &Input, found: &mut Vec<Letter>) {
+    let reader: Vec<_> = input.reader.iter().map(|word| words::text(word)).collect();
+    let mut prompts = Prompts::of_shell_command(&reader);
+    for line in input.lines() {
+        let text = words::text(&line);
+        if prompts.count == 0 || positions::is_tool_command(&text) {
+            let words: Vec<_> = text.split_whitespace().map(str::to_owned).collect();
+            prompts = Prompts::of_tool_command(&words);
+            continue;
+        }
+        prompts.count -= 1;
+        let colon = line.iter().position(|letter| letter.character == ':');
+        let start = colon.filter(|_| prompts.is_pin).map_or(0, |at| at + 1);
+        found.extend(line[start..].iter().filter(|letter| letter.is_literal));
     }
 }
 
@@ -187,6 +211,26 @@ mod tests {
     }
 
     #[test]
+    fn here_strings_and_answers_to_hidden_prompts_are_found() {
+        check(
+            Syntax::Bash,
+            &[
+                "cli interactive <<< 'login --password «pw»\nuser create --password «two»'",
+                "cat <<< \"login --password «pw»\" | cli interactive",
+                r"cli interactive <<< $'login --role admin\n«abc»\nuser list'",
+                "cli interactive <<EOF\nlogin --role admin\n«p;w >\\$x»$y\nnotes\nEOF",
+                "cli interactive <<'EOF'\nuser create\n«it's $x»\n«it's $x»\nEOF\nls",
+                "cli interactive <<-EOF\n\tcluster activate\n\t«pw»\n\tEOF",
+                "cli interactive <<EOF\nlogin\nuser list\nnotes\nEOF",
+                "$CLI user create --role admin <<EOF\n«pw»\n«pw»\nEOF",
+                "cmu a.cfg <<EOF\nloginHSM CO a -hpswd\n«pw»\nchangePswd CO a -hpswd\n«b»\n«b»\ny\nEOF",
+                "openssl pkey -in a.key -passin stdin <<< «pw»",
+                "pkcs11-tool --login <<< alice:«pw»",
+            ],
+        );
+    }
+
+    #[test]
     fn other_bash_text_is_left_alone() {
         check(
             Syntax::Bash,
@@ -202,6 +246,9 @@ mod tests {
                 "echo 'cli --password text' --password text >> script.sh",
                 "openssl rsa -passin env:PASS -passout file:pass.txt",
                 "mkdir -p Password1",
+                "read user login <<< 'a b'",
+                "cat <<< 'login --password text' >notes",
+                "bash <<EOF\ncloudhsm-cli login --role admin\necho done\nEOF",
                 "if [ \"$1\" = --password ]; then :; fi",
                 "[[ -n $1 && $1 == CLOUDHSM_PIN=a:* ]] || test $1 = --password=b",
                 "case $1 in -p) ;; --password=*|-q) ;;\nCLOUDHSM_PIN=*) ;; esac",

@@ -27,8 +27,10 @@ const PASSWORD_ENDINGS: [&str; 2] = ["password", "passphrase"];
 /// the replay needs, such as `admin`, and the HSMs don't accept it anyway.
 const ASSIGNED_BYTES_MIN: usize = 7;
 
-/// Every option, variable, and command that takes a password has one of these in its name.
-const CLUES: [&str; 8] = [
+/// Every option, variable, and command that takes a password has one of these in its name. A
+/// here-document can also answer a prompt for one.
+const CLUES: [&str; 9] = [
+    "<<",
     "createuser",
     "login",
     "pass",
@@ -41,12 +43,24 @@ const CLUES: [&str; 8] = [
 
 impl Session {
     /// Returns the passwords that `line` would have if it were entered now, in order. An HSM tool
-    /// hashes its own passwords, so those aren't included.
+    /// hashes its own passwords, so those aren't included, and neither is a published password.
     pub fn typed_passwords(&self, line: &str, world: &World) -> Vec<TypedPassword> {
+        let mut typed = self.passwords_by_position(line, world);
+        let memory = world.salt.memory.as_ref();
+        typed.retain(|password| !memory.is_some_and(|it| it.is_published(&password.text)));
+        typed
+    }
+
+    fn passwords_by_position(&self, line: &str, world: &World) -> Vec<TypedPassword> {
         let whole_line = || Vec::from_iter(TypedPassword::at(line, 0..line.len()));
         match self.line_use(line, world) {
             LineUse::Password => whole_line(),
-            LineUse::Command { start: None, .. } if is_stray_password(line, world) => whole_line(),
+            LineUse::Command { start: None, .. }
+                if is_stray_password(line, world) && !is_command(line) =>
+            {
+                whole_line()
+            }
+            LineUse::UnknownCommand if is_stray_password(line.trim(), world) => whole_line(),
             LineUse::Command { syntax, start } => {
                 let start = start.map_or_else(String::new, |start| format!("{start}\n"));
                 let mut passwords = in_command(&format!("{start}{line}"), syntax);
@@ -65,7 +79,7 @@ impl Session {
                 values
             }
             LineUse::Variables { .. } => with_known(Vec::new(), line, world, &|_| true),
-            LineUse::Other => Vec::new(),
+            LineUse::UnknownCommand | LineUse::Other => Vec::new(),
         }
     }
 }
@@ -73,12 +87,22 @@ impl Session {
 impl World {
     /// Returns `true` if `aws configure` saved a secret that the lab no longer knows.
     pub fn has_forgotten_access_key(&self) -> bool {
-        [&self.laptop, &self.instance].into_iter().any(|machine| {
-            let path = machine.home.join(".aws").join("credentials");
-            let bytes = machine.files.read(&path, &machine.user);
-            let text = str::from_utf8(bytes.unwrap_or_default()).unwrap_or_default();
-            (self.salt.memory.as_ref()).is_some_and(|it| has_stand_in(&it.recall(text)))
-        })
+        let memory = self.salt.memory.as_ref();
+        (self.aws_credentials()).any(|text| memory.is_some_and(|it| has_stand_in(&it.recall(text))))
+    }
+
+    /// Returns `true` if `stand_in` is for a secret that `aws configure` saved.
+    pub fn has_access_key(&self, stand_in: &str) -> bool {
+        self.aws_credentials().any(|text| text.contains(stand_in))
+    }
+
+    fn aws_credentials(&self) -> impl Iterator<Item = &str> {
+        [&self.laptop, &self.instance]
+            .into_iter()
+            .filter_map(|machine| {
+                let path = machine.home.join(".aws").join("credentials");
+                str::from_utf8(machine.files.read(&path, &machine.user).ok()?).ok()
+            })
     }
 }
 
@@ -89,7 +113,12 @@ fn with_known(
     world: &World,
     is_wanted: &dyn Fn(usize) -> bool,
 ) -> Vec<TypedPassword> {
-    for (range, _) in world.salt.memory.iter().flat_map(|it| it.find(line)) {
+    for (range, _) in world
+        .salt
+        .memory
+        .iter()
+        .flat_map(|it| it.find_recorded(line))
+    {
         let index = found.partition_point(|other| other.range.end <= range.start);
         let is_free = (found.get(index)).is_none_or(|other| range.end <= other.range.start);
         // A quote or an escape character in it could have a meaning here.
@@ -192,7 +221,7 @@ fn is_password_variable(name: &str) -> bool {
             .any(|it| it.eq_ignore_ascii_case(&name))
 }
 
-/// Returns `true` if `line` is a password, typed at a prompt that didn't ask for it.
+/// Returns `true` if all of `line` is an earlier password, or a user's password that has a digit.
 fn is_stray_password(line: &str, world: &World) -> bool {
     let is_known = (world.salt.memory.as_ref()).is_some_and(|it| it.is_password(line));
     let is_users = || {
@@ -200,7 +229,7 @@ fn is_stray_password(line: &str, world: &World) -> bool {
             && !line.contains([' ', '/'])
             && world.is_user_password(line)
     };
-    (is_known || is_users()) && !is_command(line)
+    is_known || is_users()
 }
 
 /// Leaves the `USER:` of a PIN out of `value`, because the tools need it as text. Returns `false`

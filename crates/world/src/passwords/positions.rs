@@ -13,9 +13,6 @@ const SWITCHES: [&str; 8] = ["0", "1", "false", "true", "no", "yes", "off", "on"
 /// Like [`password_arguments`], and adds the passwords for OpenSSL and in the environment. Each
 /// password is the end of one of `words`.
 pub(super) fn shell_passwords(words: &[String]) -> Vec<&str> {
-    let is_openssl_option = |name: &str| {
-        name.starts_with('-') && OPENSSL_OPTIONS.contains(&name.trim_start_matches('-'))
-    };
     let sources = option_values(words, is_openssl_option);
     let mut passwords = password_arguments(words);
     passwords.extend(sources.filter_map(|source| source.strip_prefix("pass:")));
@@ -69,6 +66,48 @@ pub fn password_arguments(words: &[String]) -> Vec<&str> {
     // An option that's missing its value is followed by the next option.
     passwords.retain(|password| !password.starts_with("--"));
     passwords
+}
+
+/// The lines of input that a command takes as passwords.
+pub(super) struct Prompts {
+    pub count: usize,
+    /// Whether each one is `USER:PASSWORD`.
+    pub is_pin: bool,
+}
+
+impl Prompts {
+    /// Returns the prompts of a command that's entered at an HSM tool's prompt. KMU's only command
+    /// with a prompt is also one of CMU's.
+    pub(super) fn of_tool_command(words: &[String]) -> Self {
+        let count = cloudhsm_cli::line::password_prompts(words).max(cmu::password_prompts(words));
+        Self {
+            count,
+            is_pin: false,
+        }
+    }
+
+    /// Returns the prompts of a shell command, which may have a tool's command in its arguments.
+    pub(super) fn of_shell_command(words: &[String]) -> Self {
+        let position = |name| words.iter().position(|word| word.contains(name));
+        let is_pin = position(pkcs11_tool::PROGRAM).is_some();
+        let cli = position(cloudhsm_cli::PROGRAM).or_else(|| position("$"));
+        let sources = option_values(words, is_openssl_option);
+        let count = sources.filter(|source| *source == "stdin").count()
+            + usize::from(is_pin && pkcs11_tool::password_arguments(words).next().is_none())
+            + cli.map_or(0, |at| {
+                cloudhsm_cli::line::password_prompts(&words[at + 1..])
+            });
+        Self { count, is_pin }
+    }
+}
+
+/// Returns `true` if any of the HSM tools would run `line`.
+pub(super) fn is_tool_command(line: &str) -> bool {
+    cloudhsm_cli::line::is_command(line) || cmu::is_command(line) || kmu::table::is_command(line)
+}
+
+fn is_openssl_option(name: &str) -> bool {
+    name.starts_with('-') && OPENSSL_OPTIONS.contains(&name.trim_start_matches('-'))
 }
 
 /// Returns the value in each `NAME VALUE` or `NAME=VALUE` whose name passes `is_wanted`.

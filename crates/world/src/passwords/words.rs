@@ -37,28 +37,62 @@ pub(super) fn text(word: &[Letter]) -> String {
     word.iter().map(|letter| letter.character).collect()
 }
 
-/// Returns the words of each simple command in `text`, without quotes or redirections.
-pub(super) fn commands(text: &[Letter], syntax: Syntax) -> Vec<Vec<Word>> {
-    let mut scanner = Scanner {
-        rest: text,
-        syntax,
-        command: Command::default(),
-        enclosing: Vec::new(),
-        finished: Vec::new(),
-        delimiters: Vec::new(),
-        is_in_comment: false,
-        document_start: 0,
-        pipeline_start: 0,
-    };
-    while let Some(letter) = scanner.next() {
-        scanner.read(letter);
+/// The commands in some text, and the input that it gives them.
+#[derive(Default)]
+pub(super) struct Scan {
+    /// The words of each simple command, without quotes or redirections.
+    pub commands: Vec<Vec<Word>>,
+    /// The here-documents and here-strings that could be meant for an HSM tool.
+    pub inputs: Vec<Input>,
+}
+
+/// A here-document or a here-string.
+pub(super) struct Input {
+    /// The words of the command that reads it.
+    pub reader: Vec<Word>,
+    pub text: Word,
+    /// Whether the shell has yet to process the expansions and escapes in `text`.
+    expands: bool,
+}
+
+impl Input {
+    /// Returns the lines as the command gets them, apart from the values of any expansions.
+    pub(super) fn lines(&self) -> Vec<Word> {
+        let text = if self.expands {
+            &mark_expansions(&self.text)
+        } else {
+            &self.text
+        };
+        text.split(is_newline).map(Word::from).collect()
     }
+}
+
+pub(super) fn scan(text: &[Letter], syntax: Syntax) -> Scan {
+    let mut scanner = Scanner::new(text, syntax);
+    scanner.read_all();
     scanner.end_command();
     while let Some(outer) = scanner.enclosing.pop() {
         scanner.command = outer;
         scanner.end_command();
     }
-    scanner.finished
+    scanner.read_inputs();
+    Scan {
+        commands: scanner.finished,
+        inputs: scanner.inputs,
+    }
+}
+
+/// Marks the expansions in a here-document, which is like text in double quotes.
+fn mark_expansions(document: &[Letter]) -> Word {
+    let mut scanner = Scanner::new(document, Syntax::Bash);
+    // No character ends this quote.
+    scanner.command.quote = Some('\n');
+    scanner.read_all();
+    let outermost = scanner.enclosing.into_iter().next();
+    outermost
+        .unwrap_or(scanner.command)
+        .word
+        .unwrap_or_default()
 }
 
 #[derive(Default)]
@@ -73,7 +107,14 @@ struct Command {
 
 enum Redirection {
     File,
-    HereDocument,
+    HereDocument { expands: bool },
+    HereString,
+}
+
+/// Input whose reader isn't known until the end of the line.
+enum PendingInput {
+    Document { delimiter: String, expands: bool },
+    String(Word),
 }
 
 struct Scanner<'a> {
@@ -83,16 +124,35 @@ struct Scanner<'a> {
     /// The commands that contain the current one in a substitution.
     enclosing: Vec<Command>,
     finished: Vec<Vec<Word>>,
-    /// The lines that end the here-documents that start after this line.
-    delimiters: Vec<String>,
+    inputs: Vec<Input>,
+    /// This line's input, each with the number of finished commands before the one that has it.
+    pending: Vec<(usize, PendingInput)>,
     is_in_comment: bool,
-    /// The number of finished commands before the latest one with a here-document.
-    document_start: usize,
     /// The number of finished commands before the current pipeline.
     pipeline_start: usize,
 }
 
-impl Scanner<'_> {
+impl<'a> Scanner<'a> {
+    fn new(text: &'a [Letter], syntax: Syntax) -> Self {
+        Self {
+            rest: text,
+            syntax,
+            command: Command::default(),
+            enclosing: Vec::new(),
+            finished: Vec::new(),
+            inputs: Vec::new(),
+            pending: Vec::new(),
+            is_in_comment: false,
+            pipeline_start: 0,
+        }
+    }
+
+    fn read_all(&mut self) {
+        while let Some(letter) = self.next() {
+            self.read(letter);
+        }
+    }
+
     fn next(&mut self) -> Option<Letter> {
         self.next_if(&|_| true)
     }
@@ -206,7 +266,13 @@ impl Scanner<'_> {
             '\'' if is_bash && self.command.quote.is_none() => {
                 self.next();
                 while let Some(letter) = self.next().filter(|it| it.character != '\'') {
-                    if letter.character == '\\' {
+                    if letter.character == '\\' && self.next_if(&|next| next == 'n').is_some() {
+                        let character = '\n';
+                        self.push_special(Letter {
+                            character,
+                            ..letter
+                        });
+                    } else if letter.character == '\\' {
                         self.push_special(letter);
                         self.take_special(1, &|_| true);
                         self.take_special(4, &|next| next.is_ascii_hexdigit());
@@ -248,12 +314,19 @@ impl Scanner<'_> {
         while let Some(letter) = self.next_if(&|next| "<>&".contains(next)) {
             operator.push(letter.character);
         }
-        self.command.redirection = Some(if operator == "<<" {
-            self.next_if(&|next| next == '-');
-            self.document_start = self.finished.len();
-            Redirection::HereDocument
-        } else {
-            Redirection::File
+        self.command.redirection = Some(match operator.as_str() {
+            "<<" => {
+                self.next_if(&|next| next == '-');
+                let first = self
+                    .rest
+                    .iter()
+                    .map(|it| it.character)
+                    .find(|it| *it != ' ');
+                let expands = !matches!(first, Some('\'' | '"' | '\\'));
+                Redirection::HereDocument { expands }
+            }
+            "<<<" => Redirection::HereString,
+            _ => Redirection::File,
         });
     }
 
@@ -261,11 +334,16 @@ impl Scanner<'_> {
         let Some(word) = self.command.word.take() else {
             return;
         };
-        match self.command.redirection.take() {
-            None => self.command.words.push(word),
-            Some(Redirection::HereDocument) => self.delimiters.push(text(&word)),
-            Some(Redirection::File) => {}
-        }
+        let input = match self.command.redirection.take() {
+            None => return self.command.words.push(word),
+            Some(Redirection::File) => return,
+            Some(Redirection::HereString) => PendingInput::String(word),
+            Some(Redirection::HereDocument { expands }) => {
+                let delimiter = text(&word);
+                PendingInput::Document { delimiter, expands }
+            }
+        };
+        self.pending.push((self.finished.len(), input));
     }
 
     fn end_command(&mut self) {
@@ -298,44 +376,62 @@ impl Scanner<'_> {
         self.push_special(letter);
     }
 
-    /// Ends the command, and skips any here-documents that are only text. The lines of the others
-    /// are scanned as commands.
     fn end_line(&mut self) {
         self.end_pipeline();
         self.command.quote = None;
         self.is_in_comment = false;
-        if self.delimiters.is_empty() {
-            return;
-        }
-        let may_run_document = |words: &Vec<Word>| {
-            let name = words
-                .iter()
-                .map(|word| text(word))
-                .find(|word| word != "sudo");
+        self.read_inputs();
+    }
+
+    /// Reads the here-documents that follow a line. Keeps those, and the line's here-strings, unless
+    /// they're only text.
+    fn read_inputs(&mut self) {
+        let may_run_input = |words: &&Vec<Word>| {
+            let mut words = words.iter().map(|word| text(word));
+            let name = words.find(|word| word != "sudo");
             name.is_some_and(|name| !DOCUMENT_READERS.contains(&name.as_str()))
         };
-        let mut delimiters = mem::take(&mut self.delimiters);
-        if self
-            .finished
-            .iter()
-            .skip(self.document_start)
-            .any(may_run_document)
-        {
-            delimiters.clear();
-        }
-        for delimiter in delimiters {
-            while !self.rest.is_empty() {
-                let length = self
-                    .rest
-                    .iter()
-                    .take_while(|it| it.character != '\n')
-                    .count();
-                let line = text(&self.rest[..length]);
-                self.rest = self.rest.get(length + 1..).unwrap_or_default();
-                if line.trim_start_matches('\t') == delimiter {
-                    break;
+        for (start, input) in mem::take(&mut self.pending) {
+            let (text, expands) = match input {
+                PendingInput::String(mut word) => {
+                    // The reader gets each line as a command of its own.
+                    for letter in &mut word {
+                        letter.is_literal |= is_newline(letter);
+                    }
+                    (word, false)
                 }
+                PendingInput::Document { delimiter, expands } => {
+                    (self.document(&delimiter), expands)
+                }
+            };
+            if let Some(reader) = self.finished.iter().skip(start).find(may_run_input) {
+                let reader = reader.clone();
+                self.inputs.push(Input {
+                    reader,
+                    text,
+                    expands,
+                });
             }
         }
     }
+
+    fn document(&mut self, delimiter: &str) -> Word {
+        let mut document = Word::new();
+        loop {
+            // `<<-` removes these, and they mean nothing to a tool anyway.
+            while self.next_if(&|next| next == '\t').is_some() {}
+            let Some(line) = self.rest.split_inclusive(is_newline).next() else {
+                return document;
+            };
+            self.rest = &self.rest[line.len()..];
+            if text(line).trim_end_matches('\n') == delimiter {
+                return document;
+            }
+            document.extend(line);
+        }
+    }
+}
+
+fn is_newline(letter: &Letter) -> bool {
+    letter.character == '\n'
 }

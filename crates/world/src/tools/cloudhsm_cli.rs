@@ -137,6 +137,14 @@ impl Interactive for Cli {
         }
     }
 
+    fn rejects_as_command(&self, line: &str) -> bool {
+        self.input_kind() == Some(InputKind::Command) && !cli::line::is_command(line)
+    }
+
+    fn is_always_saved(&self) -> bool {
+        true
+    }
+
     fn line_to_record(&self, line: &str, view: View) -> Option<String> {
         if super::is_at_hidden_prompt(self, view) || cli::line::password_ranges(line).is_empty() {
             Some(super::redact_passwords(self, line, view))

@@ -63,6 +63,14 @@ impl Interactive for CloudhsmMgmtUtil {
         }
     }
 
+    fn rejects_as_command(&self, line: &str) -> bool {
+        self.input_kind() == Some(InputKind::Command) && !cmu::is_command(line)
+    }
+
+    fn is_always_saved(&self) -> bool {
+        true
+    }
+
     fn line_to_record(&self, line: &str, view: View) -> Option<String> {
         Some(super::redact_passwords(self, line, view))
     }

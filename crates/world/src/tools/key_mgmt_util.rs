@@ -89,6 +89,14 @@ impl Interactive for KeyMgmtUtil {
         }
     }
 
+    fn rejects_as_command(&self, line: &str) -> bool {
+        self.input_kind() == Some(InputKind::Command) && !kmu::table::is_command(line)
+    }
+
+    fn is_always_saved(&self) -> bool {
+        true
+    }
+
     fn line_to_record(&self, line: &str, view: View) -> Option<String> {
         Some(super::redact_passwords(self, line, view))
     }

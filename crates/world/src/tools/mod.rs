@@ -158,17 +158,6 @@ fn redact_passwords(tool: &dyn Interactive, line: &str, view: View) -> String {
     if is_at_hidden_prompt(tool, view) {
         return secret::stand_in(&world.salt, line);
     }
-
-    // Learners sometimes type a password at the command prompt, mistaking it for a password prompt.
-    // Redact it only if it has a digit and no underscore or space. Anything else could be a real
-    // command that happens to match someone's password, and redacting it would break replay.
-    let word = line.trim();
-    let cannot_be_command =
-        word.contains(|c: char| c.is_ascii_digit()) && !word.contains(['_', ' ']);
-    if cannot_be_command && world.is_user_password(word) {
-        return secret::stand_in(&world.salt, word);
-    }
-
     secret::with_stand_ins(&world.salt, line, tool.password_ranges(line, view))
 }
 

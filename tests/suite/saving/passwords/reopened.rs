@@ -7,7 +7,7 @@ use dojo_base::{
     passwords::PasswordMemory,
     text::MASK,
 };
-use dojo_classroom::results::Verdict;
+use dojo_classroom::{authoring::script::ScriptDriver, results::Verdict};
 use dojo_lab::{FIRST_TERMINAL, Input, course};
 
 use super::{LINUX, assert_verifies, connected, expand, is_asking, run};
@@ -221,10 +221,7 @@ fn piped_input_cancels_the_command_instead_of_asking() {
     learner.reload();
     learner.lab.never_ask_for_passwords();
     assert_contains(&run(&mut learner, &["echo $P > saved"]), "canceled");
-    assert_eq!(
-        run(&mut learner, &["echo $?; cat saved"]),
-        "130\nMade-up-7\n"
-    );
+    assert_eq!(run(&mut learner, &["echo $?; cat saved"]), "0\nMade-up-7\n");
 }
 
 #[test]
@@ -354,24 +351,18 @@ fn only_a_mismatch_after_examining_a_password_is_not_replayed() {
     assert!(matches!(verdict(&result.write()), Verdict::Failed(_)));
 }
 
-/// Reloads after every line that has a password, and answers if the lab asks for one.
+/// Reloads after every line that has a password, and answers if the lab asks for one. If the reload
+/// cancels the command, it's entered again.
 struct Forgetful {
     learner: Learner,
     passwords: Vec<String>,
+    /// The lines of the latest command so far.
+    command: Vec<Input>,
+    reloads: usize,
 }
 
-impl dojo_classroom::authoring::script::ScriptDriver for Forgetful {
-    fn lab(&mut self) -> &mut dojo_lab::Lab {
-        &mut self.learner.lab
-    }
-
-    fn enter(&mut self, terminal: dojo_lab::TerminalId, input: Input) {
-        let count = self.passwords.len();
-        let lab = &self.learner.lab;
-        if let (Input::Line(line), Some(session)) = (&input, lab.session(terminal)) {
-            let typed = session.typed_passwords(line, lab.world());
-            self.passwords.extend(typed.into_iter().map(|it| it.text));
-        }
+impl Forgetful {
+    fn enter_and_answer(&mut self, terminal: dojo_lab::TerminalId, input: Input) {
         self.learner.enter(terminal, input);
         for password in self.passwords.iter().chain(&self.passwords) {
             if self.learner.lab.is_asking_for_password(terminal) {
@@ -379,8 +370,39 @@ impl dojo_classroom::authoring::script::ScriptDriver for Forgetful {
             }
         }
         assert!(!self.learner.lab.is_asking_for_password(terminal));
-        if self.passwords.len() > count {
-            self.learner.reload();
+    }
+}
+
+impl ScriptDriver for Forgetful {
+    fn lab(&mut self) -> &mut dojo_lab::Lab {
+        &mut self.learner.lab
+    }
+
+    fn enter(&mut self, terminal: dojo_lab::TerminalId, input: Input) {
+        let mut has_password = false;
+        let lab = &self.learner.lab;
+        if let (Input::Line(line), Some(session)) = (&input, lab.session(terminal)) {
+            let typed = session.typed_passwords(line, lab.world());
+            self.passwords.extend(typed.into_iter().map(|it| it.text));
+            let is_hidden = lab.prompt(terminal).is_some_and(|it| !it.echoes());
+            has_password = is_hidden || lab.may_hold_password(terminal, line);
+        }
+        let session = lab.session(terminal);
+        if session.is_some_and(|it| it.is_at_shell() && !it.continues_command(lab.world())) {
+            self.command.clear();
+        }
+        self.command.push(input.clone());
+        self.enter_and_answer(terminal, input);
+        if !has_password {
+            return;
+        }
+        self.reloads += 1;
+        self.learner.reload();
+        if self.learner.lab.prompt(terminal).is_none() {
+            self.learner.enter(terminal, Input::Tick);
+            for input in self.command.clone() {
+                self.enter_and_answer(terminal, input);
+            }
         }
     }
 }
@@ -392,6 +414,8 @@ fn heavy_every_solution_verifies_with_a_reload_after_each_password() {
         let mut driver = Forgetful {
             learner: Learner::start(&lesson.id, 1, None),
             passwords: Vec::new(),
+            command: Vec::new(),
+            reloads: 0,
         };
         for step in &lesson.steps {
             dojo_classroom::authoring::script::attempt(&mut driver, &step.solution).unwrap();
@@ -399,15 +423,15 @@ fn heavy_every_solution_verifies_with_a_reload_after_each_password() {
                 driver.learner.send(Input::Check);
             }
         }
-        if !driver.passwords.is_empty() {
-            reloads += driver.passwords.len();
+        if driver.reloads > 0 {
+            reloads += driver.reloads;
             assert!(driver.learner.lab.is_complete(), "{}", lesson.id);
             assert_verifies(&driver.learner);
             let effects = &driver.learner.effects;
             assert!(
                 !effects
                     .iter()
-                    .any(|it| matches!(it, Effect::Notice(it) if it.contains("canceled")))
+                    .any(|it| matches!(it, Effect::Notice(it) if it.contains("was canceled")))
             );
         }
     }

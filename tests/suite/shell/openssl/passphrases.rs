@@ -148,7 +148,7 @@ fn pem_passphrase_is_limited_to_1024_characters() {
 }
 
 #[test]
-fn passphrase_is_saved_only_while_its_command_runs() {
+fn passphrase_is_saved_neither_while_its_command_runs_nor_afterward() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     terminal.play(&["openssl genrsa -aes256 -out a.key 1024", "Kiyomizu7"]);
     let at_hidden_prompt = Goal::Fact(Fact::AtPrompt(PromptName::Hidden));
@@ -161,12 +161,12 @@ fn passphrase_is_saved_only_while_its_command_runs() {
         "Verifying - Enter pass phrase for a.key:"
     );
 
-    let mut reloaded = Terminal::from_lab(load_lab(&terminal.lab.save()).unwrap());
-    assert_eq!(reloaded.screen, "Verifying - Enter pass phrase for a.key:");
-    reloaded.play(&["Kiyomizu7"]);
-    let saved = reloaded.lab.save() + &reloaded.lab.save_undo_history(usize::MAX);
+    assert!(!terminal.lab.save().contains("Kiyomizu7"));
+    terminal.play(&["Kiyomizu7"]);
+    let saved = terminal.lab.save() + &terminal.lab.save_undo_history(usize::MAX);
     assert!(!saved.contains("Kiyomizu7"));
 
+    let mut reloaded = Terminal::from_lab(load_lab(&terminal.lab.save()).unwrap());
     reloaded.play(&["openssl rsa -in a.key -noout -passin pass:Kiyomizu7"]);
     assert_eq!(exit_status(&mut reloaded), "0");
 }

@@ -30,7 +30,7 @@ use crate::{
 
 fn requested_password(call: &Call) -> Option<Secret> {
     call.get_str("KeyStorePassword")
-        .map(|text| Secret::new(call.salt, text))
+        .map(|text| Secret::entered(call.salt, text))
 }
 
 fn check_name_is_free(call: &Call, name: &str) -> Result<(), Stop> {

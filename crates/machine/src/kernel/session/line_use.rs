@@ -25,6 +25,8 @@ pub enum LineUse<'a> {
     },
     /// As a password.
     Password,
+    /// As a command for a program that doesn't have it.
+    UnknownCommand,
     /// As anything else, or as input to a program that replaces its own passwords.
     Other,
 }
@@ -58,6 +60,8 @@ impl Session {
                 .is_none()
         {
             LineUse::Password
+        } else if program.rejects_as_command(line) {
+            LineUse::UnknownCommand
         } else {
             LineUse::Other
         }

@@ -5,7 +5,7 @@
 //! file handles input, [`scheduler`] runs the processes in the order that [`priority`] picks,
 //! [`lifecycle`] starts and removes them, [`pipelines`] handles full and closed pipes, [`signals`]
 //! delivers Ctrl-C, [`pauses`] stops between commands, [`recording`] keeps track of what ran,
-//! [`passwords`] keeps them out of a saved session, and [`status`] and [`line_editor`] have the
+//! [`saved_form`] saves it without its [`passwords`], and [`status`] and [`line_editor`] have the
 //! read-only queries.
 //!
 //! After each input, the session runs until every program is idle or its [`budget`] is spent. If
@@ -22,28 +22,27 @@ mod pauses;
 mod pipelines;
 mod priority;
 mod recording;
+mod saved_form;
 mod scheduler;
 mod signals;
 mod status;
 
-use std::num::NonZeroU32;
-
 use dojo_base::{
     console::Console,
     crypto::{Job, JobOutput},
-    passwords::Concealed,
     program::{Event, FileFailure, Waiting},
     saved::Value,
 };
-use serde::{Deserialize, Serialize, Serializer, ser::SerializeMap};
+use serde::{Deserialize, Serialize};
 
+pub use self::{passwords::PasswordPlace, saved_form::SavedSession};
 use super::{
     context::PipelineStage,
-    process::{Processes, SavedProcess},
-    program::{Program, ProgramToSave, SavedProgram},
+    process::Processes,
+    program::Program,
     streams::{Pipes, Sink, Streams},
 };
-use crate::{Extension, InstalledProgram, World, system::machine::MachineId};
+use crate::{InstalledProgram, World, system::machine::MachineId};
 
 /// The kind of program at the root of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -80,88 +79,6 @@ pub struct Session {
     pauses: bool,
     pause: Option<pauses::Pause>,
     passwords: passwords::Passwords,
-}
-
-/// The serialized form of a [`Session`]. Use [`SavedSession::open`] to restore the session.
-#[derive(Deserialize)]
-pub struct SavedSession {
-    #[serde(rename = "client")]
-    number: u32,
-    #[serde(rename = "opening")]
-    first: FirstProgram,
-    stack: Vec<SavedProgram>,
-    #[serde(rename = "ties", default)]
-    processes: Vec<SavedProcess>,
-    #[serde(default)]
-    pipes: Pipes,
-    #[serde(default)]
-    shell_count: Option<NonZeroU32>,
-    #[serde(default)]
-    has_trapped_interrupt: bool,
-    #[serde(default)]
-    has_reported_race: bool,
-    #[serde(default)]
-    has_listed_environment: bool,
-}
-
-impl Serialize for Session {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let passwords = (self.passwords.memory.as_ref()).filter(|it| !it.is_empty());
-        let programs = (self.processes.iter()).map(|it| ProgramToSave(&it.program, passwords));
-        let processes = self.processes.to_saved();
-
-        let mut saved = serializer.serialize_map(None)?;
-        saved.serialize_entry("client", &self.number)?;
-        saved.serialize_entry("opening", &self.first)?;
-        saved.serialize_entry("stack", &programs.collect::<Vec<_>>())?;
-        if !processes.is_empty() {
-            saved.serialize_entry("ties", &Concealed(&processes, passwords))?;
-        }
-        if !self.pipes.is_unused() {
-            saved.serialize_entry("pipes", &Concealed(&self.pipes, passwords))?;
-        }
-        if self.shell_count > 0 {
-            saved.serialize_entry("shell_count", &self.shell_count)?;
-        }
-        for (name, is_set) in [
-            ("has_trapped_interrupt", self.has_trapped_interrupt),
-            ("has_reported_race", self.has_reported_race),
-            ("has_listed_environment", self.has_listed_environment),
-        ] {
-            if is_set {
-                saved.serialize_entry(name, &true)?;
-            }
-        }
-        saved.end()
-    }
-}
-
-impl SavedSession {
-    /// Restores the session. The code for its programs must already be loaded.
-    ///
-    /// # Errors
-    /// Returns a description of the problem if a program is unknown or the saved data is invalid.
-    pub fn open(self, extension: &Extension) -> Result<Session, String> {
-        let programs = self
-            .stack
-            .into_iter()
-            .map(|program| program.open(extension))
-            .collect::<Result<_, _>>()?;
-        Ok(Session {
-            number: self.number,
-            first: self.first,
-            processes: Processes::from_saved(programs, self.processes)?,
-            pipes: self.pipes,
-            shell_count: self.shell_count.map_or(0, NonZeroU32::get),
-            has_trapped_interrupt: self.has_trapped_interrupt,
-            has_reported_race: self.has_reported_race,
-            has_listed_environment: self.has_listed_environment,
-            derived: Value::Null,
-            pauses: false,
-            pause: None,
-            passwords: passwords::Passwords::restored(),
-        })
-    }
 }
 
 impl Session {

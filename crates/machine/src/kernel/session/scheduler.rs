@@ -285,7 +285,9 @@ impl Session {
                     Event::Bytes(line)
                 } else {
                     let text = line.strip_suffix(b"\n").unwrap_or(&line);
-                    Event::Line(String::from_utf8_lossy(text).into_owned())
+                    let line = String::from_utf8_lossy(text).into_owned();
+                    self.examine_piped_line(&self.processes.0[index], &line, world);
+                    Event::Line(line)
                 }
             }
             Action::ServeFile => {

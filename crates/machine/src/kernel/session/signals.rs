@@ -39,6 +39,11 @@ impl Session {
                 self.step(id, Event::Interrupt, world, console);
             }
         }
+        // A program without its state can't keep waiting for its children either.
+        while let Some((id, _)) = { self.unsaved_programs().next() } {
+            self.processes.interrupt_ancestors(id);
+            self.exit(id, INTERRUPTED, world, console);
+        }
         self.run(world, console);
     }
 

@@ -4,7 +4,6 @@
 use std::any::Any;
 
 use dojo_base::{
-    SIMULATOR,
     clock::LabTime,
     console::{EditRequest, Prompt},
     crypto::Job,
@@ -32,10 +31,11 @@ impl Session {
     /// front end wakes the session immediately.
     pub fn waiting(&self, world: &dyn World) -> Option<Waiting> {
         let foreground = self.processes.foreground()?;
-        if self.passwords.is_asking {
-            // It names the simulator, because no real machine shows it.
-            let prompt = format!("Password (for {SIMULATOR}): ");
+        if let Some(prompt) = &self.passwords.prompt {
             return Some(Waiting::Line(Prompt::hidden(prompt)));
+        }
+        if self.unsaved_programs().next().is_some() {
+            return Some(Waiting::Time(world.now()));
         }
         if self.lacks_code(world) {
             return Some(Waiting::Code);
@@ -171,7 +171,7 @@ impl Session {
     /// Returns the kind of input the current prompt expects, or `None` if the program is busy or
     /// reading standard input.
     pub fn input_kind(&self) -> Option<InputKind> {
-        if self.passwords.is_asking {
+        if self.passwords.prompt.is_some() {
             return Some(InputKind::Answer);
         }
         self.foreground_program()?.interactive().input_kind()

@@ -30,16 +30,24 @@ impl Call<'_, '_> {
         let error = match source {
             "pass" => {
                 self.context.need(rest);
+                self.context.world.password_accepted(rest);
                 return Ok(Some(rest.to_owned()));
             }
             "env" => match self.context.variable(rest) {
-                Some(value) => return Ok(Some(value)),
+                Some(value) => {
+                    self.context.world.password_accepted(&value);
+                    return Ok(Some(value));
+                }
                 None => format!("Can't read environment variable {rest}"),
             },
             "file" => match self.read(rest) {
                 Ok(bytes) if !bytes.is_empty() => {
                     let text = String::from_utf8_lossy(&bytes);
-                    return Ok(text.lines().next().map(str::to_owned));
+                    let line = text.lines().next();
+                    self.context
+                        .world
+                        .password_accepted(line.unwrap_or_default());
+                    return Ok(line.map(str::to_owned));
                 }
                 Ok(_) | Err(FileError::IsADirectory) => {
                     "Error reading password from BIO".to_owned()
@@ -47,7 +55,10 @@ impl Call<'_, '_> {
                 Err(_) => format!("Can't open file {rest}"),
             },
             "stdin" => match self.read_line(Need::Line)? {
-                Ok(line) => return Ok(Some(line)),
+                Ok(line) => {
+                    self.context.world.password_accepted(&line);
+                    return Ok(Some(line));
+                }
                 Err(_) => "Error reading password from BIO".to_owned(),
             },
             "fd" => return Err(self.report_unsupported(&format!("with {argument}"))),
@@ -63,7 +74,7 @@ impl Call<'_, '_> {
     }
 
     /// Asks for a passphrase that was entered before a reload. The lab asks sooner, unless it was
-    /// saved while the job was running or is replaying a recording from version 0.2.0.
+    /// saved by version 0.3.0 while the job was running, or is replaying a recording from 0.2.0.
     pub(super) fn ask_for_forgotten_passphrase(&mut self) -> Result<(), Stop> {
         self.notice("Passwords aren't saved, so enter this command's passphrase again.");
         match self.read_line(Need::Passphrase("Passphrase:".to_owned()))? {

@@ -16,7 +16,7 @@ pub(super) struct Loop {
     end: usize,
     /// A `for` loop's variable name and remaining words.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    words: Option<(String, VecDeque<String>)>,
+    pub words: Option<(String, VecDeque<String>)>,
     /// The exit status of the most recent iteration.
     pub status: i32,
 }

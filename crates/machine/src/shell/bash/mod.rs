@@ -51,6 +51,7 @@ mod subshells;
 mod substitution;
 mod suspension;
 mod syntax_errors;
+mod text;
 mod trace;
 mod traps;
 mod variables;

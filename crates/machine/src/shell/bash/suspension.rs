@@ -14,7 +14,7 @@ use crate::kernel::context::ProgramContext;
 pub(super) struct Suspension {
     had_errexit: bool,
     was_errexit_suspended: bool,
-    error_trap: Option<String>,
+    pub error_trap: Option<String>,
 }
 
 impl Shell {

@@ -15,6 +15,7 @@ mod parser;
 mod powershell;
 mod programs;
 mod state;
+mod text;
 mod words;
 
 use dojo_base::{

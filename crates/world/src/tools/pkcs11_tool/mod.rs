@@ -30,7 +30,7 @@ pub(crate) use self::request::password_arguments;
 use self::{invocation::Invocation, request::Request};
 use super::lab_world;
 
-pub(super) const PROGRAM: &str = "pkcs11-tool";
+pub(crate) const PROGRAM: &str = "pkcs11-tool";
 
 /// The exit status of a program that Ctrl-C stopped.
 const INTERRUPTED: i32 = 130;
@@ -57,7 +57,11 @@ impl Run for Pkcs11Tool {
             }
             Event::Line(line) => {
                 context.console.print("\n");
-                let pin = redact_pin(&lab_world(context.world).salt, &line);
+                let salt = &lab_world(context.world).salt;
+                if let Some((_, password)) = line.split_once(':') {
+                    salt.offer(password);
+                }
+                let pin = redact_pin(salt, &line);
                 self.responses.push(RecordedResponse::Line(pin));
             }
             Event::EndOfInput => {

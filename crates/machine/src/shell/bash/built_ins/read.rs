@@ -24,6 +24,7 @@ use crate::{
             quoting::ends_with_escape,
             variables::{is_identifier, split_reference},
         },
+        text::{Edit, ShellText},
     },
     support::integer::parse_integer,
 };
@@ -47,6 +48,13 @@ pub(crate) struct PendingRead {
     separators: Option<String>,
     #[serde(skip_serializing_if = "Request::is_default")]
     request: Request,
+}
+
+impl ShellText for PendingRead {
+    fn edit_text(&mut self, edit: Edit) {
+        self.prompt.edit_text(edit);
+        self.request.received.edit_text(edit);
+    }
 }
 
 /// How much input to read, and what to do with it.
