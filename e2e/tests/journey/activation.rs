@@ -1,7 +1,10 @@
 //! End-to-end tests of the activation lessons, and helpers shared with the release-build tests.
 
 use crate::{
-    lesson::{CMU_PROMPT, CONNECT_BUTTON, LINUX, Lesson, PASSWORD, PASSWORD_PROMPT, WINDOWS},
+    lesson::{
+        CMU_PROMPT, CONFIRM_PROMPT, CONNECT_BUTTON, LINUX, Lesson, PASSWORD, PASSWORD_PROMPT,
+        WINDOWS,
+    },
     page::Page,
     transcript::{
         EXIT_MESSAGE, STARTUP_BANNER, appears_in_order, assert_same_lines, documented_transcript,
@@ -46,6 +49,34 @@ fn optional_step_stays_skipped_until_it_is_done() {
     page.wait_until("the skipped step to be completed", || {
         !page.steps().contains(&skipped)
     });
+    page.assert_no_errors();
+}
+
+#[test]
+fn a_pasted_mask_can_be_corrected_without_logging_in_again() {
+    let page = open_lesson(&LINUX);
+    page.click(CONNECT_BUTTON);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("loginHSM PRECO admin password", CMU_PROMPT);
+    let change = format!("changePswd PRECO admin {PASSWORD}");
+    page.run(&change, CONFIRM_PROMPT);
+    page.run("n", CMU_PROMPT);
+    page.reload();
+
+    let masked = change.replace(PASSWORD, MASK);
+    page.await_text(&masked);
+    page.paste(&masked);
+    page.run("", CMU_PROMPT);
+    page.await_text("only hides a password");
+    assert!(!page.output().contains("^C"), "{}", page.output());
+
+    page.run(&change, CONFIRM_PROMPT);
+    page.run("y", CMU_PROMPT);
+    page.await_cluster_state("ACTIVE");
+    page.run("listUsers", CMU_PROMPT);
+    page.run("quit", LINUX.instance_prompt);
+    page.await_text("Lesson complete");
     page.assert_no_errors();
 }
 

@@ -1,11 +1,10 @@
-//! Recalls commands whose passwords a reload has masked.
+//! Recalls commands whose passwords a reload has masked, and reloads while a program has one.
 
 use thirtyfour::Key;
 
 use crate::{lesson::LINUX, page::Page, steps_in_view::open_without_delays};
 
 const PROMPT: &str = LINUX.instance_prompt;
-const ASKING: &str = "Password (for HSM Dojo): ";
 const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli";
 
 fn open() -> Page {
@@ -52,7 +51,7 @@ fn an_unedited_or_repeated_command_uses_the_real_passphrase() {
     page.reload();
 
     assert!(recall(&page, "ca.key").contains("pass:********"));
-    page.run("", ASKING);
+    page.run("", "Password from that command: ");
     page.run("Key-Pass22", PROMPT);
     recall(&page, "ca.key");
     page.run("", PROMPT);
@@ -82,17 +81,17 @@ fn an_edited_command_and_a_look_alike_ask_which_password_is_meant() {
 
     recall(&page, "pwd");
     recall(&page, "key list");
-    page.run("", ASKING);
+    page.run("", r#"Password after "CLOUDHSM_PIN=erin:": "#);
     assert!(output_of(&page, "Finch-Bark31").contains("\"error_code\": 0"));
 
     page.set_input(&recall(&page, "user create").replace("erin", "finn"));
-    page.run("", ASKING);
+    page.run("", r#"Password after "--password": "#);
     page.press_with(Key::Control, "c");
     page.await_prompt(PROMPT);
     assert!(!output_of(&page, &format!("{CLI} user list")).contains("finn"));
 
     recall(&page, "finn");
-    page.run("", ASKING);
+    page.run("", r#"Password after "--password": "#);
     page.run("Finch-Bark31", PROMPT);
     assert!(output_of(&page, &list("finn:Finch-Bark31")).contains("\"error_code\": 0"));
     page.assert_no_errors();
@@ -113,4 +112,24 @@ fn visiting_another_page_forgets_nothing_and_a_pasted_answer_is_not_stored() {
     page.run("", "Again: ");
     page.leave();
     assert!(!page.dump_storage().contains("Pasted-Pass2"));
+}
+
+#[test]
+#[ignore = "runs in `make test-long`"]
+fn a_program_with_a_passphrase_survives_another_page_and_is_canceled_by_a_reload() {
+    const COUNTRY: &str = "Country Name (2 letter code) [XX]:";
+    let page = open();
+    let request = "openssl req -newkey rsa:2048 -passout pass:0500 -keyout k.pem -out r.csr";
+    page.run(request, COUNTRY);
+    page.click("Reference");
+    page.execute("history.back()", Vec::new());
+    page.await_prompt(COUNTRY);
+
+    page.leave();
+    assert!(!page.dump_storage().contains("pass:0500"));
+    page.goto("#/sandbox?preset=active-cluster");
+    page.await_text("HSM Dojo canceled openssl");
+    page.await_prompt(PROMPT);
+    assert!(output_of(&page, "echo $?").ends_with("130"));
+    page.assert_no_errors();
 }

@@ -2,7 +2,7 @@
 //!
 //! Under `make test-long`, every test reloads after each line. Other runs reload after every eighth
 //! line. The `quorum-first-time` test reloads after every third line, because that lesson has the
-//! widest variety of prompts.
+//! widest variety of prompts. None reloads while OpenSSL has a passphrase, which would cancel it.
 
 use dojo_lab::FIRST_TERMINAL;
 
@@ -55,7 +55,7 @@ fn complete_with_reloads(lesson_id: &str, reload_interval: usize) {
                 .is_some_and(|output| output != previous_output)
         });
 
-        if line_number % reload_interval == 0 {
+        if line_number % reload_interval == 0 && !input.is_canceled_by_reload {
             page.reload();
         }
     }

@@ -15,6 +15,8 @@ pub struct SolutionLine {
     pub line: String,
     /// The prompt that appears once the line has been processed.
     pub prompt_after: String,
+    /// Whether a reload after this line would cancel its command, which has a password.
+    pub is_canceled_by_reload: bool,
 }
 
 /// Completes the built-in lesson `id` in a scratch lab and returns the lines that were typed.
@@ -32,11 +34,13 @@ pub fn solution(id: &str) -> Vec<SolutionLine> {
 
         Driver::line(&lab, terminal, line).finish(&mut lab);
 
+        let reopened = crate::load_lab(&lab.save()).unwrap();
         typed.push(SolutionLine {
             terminal,
             prompt_before,
             line: line.to_owned(),
             prompt_after: lab.prompt(terminal).unwrap().text,
+            is_canceled_by_reload: (reopened.terminals()).any(|id| reopened.prompt(id).is_none()),
         });
     }
     assert!(lab.is_complete(), "{id}");

@@ -2,7 +2,11 @@
 //! never saved.
 
 mod differential;
+mod every_input;
+mod published;
 mod reopened;
+mod tools;
+mod unsaved;
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use dojo_base::{
