@@ -46,6 +46,13 @@ pub struct Attempt {
     pub outcome: Outcome,
 }
 
+impl Attempt {
+    /// Returns the lesson revision whose steps the attempt is graded against.
+    pub fn graded_revision(&self) -> u32 {
+        migrate::replayed_revision(&self.start, self.revision)
+    }
+}
+
 /// A summary of an attempt's progress. When a saved lab is reopened, this identifies which recorded
 /// attempt to continue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -348,10 +355,9 @@ impl Lab {
     /// attempts. If none matches, begins a new one that starts with a [`RecordedInput::Gap`].
     fn resume_attempt(&mut self, count: usize) {
         let outcome = self.outcome();
-        let replayed = |revision| migrate::replayed_revision(&self.start, revision);
+        let revision = migrate::replayed_revision(&self.start, Some(self.revision()));
         let matching = self.attempts[..count].iter().rposition(|attempt| {
-            replayed(attempt.revision) == replayed(Some(self.revision()))
-                && attempt.outcome.is_same_point(&outcome)
+            attempt.graded_revision() == revision && attempt.outcome.is_same_point(&outcome)
         });
         if let Some(index) = matching {
             let attempt = self.attempts.remove(index);

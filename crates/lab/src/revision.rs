@@ -19,7 +19,7 @@ impl Lab {
     }
 
     /// Returns the revision that the current attempt began at, which is 0 in the sandbox.
-    pub(crate) fn revision(&self) -> u32 {
+    pub fn revision(&self) -> u32 {
         self.progress().map_or(0, Progress::revision)
     }
 

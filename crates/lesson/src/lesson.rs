@@ -285,6 +285,11 @@ pub struct Step {
 }
 
 impl Step {
+    /// Iterates over the checkpoints that apply to an attempt that began at `revision`.
+    pub fn checkpoints_at(&self, revision: u32) -> impl Iterator<Item = &Checkpoint> {
+        (self.checkpoints.iter()).filter(move |checkpoint| checkpoint.since <= Some(revision))
+    }
+
     /// Iterates over every condition that decides whether the step is complete.
     pub fn conditions(&self) -> impl Iterator<Item = &Goal> {
         let in_checkpoints = self
@@ -306,6 +311,9 @@ pub struct Checkpoint {
     /// When the learner has to meet `goal` again. Only events from the latest input match.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undone_by: Option<Goal>,
+    /// The lesson revision that added the checkpoint. An earlier attempt doesn't have to meet it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since: Option<u32>,
 }
 
 /// An instruction or hint that's shown only while a condition is true.
@@ -386,13 +394,21 @@ impl Lesson {
         !self.scoring.repairs.is_empty()
     }
 
-    /// Returns the latest revision that added a step, note, or change, or that replaced a goal.
+    /// Iterates over the steps that an attempt has to complete if it began at `revision`.
+    pub fn required_steps(&self, revision: u32) -> impl DoubleEndedIterator<Item = &Step> + Clone {
+        (self.steps.iter()).filter(move |step| !step.optional && step.since <= Some(revision))
+    }
+
+    /// Returns the latest revision that added a step, checkpoint, note, or change, or that replaced
+    /// a goal.
     pub fn highest_since(&self) -> u32 {
         let steps = self.steps.iter().map(|step| step.since);
         let goals = (self.steps.iter()).map(|step| step.earlier_goal.as_ref().map(|it| it.0));
         let notes = self.coach.iter().map(|note| note.since);
         let changes = self.changes.iter().map(|change| change.since);
+        let checkpoints = self.steps.iter().flat_map(|step| &step.checkpoints);
         let all = steps.chain(goals).chain(notes).chain(changes);
+        let all = all.chain(checkpoints.map(|checkpoint| checkpoint.since));
         all.flatten().max().unwrap_or(0)
     }
 

@@ -33,7 +33,7 @@ fn grading(lab: &Lab) -> Vec<String> {
         return Vec::new();
     };
     let (at_submission, as_completed): (Vec<_>, Vec<_>) = (lab.steps().into_iter())
-        .filter(|(step, _)| !step.optional)
+        .filter(|(step, _)| !step.optional && step.since <= Some(lab.revision()))
         .partition(|(step, _)| lesson.ends_on_confirmation(step));
     // A repair drill's steps only suggest where to look.
     if lesson.is_repair_drill() || as_completed.is_empty() {

@@ -288,7 +288,7 @@ fn exam_never_names_damage() {
         assert_eq!(damage(&terminal), ["user carol"]);
         assert_eq!(dojo_view::damage_report(&terminal.lab), None);
         assert!(!feedback(&terminal.lab, true).contains("carol"));
-        let claim = results::Claim::new(terminal.lab.lesson().unwrap(), &terminal.lab.outcome());
+        let claim = results::Claim::of_lab(terminal.lab.lesson().unwrap(), &terminal.lab);
         assert_eq!(claim.complete, id == "first-key");
     }
 }

@@ -776,7 +776,7 @@ fn quorum_drill_fails_if_an_officer_is_replaced() {
 }
 
 fn score(drill: &Terminal) -> (usize, usize) {
-    Claim::new(drill.lab.lesson().unwrap(), &drill.lab.outcome()).score()
+    Claim::of_lab(drill.lab.lesson().unwrap(), &drill.lab).score()
 }
 
 #[test]

@@ -66,7 +66,7 @@ impl Interaction {
     }
 
     fn drill(lesson: &Lesson, lab: &Lab) -> Self {
-        let claim = Claim::new(lesson, &lab.outcome());
+        let claim = Claim::of_lab(lesson, lab);
         let findings: Vec<_> = lesson
             .findings
             .iter()
@@ -81,7 +81,7 @@ impl Interaction {
     }
 
     pub(super) fn unaided(lesson: &Lesson, lab: &Lab, achievement: Achievement) -> Self {
-        let claim = Claim::new(lesson, &lab.outcome());
+        let claim = Claim::of_lab(lesson, lab);
         Self {
             id: lesson.id.clone(),
             description: truncate(&lesson.title),

@@ -252,7 +252,7 @@ fn percent_of_required_steps(lab: &Lab, predicate: impl Fn(&str) -> bool) -> u8 
     let Some(lesson) = lab.lesson() else {
         return 0;
     };
-    let required = lesson.steps.iter().filter(|step| !step.optional);
+    let required = lesson.required_steps(lab.revision());
     let total = required.clone().count();
     let matching = required.filter(|step| predicate(&step.id)).count();
     // The result is at most 100, so the cast can't truncate.

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, iter};
 
 use dojo_lab::{
-    GoalResult, Outcome,
+    GoalResult, Lab, Outcome,
     course::{Achievement, Counter, Tally},
 };
 use dojo_lesson::{Lesson, ReviewCheck, ReviewStatus, Step};
@@ -82,8 +82,14 @@ pub struct Mistake {
 }
 
 impl Claim {
-    /// Summarizes the outcome of an attempt at `lesson`.
-    pub fn new(lesson: &Lesson, outcome: &Outcome) -> Self {
+    /// Summarizes the current attempt in `lab`, which is running `lesson`.
+    pub fn of_lab(lesson: &Lesson, lab: &Lab) -> Self {
+        Self::new(lesson, lab.revision(), &lab.outcome())
+    }
+
+    /// Summarizes the outcome of an attempt that began at `revision` of `lesson`. Steps that were
+    /// added later don't count.
+    pub fn new(lesson: &Lesson, revision: u32, outcome: &Outcome) -> Self {
         let Outcome {
             tally,
             completed_steps,
@@ -91,7 +97,7 @@ impl Claim {
             repairs,
             ..
         } = outcome;
-        let required: Vec<_> = lesson.steps.iter().filter(|step| !step.optional).collect();
+        let required: Vec<_> = lesson.required_steps(revision).collect();
 
         // An attempt stays complete even if the learner undoes steps afterward, unless it's an exam
         // that ends with one of its task's goals unmet.

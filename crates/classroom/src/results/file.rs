@@ -285,7 +285,7 @@ impl AttemptEntry {
             version: dated.version,
             number: attempt.number,
             revision: attempt.revision,
-            claim: Claim::new(lesson, &attempt.outcome),
+            claim: Claim::new(lesson, attempt.graded_revision(), &attempt.outcome),
             start: attempt.start,
             inputs: attempt.inputs,
             exam_end: None,

@@ -289,7 +289,7 @@ async fn replay_related(result: &mut ResultFile, runner: &mut impl ReplayRunner)
             && let Some(lesson) = runner.lesson(exercise).await.map(Rc::new)
             && let Some(mut lab) = start_built_in(start, *revision, &lesson)
             && replay_inputs(&mut lab, inputs, runner).await.is_ok()
-            && let Some(earned) = Claim::new(&lesson, &lab.outcome()).achievement
+            && let Some(earned) = Claim::of_lab(&lesson, &lab).achievement
         {
             result.confirmed.push((start.clone(), earned));
         }
@@ -328,7 +328,7 @@ async fn replay(
     replay_inputs(&mut lab, &entry.inputs, runner).await?;
     migrate::stop_running_lines(&mut lab, entry);
 
-    let mut replayed = Claim::new(lesson, &lab.outcome());
+    let mut replayed = Claim::of_lab(lesson, &lab);
     if lesson.unaided {
         replayed.goals = lab.ticket_goals(replayed.complete);
     }

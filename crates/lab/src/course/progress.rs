@@ -446,8 +446,7 @@ impl Progress {
     }
 
     fn open_checkpoints<'a>(&self, step: &'a Step) -> impl Iterator<Item = &'a Checkpoint> {
-        step.checkpoints
-            .iter()
+        step.checkpoints_at(self.revision)
             .filter(|it| !self.checkpoints.contains(&it.id))
     }
 

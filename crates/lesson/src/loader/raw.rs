@@ -393,6 +393,8 @@ pub(super) struct RawCheckpoint {
     pub goal: Spanned<RawGoal>,
     /// When the learner has to meet it again. Only events from the latest command match.
     pub undone_by: Option<Spanned<RawGoal>>,
+    /// The revision of a built-in lesson that added the checkpoint. Labs started earlier skip it.
+    pub since: Option<u32>,
 }
 
 /// Extra instructions that appear only while a condition is true.

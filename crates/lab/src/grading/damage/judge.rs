@@ -44,6 +44,8 @@ pub(super) fn blocks(lesson: &Lesson, damage: &Damage) -> bool {
 /// An exercise with its starting world. It doesn't borrow the lab, so it can update the lab's state.
 pub(crate) struct Judge {
     lesson: Rc<Lesson>,
+    /// The lesson revision that the attempt began at.
+    revision: u32,
     baseline: Rc<Baseline>,
     /// `false` for a custom lesson or task that hasn't opted in, so that its grades don't change.
     uses_review: bool,
@@ -53,11 +55,17 @@ pub(crate) struct Judge {
 }
 
 impl Judge {
-    pub(super) fn new(lesson: Rc<Lesson>, baseline: Rc<Baseline>, is_built_in: bool) -> Self {
+    pub(super) fn new(
+        lesson: Rc<Lesson>,
+        revision: u32,
+        baseline: Rc<Baseline>,
+        is_built_in: bool,
+    ) -> Self {
         Self {
             uses_review: is_built_in || rules(&lesson).uses_review,
             retests: is_built_in && is_strict(&lesson),
             lesson,
+            revision,
             baseline,
         }
     }
@@ -97,7 +105,7 @@ impl Judge {
     /// Lists the damage that would count if the work ended now.
     pub(super) fn assess(&self, ledger: &Ledger, world: &World) -> Vec<Damage> {
         let mut ledger = ledger.clone();
-        if let Some(last) = self.lesson.steps.iter().rfind(|step| !step.optional) {
+        if let Some(last) = self.lesson.required_steps(self.revision).next_back() {
             self.protect_results_of(last, &mut ledger, world);
         }
         let mut found = self.without_exceptions(&ledger, self.compare(&ledger, world).full());
@@ -128,8 +136,8 @@ impl Judge {
     pub(crate) fn accepts(&self, ledger: &mut Ledger, world: &World) -> bool {
         if self.retests {
             ledger.has_run_jobs = self.lesson.jobs().next().is_some();
-            let steps = self.lesson.steps.iter().filter(|step| !step.optional);
-            for need in steps.flat_map(|step| proofs::of_step(step, world)) {
+            let steps = self.lesson.required_steps(self.revision);
+            for need in steps.flat_map(|step| proofs::of_step(step, self.revision, world)) {
                 if !ledger.needs.contains(&need) {
                     ledger.needs.push(need);
                 }
@@ -201,8 +209,8 @@ impl Judge {
             self.protect_results_of(step, ledger, before);
         }
         let is_still_needed = |name: &str| {
-            let mut remaining = (self.lesson.steps.iter())
-                .filter(|step| !step.optional && !done.contains(&step.id));
+            let mut remaining =
+                (self.lesson.required_steps(self.revision)).filter(|step| !done.contains(&step.id));
             remaining.any(|step| needs::uses_user(step, name))
         };
         for need in &mut ledger.needs {

@@ -211,6 +211,7 @@ impl Lab {
             .get_or_init(|| Baseline::new(self.starting_state(self.revision()).world));
         Some(Judge::new(
             lesson,
+            self.revision(),
             Rc::clone(baseline),
             self.custom_lesson.is_none(),
         ))
