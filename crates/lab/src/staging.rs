@@ -17,6 +17,8 @@ use dojo_lesson::{CertificateProblem, Change, Lesson, Stage, UserState, WorldCha
 use dojo_machine::MachineId;
 use dojo_world::{ClientFiles, NodeChange, Session, World, keys, registry};
 
+use crate::course::Scene;
+
 /// Simulated time between scripted commands, in microseconds.
 const TYPING_MICROS: u64 = 20_000_000;
 
@@ -219,6 +221,7 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
         } => {
             let user_type = parse_user_type(user_type)
                 .ok_or_else(|| StagingError::InvalidUserType(user_type.clone()))?;
+            let name = &Scene::new(world, None).resolve_username(name).to_owned();
             on_each_hsm(change, world, |address, world| {
                 let result = world.cluster.current_mut().update_hsm(address, |hsm| {
                     change_user(hsm, user_type, name, state, &world.salt, world.clock)

@@ -40,7 +40,7 @@ pub(super) fn unknown(authored: &LoadedLesson, start: &World) -> Vec<(usize, Str
         .filter(|it| it.field.ends_with(".goal"))
     {
         for name in names_in(&condition.goal) {
-            if !known.contains(&name.to_lowercase()) && !name.contains(['{', '*']) {
+            if !known.contains(&name.to_lowercase()) && !name.contains(['{', '*', '@']) {
                 let suggestion = did_you_mean(name, users.iter().copied());
                 let message = format!(
                     "goal: the user \"{name}\" isn't in the starting state or in any test{suggestion}"

@@ -31,7 +31,7 @@ pub(super) fn apply_change(change: &Change, world: &mut World) -> Result<(), Str
         check_address(server, world)?;
     }
     if let WorldChange::SetUser { name, .. } = &change.action
-        && !is_valid_user_name(name)
+        && !is_valid_user_name(name.strip_prefix('@').unwrap_or(name))
     {
         return Err(format!("\"{name}\" isn't a valid username"));
     }
