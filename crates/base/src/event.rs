@@ -182,7 +182,7 @@ pub enum Clue {
     },
     /// The tool couldn't connect to any of these `(host, port)` pairs.
     Unreachable(Vec<(String, u16)>),
-    /// The configuration file still has the installer's placeholder instead of an IP address.
+    /// The configuration file has no HSM's IP address, only whatever the installer put there.
     AddressPlaceholder,
     /// A key matches the filter, but the user can't see it.
     HiddenKey,

@@ -39,7 +39,7 @@ impl FailedCommand {
 pub(super) struct FailureLog {
     commands: u64,
     last: Option<Rc<FailedCommand>>,
-    /// Whether the latest command failed and then got a coach note or a notice, or completed a step.
+    /// Whether the latest command failed and then got a coach note or a notice, or was part of a step.
     is_explained: bool,
 }
 
@@ -51,6 +51,11 @@ impl FailureLog {
 
     pub(crate) fn forget(&mut self) {
         self.last = None;
+    }
+
+    /// Notes that the current step asked for the latest command's error.
+    pub(crate) fn expect(&mut self) {
+        self.is_explained = true;
     }
 
     pub(crate) fn observe(&mut self, effects: &[Effect]) {

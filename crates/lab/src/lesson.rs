@@ -1,10 +1,6 @@
 //! `Lab` methods that query a lesson's steps and hints, and update progress after each input.
 
-use dojo_base::{
-    console::{Console, Effect, PromptKind},
-    event::{Rejection, ToolEvent},
-    reason::Reason,
-};
+use dojo_base::console::{Console, Effect, PromptKind};
 use dojo_cluster::secret::Secret;
 use dojo_lesson::{Document, Fact, Inline, Lesson, Note, Quantifier, ReviewCheck, Situation, Step};
 use dojo_world::registry;
@@ -15,9 +11,6 @@ use crate::course::{
     self, Achievement, Counter, Guide, Hints, InputSource, Observation, Progress, Scene, StepState,
     Tally,
 };
-
-const USERNAME_RULES: &str = "Usernames must be 1 to 31 characters long and contain only letters, \
-    digits, or underscores. Hyphens and periods aren't allowed.";
 
 impl Lab {
     /// Returns the current lesson, or `None` in the sandbox.
@@ -334,21 +327,20 @@ impl Lab {
             events.extend_from_slice(console.events());
         }
 
-        // The tools don't say why a username is invalid. Lessons explain it with a coach note, but
-        // the sandbox needs a notice.
-        let is_bad_username = |event: &_| {
-            matches!(
-                event,
-                ToolEvent::CommandRejected(Rejection {
-                    reason: Reason::BadUserName,
-                    ..
-                })
-            )
-        };
-        let explains_username =
-            self.lesson.is_none() && console.events().iter().any(is_bad_username);
+        let mut notices = self.notices(id, console.events());
 
-        if let Some(Observation { completed, notes }) = self.observe(id, &mut console, cause) {
+        if let Some(observation) = self.observe(id, &mut console, cause) {
+            let Observation {
+                completed,
+                notes,
+                is_expected_error,
+            } = observation;
+            if is_expected_error {
+                self.failures.expect();
+            }
+            if !notes.is_empty() {
+                notices.clear();
+            }
             if !completed.is_empty() {
                 console.emit(Effect::Progress);
             }
@@ -368,16 +360,12 @@ impl Lab {
         self.record_ending();
 
         let mut effects = console.into_effects();
-        if explains_username {
-            // A front end stops reading at a standalone tool's exit.
-            let exit = effects
-                .iter()
-                .position(|effect| matches!(effect, Effect::Exit(_)));
-            effects.insert(
-                exit.unwrap_or(effects.len()),
-                Effect::Notice(USERNAME_RULES.to_owned()),
-            );
-        }
+        // A front end stops reading at a standalone tool's exit.
+        let exit = effects
+            .iter()
+            .position(|effect| matches!(effect, Effect::Exit(_)))
+            .unwrap_or(effects.len());
+        effects.splice(exit..exit, notices);
         self.display_passwords(&mut effects);
         self.failures.observe(&effects);
         effects.extend(self.waiting_effect(id));

@@ -23,6 +23,7 @@ mod grading;
 mod input;
 mod lesson;
 mod migrate;
+mod notices;
 mod passwords;
 mod practice;
 mod recording;

@@ -79,6 +79,12 @@ pub fn parse(text: &str) -> Result<Vec<Server>, String> {
     Ok(servers)
 }
 
+/// Returns `true` if a configuration file is well formed, but no one has put an address in it.
+pub(super) fn lacks_address(text: &str) -> bool {
+    saved::read::<File>(text)
+        .is_ok_and(|file| file.servers.iter().all(|entry| entry.hostname.is_empty()))
+}
+
 /// Returns the hostnames of the enabled servers in a CMU configuration file, in order. The list is
 /// empty if the file is invalid.
 pub fn configured_hosts(text: &str) -> Vec<String> {

@@ -51,10 +51,13 @@ impl Cmu {
                 inferred::CONFIG_UNREADABLE,
                 &[("path", path)],
             ));
+            let clue = (file.as_deref())
+                .is_some_and(|file| config::lacks_address(&String::from_utf8_lossy(file)))
+                .then_some(Clue::AddressPlaceholder);
             context
                 .console
                 .explain(file.and_then(|file| diagnosis::explain(path, &file, Expected::Text)));
-            commands::report_startup_error(Reason::ConfigFile, None, context);
+            commands::report_startup_error(Reason::ConfigFile, clue, context);
             return Outcome::Exited(1);
         };
 

@@ -115,6 +115,8 @@ pub(crate) struct Observation {
     pub completed: Vec<String>,
     /// The IDs of the coach notes that the input triggered.
     pub notes: Vec<String>,
+    /// Whether a command failed in a way that the current step's goal asks for.
+    pub is_expected_error: bool,
 }
 
 impl Progress {
@@ -291,8 +293,11 @@ impl Progress {
 
         let mut completed = Vec::new();
         let mut is_after_current = false;
+        let mut is_expected_error = false;
         for (step, matches) in step_matches {
             let is_current = current.as_ref() == Some(&step.id);
+            is_expected_error |=
+                is_current && matches.iter().any(|it| it.name == "command-refused");
             let can_complete = !lesson.ends_on_confirmation(step)
                 || (is_current && cause == InputSource::DoneCheck);
             let is_accepted = self.update_step(step, matches, scene, can_complete)
@@ -306,7 +311,11 @@ impl Progress {
             }
             is_after_current |= is_current && !step.stays_open;
         }
-        Observation { completed, notes }
+        Observation {
+            completed,
+            notes,
+            is_expected_error,
+        }
     }
 
     /// Skips to the end of every audit log, so that existing events aren't credited to the learner.
