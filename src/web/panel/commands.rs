@@ -190,6 +190,9 @@ fn command_section(handle: &LabHandle, entry: &Command, tool: Option<&'static st
             if let Some(note) = entry.note {
                 <p>{ marked_up(note) }</p>
             }
+            if let Some(file) = entry.file {
+                <pre class="syntax" translate="no">{ file }</pre>
+            }
             { for equivalents }
         </section>
     }

@@ -173,6 +173,10 @@ impl Page {
             self.item("  - ", &format!("{param}: {help}"));
         }
         self.verbatim("Examples:", command.examples);
+        self.verbatim(
+            "File format:",
+            command.file.into_iter().flat_map(str::lines),
+        );
         let describe = |other: &Command| format!("{}: {}", other.tool_name(), other.row.name);
         self.verbatim("Equivalents:", command.equivalents().map(describe));
     }
@@ -271,6 +275,7 @@ fn to_json(found: &Found) -> Value {
             object["syntax"] = json!(command.row.syntax);
             object["examples"] = json!(command.examples);
             object["note"] = json!(command.note);
+            object["file"] = json!(command.file);
             object["equivalents"] = command.equivalents().map(|it| &*it.id).collect();
         }
         Body::Answer(answer) => {

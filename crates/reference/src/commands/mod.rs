@@ -34,6 +34,8 @@ pub struct Command {
     pub examples: &'static [String],
     /// Advice that the tool's help leaves out, with code in backticks.
     pub note: Option<&'static str>,
+    /// An example of the file that the command reads, if the learner has to write it.
+    pub file: Option<&'static str>,
     pub(super) keywords: &'static [String],
     replaced_by: &'static [String],
 }
@@ -45,6 +47,7 @@ struct Details {
     keywords: Vec<String>,
     replaced_by: Vec<String>,
     note: Option<String>,
+    file: Option<String>,
 }
 
 static DETAILS: LazyLock<BTreeMap<String, Details>> = LazyLock::new(|| {
@@ -112,6 +115,7 @@ fn collect(era: Era) -> Vec<Command> {
                     is_setup,
                     examples: details.map_or(&[], |it| &it.examples),
                     note: details.and_then(|it| it.note.as_deref()),
+                    file: details.and_then(|it| it.file.as_deref()),
                     keywords: details.map_or(&[], |it| &it.keywords),
                     replaced_by: details.map_or(&[], |it| &it.replaced_by),
                 });

@@ -197,6 +197,10 @@ fn command(command: &'static Command) -> Html {
                 <h3>{ if command.examples.len() == 1 { "Example" } else { "Examples" } }</h3>
                 { for command.examples.iter().map(|example| text_element("pre", "", example)) }
             }
+            if let Some(file) = command.file {
+                <h3>{ "File format" }</h3>
+                <pre translate="no">{ file }</pre>
+            }
             { for equivalents }
         </>
     }
