@@ -71,7 +71,7 @@ async fn completing_steps_activates_cluster() {
     let next = page
         .get("[aria-label='Lesson result'] a.button:not(.primary)")
         .get_attribute("href");
-    assert_eq!(next.as_deref(), Some("#/lesson/users"));
+    assert_eq!(next.as_deref(), Some("#/lesson/set-up-cmu"));
 
     page.close().await;
     let course = TestPage::open("#/course/operate-with-cmu").await;

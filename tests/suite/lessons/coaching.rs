@@ -71,7 +71,13 @@ fn common_mistakes_trigger_exactly_one_note_in_every_lesson() {
                 continue;
             }
             let mut terminal = Terminal::lesson(&lesson.id);
-            terminal.play(&["^connect"]);
+            // CMU can't start in this lesson until the client is set up.
+            let is_new_client = lesson.id == "set-up-cmu";
+            terminal.play(&[if is_new_client {
+                "^before prove"
+            } else {
+                "^connect"
+            }]);
             let mut notes = notes_after(&mut terminal, lines);
 
             // Keep only the notes about mistakes, which are the ones that have a `takeaway`.

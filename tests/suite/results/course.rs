@@ -125,12 +125,12 @@ pub(super) fn report(class: &Submissions) -> CourseReport {
     CourseReport::all(class, &results::grades(&class.results)).remove(0)
 }
 
-/// Returns each learner's status in the first two lessons.
+/// Returns each learner's status in the activation and in `users`.
 fn statuses(report: &CourseReport) -> Vec<[String; 2]> {
     report
         .rows
         .iter()
-        .map(|row| [0, 1].map(|lesson| row.lessons[lesson].label()))
+        .map(|row| [0, 2].map(|lesson| row.lessons[lesson].label()))
         .collect()
 }
 
