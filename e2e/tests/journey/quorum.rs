@@ -280,6 +280,8 @@ fn show_me_points_to_recovery_in_other_terminal() {
     run_in_tool(&page, "loginHSM CO admin co12345", CMU_PROMPT);
     run_in_tool(&page, "createUser CO kim password1", CONFIRM_PROMPT);
     run_in_tool(&page, "y", CMU_PROMPT);
+    run_in_tool(&page, "changePswd CO kim password1", CONFIRM_PROMPT);
+    run_in_tool(&page, "y", CMU_PROMPT);
 
     // Lock out the admin while the second terminal is still logged in.
     page.click("Client instance");

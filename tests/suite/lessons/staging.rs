@@ -323,6 +323,12 @@ fn every_change_in_the_built_in_lessons_can_be_applied() {
             .unwrap()
             .world(Flavour::Linux, 1);
         for change in &lesson.changes {
+            // The user may be one that the learner creates.
+            if let (Some(step), WorldChange::SetUser { .. }) = (&change.after, &change.action) {
+                let mut terminal = Terminal::before(&lesson.id, step);
+                terminal.play_solution(step);
+                world = terminal.lab.world().clone();
+            }
             assert_eq!(
                 staging::apply(change, &mut world),
                 Ok(()),
