@@ -1,5 +1,8 @@
 //! Tests that guided lessons ask the learner to decide something, not only to paste commands.
 
+use std::collections::BTreeSet;
+
+use dojo_base::clock::Era;
 use dojo_lab::course::{self, COURSES};
 use dojo_lesson::{Block, Step};
 
@@ -43,7 +46,7 @@ fn every_guided_lesson_has_two_decisions() {
 
 /// Run with `--nocapture` to see every course's share.
 #[test]
-fn at_most_half_of_the_steps_about_users_and_keys_only_paste() {
+fn about_half_of_the_steps_about_users_and_keys_only_paste() {
     for course in &COURSES {
         let steps: Vec<_> = (course.lessons().iter())
             .flat_map(|lesson| course::built_in(lesson.linux.id).unwrap().steps)
@@ -54,8 +57,66 @@ fn at_most_half_of_the_steps_about_users_and_keys_only_paste() {
             course.id,
             steps.len()
         );
-        if ["manage-users", "work-with-keys"].contains(&course.id) {
-            assert!(pasted * 2 <= steps.len(), "{}", course.id);
+        let limit = match course.id {
+            "manage-users" | "work-with-keys" => 50,
+            "operate-with-cmu" => 55,
+            _ => continue,
+        };
+        assert!(pasted * 100 <= steps.len() * limit, "{}", course.id);
+    }
+}
+
+/// Returns the HSM tools' and AWS's subcommands in a step's code blocks, apart from quitting.
+/// What an `aws` command with `--query` teaches is the query, so that's part of its name.
+fn printed_subcommands(step: &Step) -> BTreeSet<String> {
+    let lines = step.text.0.iter().flat_map(|block| match block {
+        Block::Code(code) => code.lines().collect(),
+        _ => Vec::new(),
+    });
+    let known = dojo_reference::commands(Era::Y2026).iter();
+    let known = known.filter(|it| !it.is_setup || it.program().starts_with("configure"));
+    let names: Vec<_> = known
+        .filter(|it| it.tool != "openssl")
+        .map(|it| it.row.name.as_str())
+        .filter(|name| !["quit", "exit"].contains(name))
+        .collect();
+    lines
+        .filter_map(|line| {
+            let line = format!(" {} ", line.replace('/', " "));
+            let in_line = names
+                .iter()
+                .filter(|name| line.contains(&format!(" {name} ")));
+            let name = in_line.max_by_key(|name| name.len())?;
+            let query = line
+                .split("--query ")
+                .nth(1)
+                .and_then(|it| it.split(" --").next());
+            Some(format!("{name} {}", query.unwrap_or_default().trim()))
+        })
+        .collect()
+}
+
+/// Run with `--nocapture` to see the steps.
+#[test]
+fn at_most_one_step_in_ten_prints_only_what_an_earlier_lesson_printed() {
+    for course in &COURSES {
+        let mut taught = BTreeSet::new();
+        let mut repeats = Vec::new();
+        let mut total = 0;
+        for lesson in course.lessons() {
+            let steps = course::built_in(lesson.linux.id).unwrap().steps;
+            for step in &steps {
+                let printed = printed_subcommands(step);
+                if !printed.is_empty() && printed.is_subset(&taught) {
+                    repeats.push(format!("{} {}", lesson.linux.id, step.id));
+                }
+            }
+            total += steps.len();
+            taught.extend(steps.iter().flat_map(printed_subcommands));
         }
+        let summary = format!("{}: {} of {total}: {repeats:?}", course.id, repeats.len());
+        println!("{summary}");
+        assert!(!taught.is_empty(), "{summary}");
+        assert!(repeats.len() * 10 <= total, "{summary}");
     }
 }

@@ -11,6 +11,7 @@ mod activation_drills;
 mod authoring;
 mod catalog;
 mod cli_drills;
+mod cmu_course;
 mod coaching;
 mod common;
 mod copying;
