@@ -164,8 +164,8 @@ async fn suggests_lesson_after_last_completed_one() {
     for (last, next) in [
         ("activate-cloudhsm-cli-linux", "second-admin-and-hsm"),
         // Completing either activation lesson is enough to move on.
-        ("activate-linux", "users"),
-        ("activate-windows", "users"),
+        ("activate-linux", "set-up-cmu"),
+        ("activate-windows", "set-up-cmu"),
         // After the last lesson in a course, the suggestion wraps around to the first.
         ("quorum-cloudhsm-cli", "users-cloudhsm-cli"),
     ] {

@@ -852,7 +852,7 @@ async fn step_completed_early_still_shows_instructions() {
     })
     .await;
     page.click("Skip the question").await;
-    assert_contains(&page.text(".completed-early"), "loginHSM CO admin");
+    assert_contains(&page.text(".completed-early"), "so log in as admin");
 }
 
 #[wasm_bindgen_test]

@@ -66,7 +66,8 @@ async fn course_results_fill_one_table_and_gradebook() {
         "Unaided (unverified)",
         "Pending",
         &format!("<img src=x>Pending0 of {total}"),
-        &format!("1 of {total} completed"),
+        // Ann's file was saved when the course had 11 lessons.
+        "1 of 11 completed",
     ] {
         assert_contains(&page.text(".course-grades"), text);
     }

@@ -42,6 +42,7 @@ fn the_planted_typo_follows_the_chosen_name_and_is_not_the_learners_mistake() {
 
         terminal.play(&[&format!("changePswd CO {name} Own-Passw0rd"), "y", &login]);
         assert_eq!(terminal.lab.current_step().unwrap().id, "lose", "{name}");
+        assert!(terminal.notes.iter().any(|it| it == "typo-was-planted"));
         let claim = Claim::of_lab(terminal.lab.lesson().unwrap(), &terminal.lab);
         assert_eq!(claim.mistakes, [], "{name}");
     }
