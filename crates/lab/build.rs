@@ -132,13 +132,15 @@ fn placement(section: &Section, lesson: &Listing) -> String {
     let leaves = lesson.leaves.iter().map(|it| format!("KeptFiles::{it:?}"));
     format!(
         "Placement {{ name: {:?}, kind: LessonKind::{:?}, section_title: {:?}, \
-         has_runbook: {}, has_surprises: {}, leaves: &[{}] }}",
+         has_runbook: {}, has_surprises: {}, leaves: &[{}], drill: {:?}, tool: {:?} }}",
         lesson.name(),
         section.kind,
         section.title,
         lesson.runbook,
         lesson.surprises,
         leaves.collect::<Vec<_>>().join(", "),
+        lesson.drill,
+        lesson.tool,
     )
 }
 

@@ -372,6 +372,15 @@ impl Lab {
         effects
     }
 
+    /// Updates the checkpoints after a change that no program made, such as closing a terminal.
+    pub(super) fn recheck_checkpoints(&mut self) {
+        let state = &mut self.state;
+        if let Some((lesson, progress)) = self.lesson.as_deref().zip(state.progress.as_mut()) {
+            let scene = Scene::new(&state.world, state.sessions.get(&FIRST_TERMINAL));
+            progress.update_checkpoints(lesson, &[], &scene);
+        }
+    }
+
     /// Adds each check's status to the tally, if the lesson requires a passing review.
     fn record_review(&mut self) {
         let is_required = self.lesson().is_some_and(|lesson| {

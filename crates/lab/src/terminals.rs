@@ -254,6 +254,7 @@ impl Lab {
         self.asking.cancel(terminal);
         if let Some(closed) = self.state.sessions.remove(&terminal) {
             self.drop_lost_clients(|client| client != closed.client());
+            self.recheck_checkpoints();
             self.record(terminal, RecordedInput::Close);
         }
     }

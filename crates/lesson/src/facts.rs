@@ -245,6 +245,8 @@ pub enum Fact {
     },
     /// On every HSM, enough officers have registered keys to meet each service's quorum.
     EnoughApprovers,
+    /// On every HSM, at least this many different quorum keys are registered.
+    Approvers(u32),
     /// HSM Dojo simulates every command and option that the learner has used.
     AllSimulated,
     /// A `.pub` file on the client instance contains a private key.
@@ -568,6 +570,9 @@ pub static FACTS: &[FactKind] = &[
         })
     }),
     kind("enough-approvers", &[], |_| Ok(Fact::EnoughApprovers)),
+    kind("approvers", &["least"], |fields| {
+        Ok(Fact::Approvers(fields.least()?))
+    }),
     kind("token", &["service", "approvals"], |fields| {
         let approvals = match fields.optional("approvals") {
             Some(_) => fields.number("approvals")?,

@@ -285,9 +285,9 @@ pub struct Step {
 }
 
 impl Step {
-    /// Iterates over the checkpoints that apply to an attempt that began at `revision`.
-    pub fn checkpoints_at(&self, revision: u32) -> impl Iterator<Item = &Checkpoint> {
-        (self.checkpoints.iter()).filter(move |checkpoint| checkpoint.since <= Some(revision))
+    /// Iterates over the checkpoints that an attempt has to meet if it began at `revision`.
+    pub fn required_checkpoints(&self, revision: u32) -> impl Iterator<Item = &Checkpoint> {
+        (self.checkpoints.iter()).filter(move |it| !it.optional && it.since <= Some(revision))
     }
 
     /// Iterates over every condition that decides whether the step is complete.
@@ -311,6 +311,9 @@ pub struct Checkpoint {
     /// When the learner has to meet `goal` again. Only events from the latest input match.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undone_by: Option<Goal>,
+    /// Whether the checkpoint only activates other event patterns, and doesn't have to be met.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub optional: bool,
     /// The lesson revision that added the checkpoint. An earlier attempt doesn't have to meet it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since: Option<u32>,

@@ -86,6 +86,16 @@ impl Entry {
         self.has_runbook() && self.placement().is_some_and(|it| it.has_surprises)
     }
 
+    /// Returns the drill that the learner is ready for after this lesson.
+    pub fn drill(&self) -> Option<Exercise> {
+        Exercise::find(self.placement()?.drill?)
+    }
+
+    /// Returns the name of the tool that prints a troubleshooting scenario's error.
+    pub fn tool(&self) -> Option<&'static str> {
+        self.placement()?.tool
+    }
+
     /// Returns the files that the later lessons in the build course start with.
     pub(crate) fn leaves(&self) -> &'static [KeptFiles<&'static str>] {
         self.placement().map_or(&[], |placement| placement.leaves)
@@ -142,6 +152,8 @@ struct Placement {
     has_runbook: bool,
     has_surprises: bool,
     leaves: &'static [KeptFiles<&'static str>],
+    drill: Option<&'static str>,
+    tool: Option<&'static str>,
 }
 
 /// One placement for each entry in [`CATALOG`].

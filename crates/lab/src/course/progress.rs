@@ -455,11 +455,11 @@ impl Progress {
     }
 
     fn open_checkpoints<'a>(&self, step: &'a Step) -> impl Iterator<Item = &'a Checkpoint> {
-        step.checkpoints_at(self.revision)
+        step.required_checkpoints(self.revision)
             .filter(|it| !self.checkpoints.contains(&it.id))
     }
 
-    pub(super) fn update_checkpoints(
+    pub(crate) fn update_checkpoints(
         &mut self,
         lesson: &Lesson,
         events: &[MatchableEvent],

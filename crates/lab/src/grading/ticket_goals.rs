@@ -76,7 +76,7 @@ impl Ticket<'_> {
             let met = self.is_complete || condition.is_met(&self.now, &happened);
             goals.push(self.result(condition, met, &happened));
         }
-        for checkpoint in step.checkpoints_at(progress.revision()) {
+        for checkpoint in step.required_checkpoints(progress.revision()) {
             let happened = |pattern: &EventPattern| progress.has_matched(&checkpoint.id, pattern);
             // A safeguard isn't recorded as passed until the first input.
             let is_intact = [&self.start, &self.now]

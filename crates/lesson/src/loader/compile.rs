@@ -495,6 +495,7 @@ impl Source<'_> {
                 RawGoal::to_goal_with_messages,
             ),
             undone_by: raw.undone_by.as_ref().map(trigger),
+            optional: raw.optional,
             since: raw.since,
         }
     }

@@ -130,6 +130,11 @@ pub(super) const FACT_DESCRIPTIONS: &[(&str, &[&str], &str)] = &[
         "Every HSM has enough registered approvers for each service's quorum.",
     ),
     (
+        "approvers",
+        &["least"],
+        "On every HSM, at least this many users have registered different quorum keys.",
+    ),
+    (
         "token",
         &["service"],
         "The terminal has a quorum token with at least this many approvals.",

@@ -248,6 +248,7 @@ fn fact_is_false(fact: &Fact) -> Option<String> {
         | Fact::ServerNumber { .. }
         | Fact::CanRestoreUser
         | Fact::EnoughApprovers
+        | Fact::Approvers(_)
         | Fact::StillExists(_)
         | Fact::OriginalKeyWith { .. }
         | Fact::PasswordUnchanged { .. }

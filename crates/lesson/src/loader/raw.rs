@@ -393,6 +393,9 @@ pub(super) struct RawCheckpoint {
     pub goal: Spanned<RawGoal>,
     /// When the learner has to meet it again. Only events from the latest command match.
     pub undone_by: Option<Spanned<RawGoal>>,
+    /// If `true`, it doesn't have to be met. It only tells an event's `after` when to count.
+    #[serde(default)]
+    pub optional: bool,
     /// The revision of a built-in lesson that added the checkpoint. Labs started earlier skip it.
     pub since: Option<u32>,
 }

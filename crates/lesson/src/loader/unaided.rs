@@ -1,7 +1,7 @@
 //! Derives a lesson's unaided version from its `[unaided]` table.
 //!
-//! The result is an ordinary lesson with the same preset and a single step, so it's saved,
-//! replayed, graded, and tested like any other.
+//! The result is an ordinary lesson with a single step, so it's saved, replayed,
+//! graded, and tested like any other.
 
 use serde::Deserialize;
 
@@ -37,6 +37,8 @@ pub(super) struct RawUnaided {
     /// The logins that the ticket gives. The guided lesson's aren't inherited.
     #[serde(default)]
     credentials: Vec<RawCredential>,
+    /// A preset to start from instead of the guided lesson's. None of that lesson's changes apply.
+    world: Option<Spanned<String>>,
     /// More changes to the starting state.
     #[serde(default)]
     changes: Vec<Spanned<RawChange>>,
@@ -171,6 +173,10 @@ impl Source<'_> {
         guided
             .changes
             .retain(|change| change.get_ref().after.is_none() && change.get_ref().until.is_none());
+        if let Some(world) = unaided.world.take() {
+            guided.world = world;
+            guided.changes.clear();
+        }
         guided.changes.append(&mut unaided.changes);
         guided.intends = unaided.intends.take().or(guided.intends);
         guided.credentials = std::mem::take(&mut unaided.credentials);

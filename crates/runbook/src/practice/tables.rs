@@ -52,6 +52,7 @@ fn checkpoint(id: String, goal: &Goal) -> Checkpoint {
         id,
         goal: goal.clone(),
         undone_by: None,
+        optional: false,
         since: None,
     }
 }

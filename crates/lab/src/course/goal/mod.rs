@@ -7,7 +7,7 @@
 mod aws;
 mod event;
 
-use std::rc::Rc;
+use std::{collections::BTreeSet, rc::Rc};
 
 use dojo_base::{bytes::to_hex, crypto::der, program::InputKind};
 use dojo_cluster::{
@@ -216,6 +216,9 @@ impl dojo_lesson::FactSource for Scene<'_> {
                     service.is_some_and(|service| hsm.m_value(service) == *value)
                 })
             }
+            Fact::Approvers(min) => self.check_hsms(&Quantifier::Everywhere, &|hsm| {
+                different_quorum_keys(hsm) >= *min as usize
+            }),
             Fact::EnoughApprovers => {
                 self.check_hsms(&Quantifier::Everywhere, &has_enough_approvers)
             }
@@ -461,6 +464,16 @@ fn unlocked_officers(hsm: &Hsm) -> usize {
 
 /// Returns `true` if enough users have registered quorum keys to reach each service's quorum
 /// minimum (its M value).
+/// Counts the registered quorum keys, ignoring how each one's PEM text is wrapped.
+fn different_quorum_keys(hsm: &Hsm) -> usize {
+    let keys = hsm
+        .users()
+        .iter()
+        .filter_map(|user| user.quorum_key()?.pem());
+    let keys = keys.map(|pem| pem.split_whitespace().collect::<String>());
+    keys.collect::<BTreeSet<_>>().len()
+}
+
 fn has_enough_approvers(hsm: &Hsm) -> bool {
     let approvers = hsm
         .users()

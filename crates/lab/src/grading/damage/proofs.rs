@@ -11,7 +11,7 @@ use dojo_world::{
 
 /// Lists what must have worked at some point if `step`'s goal and checkpoints are met.
 pub(super) fn of_step(step: &Step, revision: u32, world: &World) -> Vec<Need> {
-    let checkpoints = step.checkpoints_at(revision).map(|it| &it.goal);
+    let checkpoints = step.required_checkpoints(revision).map(|it| &it.goal);
     let mut needs = Vec::new();
     for event in checkpoints.chain([&step.goal]).flat_map(required_events) {
         let cluster = match field(event, "address") {

@@ -79,6 +79,10 @@ pub struct Listing {
     /// The files that the later lessons in the build course start with.
     #[serde(default)]
     pub leaves: Vec<KeptFiles<String>>,
+    /// The ID of the drill that the lesson prepares the learner for.
+    pub drill: Option<String>,
+    /// The name of the tool that prints a troubleshooting scenario's error.
+    pub tool: Option<String>,
 }
 
 /// Files that a lesson tells the learner to keep. The catalog has them with `&str` for `Text`.
