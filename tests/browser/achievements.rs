@@ -22,7 +22,7 @@ const ACTIVATE: [&str; 7] = [
     "loginHSM PRECO admin password",
     "changePswd PRECO admin Own-Passw0rd",
     "y",
-    "logoutHSM",
+    "listUsers",
     "loginHSM CO admin Own-Passw0rd",
     "quit",
 ];

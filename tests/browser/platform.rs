@@ -116,7 +116,6 @@ impl Launch {
             "loginHSM PRECO admin password",
             "changePswd PRECO admin Own-Passw0rd",
             "y",
-            "logoutHSM",
             "loginHSM CO admin Own-Passw0rd",
             "quit",
         ];

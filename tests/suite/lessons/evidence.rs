@@ -123,7 +123,8 @@ fn every_ticket_requirement_has_a_shortcut_that_fails_it() {
         let Goal::AllOf(conditions) = &ticket.goal else {
             panic!("{} has only one condition", entry.id);
         };
-        let checkpoints = ticket.checkpoints.iter().map(|it| &it.goal);
+        let checkpoints = ticket.required_checkpoints(authored.lesson.revision);
+        let checkpoints = checkpoints.map(|it| &it.goal);
         for message in conditions.iter().chain(checkpoints).flat_map(requirements) {
             // One host is enough, since the Linux and Windows versions share their conditions.
             let unaided = checked

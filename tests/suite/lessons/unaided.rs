@@ -20,13 +20,12 @@ use crate::support::{
 };
 
 const ACTIVATION: &str = "activate-linux-unaided";
-const ACTIVATE: [&str; 6] = [
+const ACTIVATE: [&str; 5] = [
     "^connect",
     "^start",
     "loginHSM PRECO admin password",
     "changePswd PRECO admin Own-Passw0rd",
     "y",
-    "logoutHSM",
 ];
 const LOG_IN: &str = "loginHSM CO admin Own-Passw0rd";
 
@@ -214,9 +213,11 @@ fn a_checkpoint_has_to_be_met_again_after_it_is_undone() {
         "^done",
     ]);
     assert!(!terminal.lab.is_complete());
-    assert_eq!(terminal.lab.step_feedback(FIRST_TERMINAL, true).len(), 1);
+    assert_eq!(terminal.lab.step_feedback(FIRST_TERMINAL, true).len(), 2);
 
-    terminal.play(&["^start", "loginHSM CO admin Untested-1", "quit", "^done"]);
+    let log_in = "loginHSM CO admin Untested-1";
+    terminal.play(&["^start", log_in, "changePswd CO admin Untested-1", "y"]);
+    terminal.play(&[log_in, "quit", "^done"]);
     assert_eq!(terminal.lab.achievement(), Some(Achievement::Unaided));
     assert_eq!(dojo_view::unaided_version(&terminal.lab), None);
 }

@@ -170,7 +170,7 @@ fn asking_why_in_unaided_work_counts_as_a_hint() {
         (format!("{mistake}:why\n"), "Completed"),
     ] {
         let solution = "loginHSM PRECO admin password\nchangePswd PRECO admin Own-Passw0rd\ny\n\
-            logoutHSM\nloginHSM CO admin Own-Passw0rd\nquit\n:done\n";
+            loginHSM CO admin Own-Passw0rd\nquit\n:done\n";
         let output = run(
             native.dojo(&["--lesson", id, "--connect"]),
             lines + solution,

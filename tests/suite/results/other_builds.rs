@@ -17,7 +17,7 @@ use crate::support::{
 
 const TICKET: &str = "activate-linux-unaided";
 
-const WITH_SECOND_OFFICER: [&str; 9] = [
+const WITH_SECOND_OFFICER: [&str; 8] = [
     "^connect",
     "^start",
     "loginHSM PRECO admin password",
@@ -25,7 +25,6 @@ const WITH_SECOND_OFFICER: [&str; 9] = [
     "y",
     "createUser CO deputy Other-Passw0rd",
     "y",
-    "logoutHSM",
     "loginHSM CO admin Own-Passw0rd",
 ];
 
