@@ -404,3 +404,28 @@ fn verify_mentions_another_version_once_for_a_file_and_once_for_its_learner() {
         "{text}"
     );
 }
+
+#[test]
+fn every_cmu_ticket_counts_in_an_exam_a_course_result_and_a_learning_platform() {
+    let lessons = Course::find("operate-with-cmu").unwrap().lessons();
+    for (index, lesson) in lessons.iter().enumerate() {
+        let Some(ticket) = lesson.linux.unaided else {
+            continue;
+        };
+        for exam in [None, Some(60)] {
+            let mut learner = Learner::start(ticket.id, 1, exam);
+            let step = &course::built_in(ticket.id).unwrap().steps[0];
+            script::run(&mut learner, &step.solution).unwrap();
+            learner.send(Input::Check);
+
+            let file = course_file("Ann", [learner.result("")]);
+            let report = report(&open(&[file.to_json().unwrap()]));
+            let grade = &report.rows[0].lessons[index];
+            assert_eq!(grade.percent, Some(100), "{}", ticket.id);
+
+            let mut record = dojo_classroom::platform::Record::new(1);
+            record.observe(&learner.lab);
+            assert_eq!(record.score(), Some(100), "{}", ticket.id);
+        }
+    }
+}
