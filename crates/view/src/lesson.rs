@@ -97,6 +97,12 @@ pub fn unaided_version(lab: &Lab) -> Option<&'static Entry> {
     Exercise::find(&lab.lesson()?.id)?.entry.unaided
 }
 
+/// Returns the drill to offer after the lab's lesson, if there is one.
+pub fn next_drill(lab: &Lab) -> Option<Exercise> {
+    let entry = Exercise::find(&lab.lesson()?.id)?.entry;
+    entry.drill().filter(|_| !lab.is_exam())
+}
+
 /// Returns the step whose explanation belongs above the current step: the last one that the learner
 /// completed in order. Steps that were completed early are shown separately, in full.
 pub fn last_completed_step(lab: &Lab) -> Option<&Step> {

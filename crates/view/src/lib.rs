@@ -59,8 +59,8 @@ pub use keys::{KeyRow, keys};
 pub use lesson::{
     COMPLETED_EARLY_HEADING, CONCEALED_MESSAGE, DIAGNOSIS_HEADING, FINDINGS_HEADING,
     MISSING_HEADING, MISTAKES_HEADING, OPTIONAL_STEP_OFFER, RECAP_HEADING, SITUATION_HEADING,
-    achievement_reason, completion_heading, last_completed_step, offered_step, split_at_command,
-    step_position, step_progress, unaided_version,
+    achievement_reason, completion_heading, last_completed_step, next_drill, offered_step,
+    split_at_command, step_position, step_progress, unaided_version,
 };
 pub use listing::{FileRow, file, listing};
 pub use pulse::{Pulse, Pulses};

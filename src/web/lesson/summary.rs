@@ -69,6 +69,7 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
             { above }
             <div class="takeaways spoken">
                 { earned(lab, score.map(|label| html! { <Badge {label} /> })) }
+                { drill_link(lab) }
                 { recap(dojo_view::FINDINGS_HEADING, &lesson.findings) }
                 { recap(dojo_view::DIAGNOSIS_HEADING, &lesson.diagnosis) }
                 { recap(dojo_view::RECAP_HEADING, &lesson.recap) }
@@ -80,6 +81,16 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
             { below }
         </>
     }
+}
+
+fn drill_link(lab: &Lab) -> Option<Html> {
+    let drill = dojo_view::next_drill(lab)?;
+    Some(html! {
+        <p class="drill-offer">
+            { "You're ready to practice on a broken cluster: " }
+            { link(&addresses::lesson_hash(&drill.id()), drill.entry.title) }
+        </p>
+    })
 }
 
 /// Links from a CMU lesson to the version for new clusters, if it has one.

@@ -147,6 +147,12 @@ fn lesson_item(
                     </a>
                 </p>
             }
+            if let Some(drill) = entry.drill() {
+                <p class="help">
+                    { "After this lesson: " }
+                    <a class="second-link" href={lesson_hash(&drill.id())}>{ drill.entry.title }</a>
+                </p>
+            }
             if system == Flavour::Windows && lesson.windows.is_none() {
                 <p class="help">{ "This lesson uses Linux." }</p>
             }

@@ -149,13 +149,18 @@ pub(crate) fn scenario_card(
             href={lesson_hash(scenario.id)}
         >
             <code translate="no" class="symptom">{ ellipsis }{ symptom }</code>
-            if achievement == Some(Achievement::Watched) {
-                { achievement_badge(Achievement::Watched) }
-            } else if achievement.is_some() {
-                <Badge label="Solved" tone={Tone::Success} />
-            } else {
-                <Badge label={format!("{} min", scenario.minutes)} />
-            }
+            <p class="row">
+                if let Some(label) = scenario.tool() {
+                    <Badge {label} />
+                }
+                if achievement == Some(Achievement::Watched) {
+                    { achievement_badge(Achievement::Watched) }
+                } else if achievement.is_some() {
+                    <Badge label="Solved" tone={Tone::Success} />
+                } else {
+                    <Badge label={format!("{} min", scenario.minutes)} />
+                }
+            </p>
         </Card>
     }
 }

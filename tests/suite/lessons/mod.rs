@@ -12,6 +12,7 @@ mod authoring;
 mod catalog;
 mod cli_drills;
 mod cmu_course;
+mod cmu_tickets;
 mod coaching;
 mod common;
 mod copying;

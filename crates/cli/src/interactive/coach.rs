@@ -525,6 +525,10 @@ fn debrief(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
             lesson.id
         ));
     }
+    if let Some(drill) = dojo_view::next_drill(lab) {
+        let id = drill.id();
+        lines.push(format!("Practice with a drill: hsm-dojo --lesson {id}"));
+    }
     if let Some(next) = &lesson.next {
         lines.push(format!("Next lesson: hsm-dojo --lesson {next} --connect"));
         lines.push("To leave this lesson first, press Ctrl-D until hsm-dojo exits.".to_owned());
