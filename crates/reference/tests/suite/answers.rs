@@ -2,12 +2,13 @@
 
 use std::collections::VecDeque;
 
+use dojo_base::{clock::Era, console::PromptKind};
 use dojo_cluster::{
     cloud::Node,
     hsm::{Hsm, UserType},
 };
 use dojo_reference::answers;
-use dojo_test_lab::{Terminal, assert_contains, assert_not_contains};
+use dojo_test_lab::{Terminal, assert_contains, assert_not_contains, assert_occurrences};
 
 use crate::diagnosis::script;
 
@@ -240,4 +241,65 @@ fn creating_a_user_again_adds_it_to_the_hsm_that_was_joining() {
     reader.follow_with(&["password1", "password1"]);
     assert_not_contains(&reader.play("$CLI user list"), "inconsistent");
     reader.finish();
+}
+
+/// Starts CMU as an officer, and runs the answer's CMU and OpenSSL commands in order.
+fn follow_in_cmu(id: &str, start: &str, setup: &str) -> Terminal {
+    let mut terminal = script::open(start);
+    script::play(setup, &mut terminal);
+    let answer = answers().iter().find(|it| it.id == id).unwrap();
+    let code = (answer.details.iter()).flat_map(|text| text.split('`').skip(1).step_by(2));
+    for command in code.filter(|it| it.starts_with(char::is_lowercase)) {
+        terminal.screen.clear();
+        let prefix = if command.starts_with("openssl") {
+            "$ "
+        } else {
+            ""
+        };
+        terminal.play(&[format!("{prefix}{command}")]);
+        let password = if command.contains(" admin ") {
+            "co12345"
+        } else {
+            "Own-Passw0rd"
+        };
+        loop {
+            match terminal.prompt_kind() {
+                Some(PromptKind::Hidden) => terminal.play(&[password]),
+                Some(PromptKind::Answer) => terminal.play(&["y"]),
+                _ => break,
+            }
+        }
+        for failure in [" failed\n", " failed on server", "HSM Error"] {
+            assert_not_contains(&terminal.screen, failure);
+        }
+    }
+    terminal
+}
+
+#[test]
+fn a_locked_officer_can_log_in_again() {
+    let setup = format!("@cmu{}", "\nloginHSM CO officer1 incorrect".repeat(6));
+    let terminal = follow_in_cmu("unlock-officer", "quorum", &setup);
+    assert_occurrences(&terminal.screen, "loginHSM success", 2);
+}
+
+#[test]
+fn resynchronizing_leaves_the_same_users_and_passwords_everywhere() {
+    let mut terminal = follow_in_cmu("resync-users", "out-of-sync", "@co");
+    for login in [
+        "CO example_officer Own-Passw0rd",
+        "CU example_user password1",
+    ] {
+        script::play(&format!("loginHSM {login}"), &mut terminal);
+        assert_occurrences(&terminal.screen, "loginHSM success", 3);
+    }
+}
+
+#[test]
+fn an_approved_change_succeeds_with_the_references_approval_file() {
+    let mut commands = dojo_reference::commands(Era::Y2026).iter();
+    let file = commands.find_map(|it| it.file).unwrap();
+    let setup = format!("$ printf '{}' > approval.txt", file.replace('\n', "\\n"));
+    let terminal = follow_in_cmu("approve-with-cmu", "quorum-in-use:check", &setup);
+    assert_occurrences(&terminal.screen, "success", 2);
 }
