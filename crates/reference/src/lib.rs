@@ -10,6 +10,7 @@ pub mod guides;
 mod lessons;
 mod manual;
 mod search;
+pub mod usage;
 mod why;
 
 pub use self::search::matching_sentences;

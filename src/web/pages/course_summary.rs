@@ -1,4 +1,5 @@
-//! A printable summary of a course: what the learner can do unaided, and what to revisit.
+//! A printable summary of a course: what the learner can do unaided, what to revisit, and what
+//! each lesson taught.
 
 use std::iter;
 
@@ -120,8 +121,11 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
     );
     let available = standings.iter().filter_map(|it| it.entry.unaided).count();
     if available > 0 {
-        let versions = dojo_base::text::pluralize(available, "unaided version");
-        lead += &format!(" You passed {} of {versions}.", unaided.len());
+        let tickets = dojo_base::text::pluralize(available, "unaided ticket");
+        lead += &format!(" You passed {} of the course's {tickets}.", unaided.len());
+    }
+    if (1..standings.len()).contains(&available) {
+        lead += &format!(" They cover only {available} of its lessons.");
     }
     let header = html! {
         <header class="page-header">
@@ -148,17 +152,15 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
             section("What you completed with guidance", completed),
             section("What to revisit", to_revisit),
             section("Lessons remaining", remaining),
-            section(dojo_view::RECAP_HEADING, takeaways(&standings)),
+            section("Recaps and commands", takeaways(&standings)),
             footer(HelpTopic::Progress),
         ],
     )
 }
 
 fn takeaways(standings: &[Standing]) -> Vec<Html> {
-    let finished = standings.iter().filter(|it| it.earned.is_some());
-    finished
-        .map(|it| html! { <Takeaways key={it.entry.id} entry={it.entry} /> })
-        .collect()
+    let entries: Vec<_> = standings.iter().map(|it| it.entry).collect();
+    vec![html! { <Takeaways {entries} /> }]
 }
 
 fn runbooks(course: &Course, standings: &[Standing]) -> Vec<Html> {

@@ -9,47 +9,14 @@ use dojo_base::{
 use dojo_cluster::{cloudhsm_cli, cmu};
 use dojo_lab::course::{self, Entry};
 use dojo_lesson::Lesson;
-use dojo_reference::{Command, commands};
+use dojo_reference::{
+    commands,
+    usage::{self, entry, invocations, words},
+};
 use dojo_world::configure_tables;
 use regex_lite::Regex;
 
 use crate::support::{Terminal, lessons};
-
-/// Splits a line into words, and reduces each path to its file name.
-fn words(line: &str) -> Vec<&str> {
-    line.split([' ', '"', '\'', '[', ']', '`'])
-        .filter_map(|word| word.trim_end_matches(".exe").rsplit(['/', '\\']).next())
-        .filter(|word| !word.is_empty())
-        .collect()
-}
-
-/// Returns the words of each tool command in a line, starting with the program's name.
-fn invocations(line: &str) -> impl Iterator<Item = Vec<&str>> {
-    line.split(['|', ';', '&', '(', ')', '\n'])
-        .filter_map(|part| {
-            let mut words = words(part);
-            let is_program =
-                |word: &&str| commands(Era::Y2026).iter().any(|it| it.program() == *word);
-            let start = words.iter().position(is_program)?;
-            let is_package = words[..start]
-                .iter()
-                .any(|it| ["rpm", "dnf", "yum"].contains(it));
-            (!is_package).then(|| words.split_off(start))
-        })
-}
-
-/// Finds the most specific entry for an invocation.
-fn entry(words: &[&str]) -> Option<&'static Command> {
-    let is_bare = words
-        .get(1)
-        .is_none_or(|it| *it == "interactive" || it.starts_with('-') || it.contains('.'));
-    commands(Era::Y2026)
-        .iter()
-        .rev()
-        .filter(|it| it.program() == words[0] && (is_bare || it.row.name != words[0]))
-        .filter(|it| it.row.name.split(' ').all(|word| words.contains(&word)))
-        .max_by_key(|it| (!it.is_setup, it.row.name.len()))
-}
 
 /// Plays a lesson's solution. A line typed in a tool is returned with the tool's name before it.
 fn typed_lines(id: &str) -> Vec<String> {
@@ -64,7 +31,7 @@ fn typed_lines(id: &str) -> Vec<String> {
             let program = match terminal.prompt().trim() {
                 // These lines go to another terminal, or are directions to the lab.
                 _ if line.starts_with(['$', '>', '^']) => "",
-                "aws-cloudhsm >" => cloudhsm_cli::PROGRAM,
+                prompt if prompt.ends_with(" >") => cloudhsm_cli::PROGRAM,
                 "Command:" => "key_mgmt_util",
                 prompt if cmu_prompt.is_match(prompt) => cmu::PROGRAM,
                 _ => "",
@@ -169,5 +136,22 @@ fn every_cmu_command_has_an_equivalent_that_links_back_or_says_why_not() {
         for other in command.equivalents() {
             assert!(other.equivalents().any(|it| it == command), "{}", other.id);
         }
+    }
+}
+
+#[test]
+fn a_lesson_teaches_the_commands_that_playing_it_uses() {
+    for lesson in lessons::selected() {
+        if course::Course::of(lesson).is_none() {
+            continue;
+        }
+        let lines = typed_lines(lesson.id);
+        let played = lines.iter().flat_map(|line| invocations(line));
+        let played: BTreeSet<_> = played.filter_map(|it| Some(&entry(&it)?.id)).collect();
+        let lesson = course::built_in(lesson.id).unwrap();
+        let taught = usage::taught(&lesson, &[]);
+        let ids: BTreeSet<_> = taught.iter().map(|it| &it.id).collect();
+        assert_eq!(ids, played, "{}", lesson.id);
+        assert!(usage::taught(&lesson, &taught).is_empty(), "{}", lesson.id);
     }
 }
