@@ -567,7 +567,9 @@ fn activate(page: &Page) {
     page.await_prompt(LINUX.laptop_prompt);
     page.click(CONNECT_BUTTON);
     page.await_prompt(LINUX.instance_prompt);
-    for (line, prompt) in LINUX.all_lines() {
+    // The ticket requires the password test before CMU quits.
+    let change = LINUX.activation_lines().into_iter().take(6);
+    for (line, prompt) in change.chain(LINUX.login_lines().into_iter().skip(1)) {
         page.run(&line, prompt);
     }
 }
