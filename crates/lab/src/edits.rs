@@ -33,7 +33,7 @@ impl Lab {
         let mut world = self.state.world.clone();
         match world.put_file(machine, path, text) {
             Ok(()) => {
-                self.push_undo(format!("{label} {path}"));
+                self.push_undo(format!("{label} {path}"), None);
                 self.state.world = world;
                 console.notice(format!("{past_tense} {path}. You can undo this."));
             }
@@ -52,7 +52,7 @@ impl Lab {
         match outcome {
             Ok(description) => {
                 console.notice(format!("{description}. You can undo this."));
-                self.push_undo(description);
+                self.push_undo(description, None);
                 self.set_world(world);
             }
             Err(unchanged) => console.notice(format!("Nothing was changed: {}.", unchanged.reason)),

@@ -305,7 +305,7 @@ impl Lab {
         after.skip(lesson, step);
         if after != *before {
             let label = format!("Skip: {}", skipped.title);
-            self.push_undo(label);
+            self.push_undo(label, None);
             self.state.progress = Some(after);
             console.emit(Effect::Progress);
         }

@@ -108,7 +108,7 @@ impl Lab {
         let Some(step) = current.cloned() else {
             return;
         };
-        self.push_undo(format!("Check off: {}", step.title));
+        self.push_undo(format!("Check off: {}", step.title), None);
         if let Some(progress) = &mut self.state.progress {
             progress.check_off(&step);
         }
@@ -130,7 +130,7 @@ impl Lab {
         if self.surprise_step().is_none_or(|step| step.optional) {
             return;
         }
-        self.push_undo("Stop here".to_owned());
+        self.push_undo("Stop here".to_owned(), None);
         if let Some((progress, lesson)) = self.state.progress.as_mut().zip(self.lesson.as_ref()) {
             progress.abandon(lesson);
         }

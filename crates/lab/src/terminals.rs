@@ -396,14 +396,16 @@ impl Lab {
             Input::Interrupt if !in_shell && !self.has_unsaved_program(id) => "Ctrl-C".to_owned(),
             _ => return,
         };
-        self.push_undo(label);
+        self.push_undo(label, Some(id));
         self.failures.start_command();
     }
 
     fn undo_label(&self, id: TerminalId, line: &str) -> String {
         let label = self.echo(id, line).masked().plain();
         let label = self.passwords.mask(&label);
-        if label.chars().count() > LABEL_MAX {
+        if label.trim() == dojo_base::text::MASK {
+            "(a password)".to_owned()
+        } else if label.chars().count() > LABEL_MAX {
             label.chars().take(LABEL_MAX - 1).chain(['…']).collect()
         } else {
             label

@@ -32,6 +32,9 @@ pub(super) struct Snapshot {
     /// Other snapshots have `None`, because undo doesn't roll back statistics within an attempt.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     tally: Option<Tally>,
+    /// Where the command was typed. Other changes, such as saving a file, have `None`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    terminal: Option<TerminalId>,
 }
 
 impl Snapshot {
@@ -53,7 +56,13 @@ pub(super) struct UndoHistory {
 }
 
 impl UndoHistory {
-    fn push(&mut self, label: String, state: &State, tally: Option<Tally>) {
+    fn push(
+        &mut self,
+        label: String,
+        state: &State,
+        tally: Option<Tally>,
+        terminal: Option<TerminalId>,
+    ) {
         if self.undo.len() == UNDO_MAX {
             self.undo.remove(0);
         }
@@ -63,6 +72,7 @@ impl UndoHistory {
             label,
             state: Rc::new(state.clone()),
             tally,
+            terminal,
         });
         self.redo.clear();
         self.enforce_memory_limit();
@@ -173,6 +183,12 @@ impl Lab {
         self.history.next_redo().map(|snapshot| snapshot.number)
     }
 
+    /// Returns the terminal where the command of snapshot `number` was typed, if it's a command.
+    pub fn snapshot_terminal(&self, number: u64) -> Option<TerminalId> {
+        let mut snapshots = self.history.snapshots();
+        snapshots.find(|it| it.number == number)?.terminal
+    }
+
     /// Returns `true` if snapshot `number` is still on the undo or redo stack.
     pub fn has_snapshot(&self, number: u64) -> bool {
         self.history
@@ -191,9 +207,10 @@ impl Lab {
     }
 
     /// Takes a snapshot so that the upcoming change can be undone. Does nothing during an exam.
-    pub(super) fn push_undo(&mut self, label: String) {
+    /// `terminal` is where the command was typed, if the change is a command.
+    pub(super) fn push_undo(&mut self, label: String, terminal: Option<TerminalId>) {
         if !self.is_exam() {
-            self.history.push(label, &self.state, None);
+            self.history.push(label, &self.state, None, terminal);
         }
     }
 
@@ -245,6 +262,7 @@ impl Lab {
             label: snapshot.label,
             state: Rc::new(replaced),
             tally: replaced_tally,
+            terminal: snapshot.terminal,
         }
     }
 
@@ -261,7 +279,7 @@ impl Lab {
         self.record_outcome();
         let tally = std::mem::take(&mut self.tally);
         self.history
-            .push("Start over".to_owned(), &self.state, Some(tally));
+            .push("Start over".to_owned(), &self.state, Some(tally), None);
 
         self.replace_state(self.starting_state(self.lesson().map_or(0, |lesson| lesson.revision)));
         self.failures.forget();

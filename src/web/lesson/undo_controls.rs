@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::web::{
     browser,
     effects::after_render,
-    elements::{list, literal},
+    elements::{list, safe_text},
     state::{Action, LabHandle},
     ui::{Button, Icon, Menu, Variant},
 };
@@ -71,10 +71,13 @@ fn undo_history(handle: &LabHandle) -> Html {
 fn history_item(handle: &LabHandle, steps: i32, command: &str) -> Html {
     let side = if steps < 0 { "Before" } else { "After" };
     let onclick = handle.on_click(Action::UndoRedo(steps));
+    // A long path breaks after a separator.
+    let parts = command.split_inclusive(['/', '\\']);
+    let parts = parts.map(|part| html! { <>{ safe_text(part) }<wbr /></> });
     html! {
         <li>
             <button type="button" class="button quiet" {onclick}>
-                <span>{ side }{ " " }{ literal("span", "", command) }</span>
+                <span>{ side }{ " " }<span translate="no">{ for parts }</span></span>
             </button>
         </li>
     }

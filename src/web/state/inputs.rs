@@ -81,13 +81,7 @@ impl Model {
         match input {
             Input::Undo => return self.undo_redo(micros, id, -1),
             Input::Redo => return self.undo_redo(micros, id, 1),
-            Input::Reset => {
-                for terminal in &mut self.terminals {
-                    terminal.discard_queued();
-                    terminal.clear_wait();
-                }
-                self.notes.remove_transient();
-            }
+            Input::Reset => return self.reset(micros, id),
             // The learner saved or quit, so remove earlier notices about the editor.
             Input::File(_) | Input::PutFile { .. } => self.notes.remove_transient(),
             // Drop a stale result: the command was interrupted or undone while its job was running.
@@ -97,6 +91,21 @@ impl Model {
             _ => {}
         }
         self.apply(micros, id, input);
+    }
+
+    fn reset(&mut self, micros: u64, id: TerminalId) {
+        for terminal in &mut self.terminals {
+            terminal.discard_queued();
+            terminal.clear_wait();
+        }
+        self.notes.remove_transient();
+        self.apply(micros, id, Input::Reset);
+        // The lab clears only the terminal that the input came from.
+        for terminal in self.terminals.iter_mut().filter(|it| it.id != id) {
+            terminal.screen.apply(&Effect::Clear);
+        }
+        self.active_terminal = FIRST_TERMINAL;
+        self.sync_terminals(self.screens());
     }
 
     pub(super) fn has_line_to_submit(&self) -> bool {
@@ -142,7 +151,7 @@ impl Model {
     }
 
     /// Undoes commands if `steps` is negative or redoes them otherwise, and restores the screens to
-    /// match.
+    /// match. The terminal where the last of them was typed comes to the front.
     pub(super) fn undo_redo(&mut self, micros: u64, id: TerminalId, steps: i32) {
         // Discard queued lines, because they were typed for the state before this undo or redo.
         let mut notices = Vec::new();
@@ -173,6 +182,9 @@ impl Model {
                 } else {
                     self.snapshot_screens.redo(snapshot, current)
                 };
+                if let Some(typed_in) = self.lab.snapshot_terminal(snapshot) {
+                    self.active_terminal = typed_in;
+                }
                 self.sync_terminals(screens);
             }
         }

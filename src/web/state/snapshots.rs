@@ -1,5 +1,6 @@
 //! Tracks the terminal output for each undo snapshot, so that undo and redo restore the screens.
 
+use dojo_base::console::Effect;
 use dojo_lab::{Lab, TerminalId};
 use dojo_view::{SAVED_LINES, Screen, ScreenPosition};
 use serde::{Deserialize, Serialize};
@@ -111,11 +112,21 @@ impl SnapshotScreens {
 
         let ends = std::mem::replace(&mut entry.ends, end_positions(&current));
         let backup = std::mem::replace(&mut entry.screens, current);
-        if backup.is_empty() {
-            truncate(&entry.screens, &ends)
+        let source = if backup.is_empty() {
+            &entry.screens
         } else {
-            truncate(&backup, &ends)
+            &backup
+        };
+        let mut restored = truncate(source, &ends);
+        // A terminal that was opened later stays open, without its output.
+        for (id, screen) in entry.screens.iter().filter(|_| !ends.is_empty()) {
+            if restored.iter().all(|(other, _)| other != id) {
+                let mut blank = screen.clone();
+                blank.apply(&Effect::Clear);
+                restored.push((*id, blank));
+            }
         }
+        restored
     }
 
     /// Returns the screens to show after redoing snapshot `number`. Also records the end positions
