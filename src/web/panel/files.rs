@@ -1,10 +1,12 @@
 //! The Files tab, where the learner can view, edit, upload, and download files on either machine.
 
+use dojo_base::bytes::to_hex;
 use dojo_lab::{FILE_MAX, Input};
 use dojo_machine::{
     Machine, MachineId,
     files::{Contents, Entry},
 };
+use sha2::{Digest, Sha256};
 use yew::prelude::*;
 
 use super::{
@@ -19,7 +21,7 @@ use crate::web::{
         Action, LabHandle,
         panel::{PanelChange, PanelTab},
     },
-    ui::{DropZone, EmptyState, Feedback, Icon, Segmented},
+    ui::{ConfirmButton, DropZone, EmptyState, Feedback, Icon, Segmented},
 };
 
 const EDIT_BUTTON_ID: &str = "file-edit";
@@ -141,7 +143,9 @@ fn file_viewer(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html
 
     let body = if state.files_editing {
         let on_cancel = change_and_focus(handle, PanelChange::EditFile(false), EDIT_BUTTON_ID);
-        buttons.push(file_button(None, "Save", on_save(handle, machine.id)));
+        let digest = to_hex(&Sha256::digest(contents));
+        let is_stale = state.files_base.as_ref().is_some_and(|it| *it != digest);
+        buttons.push(save_button(is_stale, on_save(handle, machine.id)));
         buttons.push(file_button(None, "Cancel", on_cancel));
 
         // The key includes the machine, because both machines can have a file at the same path.
@@ -149,7 +153,7 @@ fn file_viewer(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html
         let text = state.files_draft.as_deref().unwrap_or(contents);
         let handle = handle.clone();
         let oninput = Callback::from(move |event: InputEvent| {
-            let draft = PanelChange::FileDraft(browser::event_value(&event));
+            let draft = PanelChange::FileDraft(browser::event_value(&event), Some(digest.clone()));
             handle.dispatch(Action::Panel(draft));
         });
         text_area(key, path, text, None, Some(oninput))
@@ -195,10 +199,28 @@ fn change_and_focus(
     then_focus(change_on_click(handle, change), [focus_id, TAB_ID])
 }
 
-/// Returns a click handler that saves the edited text. The editor stays open if the save fails.
-fn on_save(handle: &LabHandle, machine: MachineId) -> Callback<MouseEvent> {
+/// Renders the Save button, which asks first if the file has changed since the edit began.
+fn save_button(is_stale: bool, on_save: Callback<()>) -> Html {
+    if !is_stale {
+        return file_button(None, "Save", on_save.reform(|_| ()));
+    }
+    html! {
+        <ConfirmButton
+            key="overwrite"
+            label="Save"
+            question="Overwrite the newer file?"
+            consequence="This file changed after you started editing it. Saving replaces those \
+                changes with your text."
+            confirm_label="Overwrite"
+            on_confirm={on_save}
+        />
+    }
+}
+
+/// Returns a handler that saves the edited text. The editor stays open if the save fails.
+fn on_save(handle: &LabHandle, machine: MachineId) -> Callback<()> {
     let handle = handle.clone();
-    Callback::from(move |_| {
+    Callback::from(move |()| {
         let Some(editor) = browser::element(EDITOR_ID) else {
             return;
         };

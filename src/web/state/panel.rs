@@ -123,6 +123,8 @@ pub struct PanelState {
     pub files_editing: bool,
     /// The text in that editor, once the learner has changed it.
     pub files_draft: Option<String>,
+    /// The digest of the file that the draft began from. A draft from 0.3.0 doesn't have one.
+    pub files_base: Option<String>,
 }
 
 /// An update to the cluster panel's [`PanelState`].
@@ -151,8 +153,9 @@ pub enum PanelChange {
     OpenFile(MachineId, String),
     /// Starts (`true`) or stops (`false`) editing the open file.
     EditFile(bool),
-    /// Keeps the text in the open file's editor, without changing the file.
-    FileDraft(String),
+    /// Keeps the text in the open file's editor, without changing the file. Holds
+    /// `(text, digest of the file)`.
+    FileDraft(String, Option<String>),
     /// Shows a status message in the cluster panel until the next `PanelChange`.
     Status(Feedback),
 }
@@ -194,7 +197,11 @@ impl PanelState {
                 self.set_editing(false);
             }
             PanelChange::EditFile(editing) => self.set_editing(editing),
-            PanelChange::FileDraft(text) => self.files_draft = Some(text),
+            PanelChange::FileDraft(text, base) => {
+                if self.files_draft.replace(text).is_none() {
+                    self.files_base = base;
+                }
+            }
             PanelChange::Status(feedback) => self.status = Some(feedback),
         }
     }
@@ -202,5 +209,6 @@ impl PanelState {
     fn set_editing(&mut self, editing: bool) {
         self.files_editing = editing;
         self.files_draft = None;
+        self.files_base = None;
     }
 }

@@ -52,6 +52,8 @@ struct FileDraft {
     machine: MachineId,
     path: String,
     text: String,
+    #[serde(default)]
+    base: Option<String>,
 }
 
 impl Unfinished {
@@ -123,6 +125,7 @@ impl Model {
                 machine,
                 path: panel.files_open.clone(),
                 text,
+                base: panel.files_base.clone(),
             }),
         }
     }
@@ -164,13 +167,14 @@ impl Model {
             machine,
             path,
             text,
+            base,
         }) = unfinished.file
         {
             for change in [
                 PanelChange::Tab(PanelTab::Files),
                 PanelChange::OpenFile(machine, path),
                 PanelChange::EditFile(true),
-                PanelChange::FileDraft(text),
+                PanelChange::FileDraft(text, base),
             ] {
                 self.panel.apply(change);
             }
