@@ -327,7 +327,8 @@ impl Lab {
             events.extend_from_slice(console.events());
         }
 
-        let mut notices = self.notices(id, console.events());
+        let events = console.events().to_vec();
+        let mut has_note = false;
 
         if let Some(observation) = self.observe(id, &mut console, cause) {
             let Observation {
@@ -338,9 +339,7 @@ impl Lab {
             if is_expected_error {
                 self.failures.expect();
             }
-            if !notes.is_empty() {
-                notices.clear();
-            }
+            has_note = !notes.is_empty();
             if !completed.is_empty() {
                 console.emit(Effect::Progress);
             }
@@ -365,7 +364,7 @@ impl Lab {
             .iter()
             .position(|effect| matches!(effect, Effect::Exit(_)))
             .unwrap_or(effects.len());
-        effects.splice(exit..exit, notices);
+        effects.splice(exit..exit, self.notices(id, &events, has_note));
         self.display_passwords(&mut effects);
         self.failures.observe(&effects);
         effects.extend(self.waiting_effect(id));

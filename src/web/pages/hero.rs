@@ -24,6 +24,9 @@ const HEADLINE: &str = "Practice AWS CloudHSM before it counts";
 const LEAD: &str = "You activate a cluster once, with a password nobody can recover. Rehearse \
     the real commands in this simulator. It's free and needs no AWS account.";
 
+const TOOL_HELP: &str = "CloudHSM Management Utility (CMU) is for older clusters, existing \
+    runbooks, and other clouds. A cluster that you create today needs CloudHSM CLI.";
+
 /// Excerpts from an activation with CMU and with CloudHSM CLI, as `(prompt, text)` pairs. A line
 /// with no prompt is output.
 const SESSIONS: [[(&str, &str); 8]; 2] = [
@@ -50,7 +53,8 @@ const SESSIONS: [[(&str, &str); 8]; 2] = [
 ];
 
 #[derive(PartialEq, Properties)]
-pub(crate) struct HeroProps {
+pub(super) struct HeroProps {
+    pub choice: UseStateHandle<Activation>,
     /// A returning learner's "Continue" card. It replaces the sample session, and its button
     /// becomes the page's primary action.
     pub continue_card: Option<Html>,
@@ -58,13 +62,13 @@ pub(crate) struct HeroProps {
 }
 
 #[function_component]
-pub(crate) fn Hero(
+pub(super) fn Hero(
     HeroProps {
+        choice,
         continue_card,
         progress,
     }: &HeroProps,
 ) -> Html {
-    let choice = use_state_eq(Activation::default);
     let id = choice.id();
     let lesson = Exercise::find(&id).map(|exercise| exercise.entry);
     let minutes = lesson.map_or(0, |lesson| lesson.minutes);
@@ -96,12 +100,8 @@ pub(crate) fn Hero(
                     <Badge label={format!("{minutes} min")} />
                     { earned.map(earned_badge) }
                 </div>
-                <p class="tool-help">
-                    { "Choose CloudHSM Management Utility (CMU) if your runbook uses " }
-                    <code translate="no">{ "cloudhsm_mgmt_util" }</code>
-                    { ". Otherwise, choose its replacement, CloudHSM CLI." }
-                </p>
-                { activation::switches(&choice, button) }
+                <p class="tool-help">{ TOOL_HELP }</p>
+                { activation::switches(choice, button) }
                 if earned.is_none() {
                     { finished_activation(progress) }
                 }

@@ -3,11 +3,12 @@
 
 use std::rc::Rc;
 
-use dojo_lab::course::{COURSES, Course, Entry, SHELL_BASICS};
+use dojo_lab::course::{COURSES, Course, Entry, Exercise, SHELL_BASICS};
 use dojo_reference::guides::HelpTopic;
 use yew::prelude::*;
 
 use super::{
+    activation::Activation,
     course::course_card,
     footer::footer,
     hero::Hero,
@@ -37,6 +38,7 @@ pub fn Home() -> Html {
         (Rc::new(progress), warning)
     });
     let (progress, warning) = &*loaded;
+    let choice = use_state_eq(Activation::default);
 
     let lesson = learning::lesson_to_continue(progress);
     let continue_card = learning::just_finished(progress)
@@ -45,7 +47,7 @@ pub fn Home() -> Html {
         .or_else(|| lesson.map(|lesson| continue_card(lesson, progress)));
     let contents = html! {
         <>
-            <Hero {continue_card} progress={progress.clone()} />
+            <Hero choice={choice.clone()} {continue_card} progress={progress.clone()} />
             if let Some(warning) = warning {
                 <div role="status">
                     <Callout tone={Tone::Warning}><p>{ safe_text(warning) }</p></Callout>
@@ -54,7 +56,7 @@ pub fn Home() -> Html {
             if storage::RehearsalRecord::exists() {
                 <p><a href={addresses::REHEARSE}>{ "Continue rehearsing your runbook" }</a></p>
             }
-            { courses(progress) }
+            { courses(*choice, progress) }
             { featured_scenarios(progress) }
         </>
     };
@@ -100,7 +102,11 @@ fn continue_card(lesson: &Entry, progress: &SavedProgress) -> Html {
     }
 }
 
-fn courses(progress: &SavedProgress) -> Html {
+/// Lists the courses, starting with the one that has the selected activation.
+fn courses(choice: Activation, progress: &SavedProgress) -> Html {
+    let first = Exercise::find(&choice.id()).and_then(|it| Course::of(it.entry));
+    let others = COURSES.iter().filter(|course| Some(*course) != first);
+    let courses = first.into_iter().chain(others);
     html! {
         <section class="section">
             <div class="section-header">
@@ -112,7 +118,7 @@ fn courses(progress: &SavedProgress) -> Html {
                 </p>
             </div>
             <ul class="card-grid course-cards" role="list">
-                { for COURSES.iter().map(|course| course_card(course, progress)) }
+                { for courses.map(|course| course_card(course, progress)) }
             </ul>
         </section>
     }

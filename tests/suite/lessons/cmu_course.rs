@@ -107,3 +107,30 @@ fn a_lesson_with_its_own_quorum_warning_gives_only_that() {
     assert!(terminal.notes.iter().any(|it| it == "too-few-approvers"));
     assert_eq!(quorum_warnings(&terminal), 0);
 }
+
+#[test]
+fn starting_cmu_on_a_current_client_says_which_tool_to_use() {
+    for (id, line, is_current) in [
+        (
+            "activate-cloudhsm-cli-linux",
+            "/opt/cloudhsm/bin/cloudhsm_mgmt_util x.cfg",
+            true,
+        ),
+        (
+            "activate-cloudhsm-cli-windows",
+            "cloudhsm_mgmt_util.exe x.cfg",
+            true,
+        ),
+        (
+            "activate-cloudhsm-cli-linux",
+            "/opt/cloudhsm/bin/cloudhsm",
+            false,
+        ),
+        ("activate-linux", "cloudhsm_mgmt_util x.cfg", false),
+    ] {
+        let mut terminal = Terminal::lesson(id);
+        terminal.play(&["^connect", line]);
+        let says_so = (terminal.notices.iter()).any(|it| it.contains("needs CloudHSM CLI"));
+        assert_eq!(says_so, is_current, "{id}: {line}");
+    }
+}
