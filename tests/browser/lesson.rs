@@ -601,8 +601,10 @@ async fn result_lists_counts_and_explains_mistakes() {
     let sections = [
         "What you learned",
         "isn't ready for production",
-        "New clusters use CloudHSM CLI",
         "Try it unaided",
+        "More options",
+        "Take the CLI version",
+        "don't change this result",
         "Takeaways from your mistakes",
     ];
     assert!(

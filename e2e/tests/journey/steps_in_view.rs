@@ -104,6 +104,7 @@ fn assert_ending_in_view(page: &Page, questions: usize) {
     }
     page.await_text(&format!("of {questions} correct"));
     page.await_in_view(".lesson-summary, .milestones");
+    page.click("More options");
     page.await_text("Practice with a surprise");
 }
 

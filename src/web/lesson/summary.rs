@@ -31,15 +31,16 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
     };
     let id = handle.address().id().unwrap_or_default();
     let mut links = onward_links(lab, lesson);
-    let prominent = links.len().clamp(1, 2);
     links.push(("Save result", addresses::result_hash(&id)));
     links.extend(runbook_link(handle, lesson).map(|href| (GET_RUNBOOK, href)));
     if lesson.chosen_credentials.is_some() {
         links.push(("Password worksheet", addresses::WORKSHEET.to_owned()));
     }
+    let current_tool = dojo_view::current_tool_version(lab);
+    links.extend(current_tool.map(|it| ("Take the CLI version", addresses::lesson_hash(it.id))));
     links.push(("All lessons", addresses::HOME.to_owned()));
 
-    let (first, others) = links.split_at(prominent);
+    let (first, others) = links.split_at(2);
     let first = first.iter().zip([Variant::Primary, Variant::Secondary]);
     let others = others
         .iter()
@@ -52,17 +53,21 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
                 { quiet_button("Try again", None, on_retry) }
                 { ask_again }
                 { for others }
+                { surprise_offer(lab, lesson) }
             </Menu>
         </div>
     };
-    let surprise = surprise_offer(lab, lesson);
-    let details = attempt_details(&summary);
+    let details = html! {
+        <>
+            <p class="help">{ "Commands that you run now don't change this result." }</p>
+            { attempt_details(&summary) }
+        </>
+    };
     // A whole course's recap would push these buttons out of view.
     let (above, below) = if finished_course(lesson).is_some_and(Course::has_runbook) {
-        (html! { <>{ actions }{ surprise }</> }, details)
+        (actions, details)
     } else {
-        let footer = html! { <div class="summary-footer">{ details }{ surprise }</div> };
-        (Html::default(), html! { <>{ actions }{ footer }</> })
+        (Html::default(), html! { <>{ actions }{ details }</> })
     };
     html! {
         <>
@@ -76,7 +81,6 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
                 if lab.offers_review() {
                     { deferred::learner_pages().map(|pages| (pages.review_summary)(handle)) }
                 }
-                { current_tool_link(lab) }
             </div>
             { below }
         </>
@@ -93,17 +97,6 @@ fn drill_link(lab: &Lab) -> Option<Html> {
     })
 }
 
-/// Links from a CMU lesson to the version for new clusters, if it has one.
-fn current_tool_link(lab: &Lab) -> Option<Html> {
-    let entry = dojo_view::current_tool_version(lab)?;
-    Some(html! {
-        <p class="help current-tool">
-            { "New clusters use CloudHSM CLI, not CMU. " }
-            { link(&addresses::lesson_hash(entry.id), "Take the CLI version") }
-        </p>
-    })
-}
-
 /// Leads to the surprises of the lesson's own runbook, or of the course that it finishes.
 fn surprise_offer(lab: &Lab, lesson: &Lesson) -> Option<Html> {
     let guided = Exercise::find(&lesson.id)?.entry.guided_id();
@@ -112,7 +105,7 @@ fn surprise_offer(lab: &Lab, lesson: &Lesson) -> Option<Html> {
         .into_iter()
         .chain([guided])
         .find(|id| has_surprises(id) && !lab.is_exam())?;
-    Some(html! { <SurpriseOffer {runbook} /> })
+    Some(html! { <SurpriseOffer {runbook} class="button quiet" /> })
 }
 
 fn recap(title: &'static str, sentences: &[Vec<Inline>]) -> Html {

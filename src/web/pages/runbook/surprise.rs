@@ -35,11 +35,13 @@ pub(crate) fn SurpriseButton(props: &SurpriseButtonProps) -> Html {
 #[derive(PartialEq, Properties)]
 pub(crate) struct SurpriseOfferProps {
     pub runbook: AttrValue,
+    #[prop_or_default]
+    pub class: &'static str,
 }
 
 /// A plain link, for a lesson's ending, which has no room for another button.
 #[function_component]
 pub(crate) fn SurpriseOffer(props: &SurpriseOfferProps) -> Html {
     let href = use_surprise_hash(&props.runbook);
-    html! { <p><a {href}>{ LABEL }</a></p> }
+    html! { <p><a {href} class={props.class}>{ LABEL }</a></p> }
 }
