@@ -8,25 +8,21 @@ use yew::prelude::*;
 use super::{
     current_step::current_step,
     damage::damage_report,
-    steps::{STEP_FOCUS_TARGETS, last_step_result, step_result, steps_completed_early},
+    steps::{
+        STEP_FOCUS_TARGETS, last_step_result, step_result, steps_completed_early, unseen_step,
+    },
 };
 use crate::web::{
     deferred,
-    effects::{reveal_current_step, then_focus},
-    state::LabHandle,
+    effects::then_focus,
+    state::{Action, LabHandle},
     ui::{Button, Callout, Icon, Tone, Variant},
 };
 
-/// Renders the current work, unless a question has to come first. `connect` is the shortcut that
-/// connects to the client instance.
+/// Renders the current work. `connect` is the shortcut that connects to the client instance.
 pub(super) fn current_work(handle: &LabHandle, connect: Html) -> Html {
-    let pages = deferred::learner_pages();
-    let work =
-        html! { <CurrentWork handle={handle.clone()} {connect} has_ending={pages.is_some()} /> };
-    match pages {
-        Some(pages) => (pages.ask_before)(handle, work),
-        None => work,
-    }
+    let has_ending = deferred::learner_pages().is_some();
+    html! { <CurrentWork handle={handle.clone()} {connect} {has_ending} /> }
 }
 
 #[derive(PartialEq, Properties)]
@@ -45,10 +41,8 @@ fn CurrentWork(
 ) -> Html {
     let lab = handle.model().lab();
     let offered = dojo_view::offered_step(lab);
-    let is_accepted = use_state_eq(|| false);
     let last_offered = use_mut_ref(|| None);
     if !lab.is_complete() {
-        is_accepted.set(false);
         last_offered.take();
     } else if let Some(step) = offered {
         last_offered.replace(Some(step.id.clone()));
@@ -58,31 +52,34 @@ fn CurrentWork(
     let completed_offer = lab.steps().into_iter().find(|(step, state)| {
         *state == StepState::Done && last_offered.borrow().as_ref() == Some(&step.id)
     });
-    let set_accepted = is_accepted.setter();
-    let on_accept = Callback::from(move |_| {
-        set_accepted.set(true);
-        reveal_current_step();
-    });
-    let offer = offered
-        .filter(|_| !*is_accepted)
-        .map(|step| offer(step, on_accept));
+    let previous = match completed_offer {
+        Some((step, _)) => step_result(handle, step),
+        None => last_step_result(handle),
+    };
+    let pages = deferred::learner_pages();
+    let is_hidden = pages.is_some() && handle.model().hides_step();
+    let on_accept = handle.on_click(Action::AcceptOffer);
+    let offer = (handle.model().offered_step()).map(|step| offer(step, on_accept));
     html! {
         <>
-            if let Some((step, _)) = completed_offer {
-                { step_result(handle, step) }
+            { unseen_step(handle) }
+            if let Some(pages) = pages {
+                { (pages.ask_before)(handle, previous) }
             } else {
-                { last_step_result(handle) }
+                { previous }
             }
-            { steps_completed_early(handle) }
-            <span id="step-start" />
-            if offer.is_none() {
-                { current_step(handle, connect.clone()) }
-            }
-            <div id="lesson-result" role="group" aria-label="Lesson result">
-                if lab.is_complete() {
-                    { result(handle, offer) }
+            if !is_hidden {
+                { steps_completed_early(handle) }
+                <span id="step-start" />
+                if offer.is_none() {
+                    { current_step(handle, connect.clone()) }
                 }
-            </div>
+                <div id="lesson-result" role="group" aria-label="Lesson result">
+                    if lab.is_complete() {
+                        { result(handle, offer) }
+                    }
+                </div>
+            }
         </>
     }
 }

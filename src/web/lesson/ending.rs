@@ -106,6 +106,7 @@ fn Ending(EndingProps { handle }: &EndingProps) -> Html {
             <div>
                 <QuestionForm
                     key={&*question.id}
+                    handle={handle.clone()}
                     question={question.clone()}
                     {on_first_try}
                     on_next={go_to(&round.questions, round.position + 1).reform(|_| ())}

@@ -10,6 +10,7 @@ use crate::web::{
     browser,
     effects::after_render,
     elements::{button, quiet_button},
+    state::{Action, LabHandle},
     ui::{Button, Callout, Tone, Variant},
 };
 
@@ -19,6 +20,7 @@ const SUBMIT_ID: &str = "quiz-submit";
 
 #[derive(PartialEq, Properties)]
 pub(super) struct QuestionFormProps {
+    pub handle: LabHandle,
     pub question: Question,
     /// Receives the learner's first answer and whether it was right.
     #[prop_or_default]
@@ -47,6 +49,7 @@ pub(super) fn QuestionForm(props: &QuestionFormProps) -> Html {
     let question = &props.question;
     let response = use_state_eq(Response::default);
     let has_tried = use_mut_ref(|| false);
+    use_typed_answers(&props.handle, question, response.setter());
     let mut feedback = quiz::check(question, &response.answer);
     let has_clue = props.conclusion.is_some();
     if let Some(feedback) = feedback.as_mut().filter(|it| it.correct && has_clue) {
@@ -90,11 +93,8 @@ pub(super) fn QuestionForm(props: &QuestionFormProps) -> Html {
     };
     // A learning platform's sandboxed frame can block forms, so handle Enter directly.
     let onkeydown = |event: KeyboardEvent| {
-        if event.key() == "Enter"
-            && !event.is_composing()
-            && let Some(button) = browser::element_as::<HtmlElement>(SUBMIT_ID)
-        {
-            button.click();
+        if event.key() == "Enter" && !event.is_composing() {
+            submit_answer();
         }
     };
     let label = if is_done { "Continue" } else { "Check answer" };
@@ -119,6 +119,33 @@ pub(super) fn QuestionForm(props: &QuestionFormProps) -> Html {
     }
 }
 
+/// Fills in and submits each answer that the learner types at a command prompt.
+#[hook]
+fn use_typed_answers(handle: &LabHandle, question: &Question, set: UseStateSetter<Response>) {
+    let question = use_memo((), |()| question.clone());
+    let typed = handle.model().typed_answer(&question);
+    let handle = handle.clone();
+    use_effect_with((), move |()| {
+        handle.dispatch(Action::OpenQuestion(question.clone()));
+        move || handle.dispatch(Action::CloseQuestion(question))
+    });
+    use_effect_with(typed, move |typed| {
+        if let Some((_, answer)) = typed.clone() {
+            set.set(Response {
+                answer,
+                is_submitted: false,
+            });
+            after_render(submit_answer);
+        }
+    });
+}
+
+fn submit_answer() {
+    if let Some(button) = browser::element_as::<HtmlElement>(SUBMIT_ID) {
+        button.click();
+    }
+}
+
 fn answer_field(question: &Question, answer: &str, on_answer: &Callback<String>) -> Html {
     let text = inline_html(&question.text);
     let QuestionKind::MultipleChoice(options) = &question.kind else {
@@ -131,7 +158,7 @@ fn answer_field(question: &Question, answer: &str, on_answer: &Callback<String>)
         return html! {
             <label class="field">
                 <span class="question-text spoken">{ text }</span>
-                <input type={kind} autocomplete="off" spellcheck="false" {oninput} />
+                <input type={kind} value={answer.to_owned()} autocomplete="off" spellcheck="false" {oninput} />
             </label>
         };
     };

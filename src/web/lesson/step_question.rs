@@ -15,15 +15,15 @@ use crate::web::{
     terminal,
 };
 
-/// Shows the last completed step's question instead of `rest` until it's answered or skipped. `rest`
-/// includes the next step, whose instructions often depend on the answer.
-pub(crate) fn ask_before(handle: &LabHandle, rest: Html) -> Html {
+/// Shows the last completed step's question until it's answered or skipped, and then `result`, which
+/// explains the answer.
+pub(crate) fn ask_before(handle: &LabHandle, result: Html) -> Html {
     let lab = handle.model().lab();
     let Some(step) = dojo_view::last_completed_step(lab) else {
-        return rest;
+        return result;
     };
     let Some(question) = quiz::step_question(lab, step) else {
-        return rest;
+        return result;
     };
     let conclusion = explanation(handle, step).unwrap_or_default();
     let has_output = handle.terminal().screen.prompt().is_some();
@@ -35,25 +35,27 @@ pub(crate) fn ask_before(handle: &LabHandle, rest: Html) -> Html {
     html! {
         <StepQuestion
             key={&*step.id}
+            handle={handle.clone()}
             {question}
             {conclusion}
             {has_output}
             {is_answered}
             {on_answered}
-            {rest}
+            {result}
         />
     }
 }
 
 #[derive(PartialEq, Properties)]
 struct StepQuestionProps {
+    handle: LabHandle,
     question: dojo_lesson::Question,
     conclusion: Html,
     /// A step can be completed before its command has finished printing.
     has_output: bool,
     is_answered: bool,
     on_answered: Callback<()>,
-    rest: Html,
+    result: Html,
 }
 
 #[function_component]
@@ -73,27 +75,25 @@ fn StepQuestion(props: &StepQuestionProps) -> Html {
         }
     });
     if !*is_open {
-        return props.rest.clone();
+        return props.result.clone();
     }
     let on_answered = props.on_answered.clone();
     let close = Callback::from(move |has_read_explanation| {
         on_answered.emit(());
         is_open.set(false);
-        if has_read_explanation {
-            reveal_current_step();
-            after_render(|| _ = browser::focus_first(".lesson-now h2"));
+        let first = if has_read_explanation {
+            ".lesson-now h2"
         } else {
-            // The explanation is the answer, so it comes first even if the next step doesn't fit.
-            after_render(|| {
-                browser::focus_first(".step-result summary, .lesson-now h2");
-                browser::scroll_into_view("current-step");
-            });
-        }
+            ".step-result summary, .lesson-now h2"
+        };
+        after_render(move || _ = browser::focus_first(first));
+        reveal_current_step();
     });
     html! {
         <section class="quiz step-question" aria-labelledby={HEADING_ID}>
             <h2 id={HEADING_ID} class="spoken" tabindex="-1">{ "Before you continue" }</h2>
             <QuestionForm
+                handle={props.handle.clone()}
                 question={(*question).clone()}
                 conclusion={props.conclusion.clone()}
                 on_right={props.on_answered.clone()}

@@ -107,6 +107,18 @@ pub(super) fn steps_completed_early(handle: &LabHandle) -> Html {
         .collect()
 }
 
+/// Renders the instructions for a step that the learner completed while a question was hiding it.
+pub(super) fn unseen_step(handle: &LabHandle) -> Option<Html> {
+    let step = dojo_view::last_completed_step(handle.model().lab())
+        .filter(|step| handle.model().unseen_step() == Some(&step.id))?;
+    Some(html! {
+        <details class="completed-early">
+            <summary>{ "Instructions for the step that you just completed" }</summary>
+            { step_instructions(handle, step) }
+        </details>
+    })
+}
+
 fn done_title(step: &Step) -> String {
     format!("Done: {}", step.title)
 }

@@ -57,6 +57,12 @@ pub enum Action {
     ShowTerminal,
     /// Closes the action's target terminal (see `TimedAction`). The first terminal can't be closed.
     CloseTerminal,
+    /// Reports that the lesson pane is showing this question, so it can be answered at a prompt.
+    OpenQuestion(Rc<dojo_lesson::Question>),
+    /// Reports that the lesson pane has stopped showing this question.
+    CloseQuestion(Rc<dojo_lesson::Question>),
+    /// Opens the optional step that a completed lesson offers.
+    AcceptOffer,
     /// Reveals the next hint.
     Hint,
     /// Checks the current step at the learner's request, and shows what's still missing.
@@ -100,6 +106,8 @@ impl Action {
                 | Self::JobsFailed
                 | Self::Input(Input::Job(..) | Input::WaitUntil(_))
                 | Self::ClearScreen
+                | Self::OpenQuestion(_)
+                | Self::CloseQuestion(_)
                 | Self::Hint
                 | Self::Check
                 | Self::SubmitDemonstratedLine(_)

@@ -29,7 +29,7 @@ impl Model {
             let Some(line) = terminal.and_then(|terminal| terminal.take_line(&self.lab)) else {
                 break;
             };
-            if self.run_simulator_command(id, &line) {
+            if self.take_answer(id, &line) || self.run_simulator_command(id, &line) {
                 continue;
             }
             self.notes.remove_transient();

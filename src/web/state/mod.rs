@@ -15,6 +15,7 @@ mod model;
 mod notes;
 pub mod panel;
 mod pending;
+mod questions;
 mod show_me;
 mod simulator_commands;
 mod snapshots;

@@ -17,6 +17,7 @@ use super::{
     Action, Demonstration, Note, NoteKind, Notes, Terminal, TimedAction,
     panel::{PanelState, PanelTab},
     pending::Pending,
+    questions::OpenQuestion,
     simulator_commands::Request,
     snapshots::{ScreenHistory, Screens, SnapshotScreens},
 };
@@ -35,6 +36,10 @@ pub struct Model {
     pub(super) is_check_requested: bool,
     /// The `:hint` or `:why` that the learner typed last, unless they've entered a line since.
     pub(super) request: Option<Request>,
+    pub(super) question: Option<OpenQuestion>,
+    pub(super) unseen_step: Option<String>,
+    /// Whether the learner has opened the optional step that a completed lesson offers.
+    pub(super) has_accepted_offer: bool,
     pub(super) demonstration: Option<Demonstration>,
     /// A demonstration that's waiting for the learner to answer a password prompt.
     pub(super) paused_demonstration: Option<Demonstration>,
@@ -79,6 +84,9 @@ impl Model {
             hints: HintLadder::default(),
             is_check_requested: false,
             request: None,
+            question: None,
+            unseen_step: None,
+            has_accepted_offer: false,
             demonstration: None,
             paused_demonstration: None,
             reveal_requests: 0,
@@ -212,6 +220,16 @@ impl Model {
         self.lab.current_step()
     }
 
+    /// Returns the optional step that a completed lesson offers, until the learner opens it.
+    pub(crate) fn offered_step(&self) -> Option<&dojo_lesson::Step> {
+        dojo_view::offered_step(&self.lab).filter(|_| !self.has_accepted_offer)
+    }
+
+    /// Returns the current step if the lesson pane is showing its instructions.
+    pub(crate) fn shown_step(&self) -> Option<&dojo_lesson::Step> {
+        (self.current_step()).filter(|_| !self.hides_step() && self.offered_step().is_none())
+    }
+
     /// Returns `true` if the first terminal is connected to the client instance.
     pub fn is_connected(&self) -> bool {
         self.lab
@@ -280,6 +298,9 @@ impl Model {
                     self.change_count += 1;
                 }
             }
+            Action::OpenQuestion(question) => self.open_question(question),
+            Action::CloseQuestion(question) => self.close_question(&question),
+            Action::AcceptOffer => self.has_accepted_offer = true,
             Action::DiscardPaste => self.discard_paste(id),
             Action::ShowTerminal => {
                 self.active_terminal = id;
@@ -295,6 +316,7 @@ impl Model {
     pub(super) fn run(&mut self, timed: TimedAction) {
         let before = Rc::clone(&self.lab);
         self.apply_action(timed.micros, timed.terminal, timed.action);
+        self.has_accepted_offer &= self.lab.is_complete();
         self.pulses.update(
             before.world().cluster.current(),
             self.lab.world().cluster.current(),

@@ -31,6 +31,21 @@ impl Model {
         Some(request.number)
     }
 
+    /// Shows a line that the page handled itself, followed by the same prompt.
+    pub(super) fn echo_line(&mut self, id: TerminalId, line: &str) {
+        let Some(prompt) = self.lab.prompt(id) else {
+            return;
+        };
+        let text = self.lab.echo(id, line);
+        self.with_terminal(id, |terminal| {
+            terminal.history_mut().submit(line);
+            let newline = true;
+            terminal.screen.apply(&Effect::Typed { text, newline });
+            terminal.screen.apply(&Effect::Prompt(prompt));
+        });
+        self.change_count += 1;
+    }
+
     /// Handles `line` and returns `true` if it's one of the simulator's own commands.
     pub(super) fn run_simulator_command(&mut self, id: TerminalId, line: &str) -> bool {
         let name = line.split_whitespace().next().unwrap_or_default();
@@ -58,15 +73,7 @@ impl Model {
             return false;
         }
 
-        let text = self.lab.echo(id, line);
-        self.with_terminal(id, |terminal| {
-            terminal.history_mut().submit(line);
-            let newline = true;
-            terminal.screen.apply(&Effect::Typed { text, newline });
-            terminal.screen.apply(&Effect::Prompt(prompt));
-        });
-        self.change_count += 1;
-
+        self.echo_line(id, line);
         let help = match name {
             ":hint" => Some(Help::Hint),
             ":why" => Some(Help::Why),

@@ -120,6 +120,25 @@ pub fn check(question: &Question, answer: &str) -> Option<Feedback> {
     }
 }
 
+/// Returns what to [`check`] if a `line` at a command prompt is evidently an answer to `question`:
+/// the text of an option, the right answer, or a number, IP address, or ID where one is asked for.
+pub fn answer_in(question: &Question, line: &str) -> Option<String> {
+    let line = line.trim();
+    match &question.kind {
+        QuestionKind::MultipleChoice(options) => {
+            let mut texts = options
+                .iter()
+                .map(|it| dojo_lesson::plain_sentence(&it.text));
+            let index = texts.position(|text| text.eq_ignore_ascii_case(line))?;
+            Some((index + 1).to_string())
+        }
+        QuestionKind::ShortAnswer { .. } => {
+            let is_right = check(question, line)?.correct && !line.contains(' ');
+            (is_right || Form::of(line) != Form::Text).then(|| line.to_owned())
+        }
+    }
+}
+
 /// Describes what to enter, such as `a number`.
 pub fn expected_form(question: &Question) -> String {
     match &question.kind {
