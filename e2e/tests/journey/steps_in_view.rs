@@ -144,7 +144,7 @@ fn a_hint_is_four_keystrokes_from_the_terminal_and_keeps_the_focus_in_view() {
         page.press(key);
     }
     page.await_in_view("#hints li");
-    page.await_in_view(".hints button:focus");
+    page.await_in_view(".step-buttons button:focus");
 }
 
 fn is_activation(id: &str) -> bool {

@@ -1,18 +1,18 @@
 //! Keeps the current step's instruction and first command in view, without moving focus.
 
+use dojo_lesson::Document;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use super::after_render;
 use crate::web::{browser, state::LabHandle};
 
-/// The room to leave for the "More below" bar, in CSS pixels.
-const BAR_HEIGHT: f64 = 28.0;
-
 /// The attribute that limits the overview's height to its `--room` property.
 const SHORTENED: &str = "data-shortened";
 
 const COMMAND: &str = ".current-step > .prose .code-block";
+
+const LAST_BLOCK: &str = ".current-step > .prose > :last-child";
 
 /// What has to fit in the pane. The first selector that matches is used.
 const ESSENTIALS: [&str; 4] = [
@@ -28,7 +28,12 @@ const FOCUSED_TERMINAL: &str = ".scroller:focus-within";
 /// The values that [`use_reveal`] watches. A change to any of them scrolls the lesson pane.
 #[derive(PartialEq)]
 struct ScrollTrigger {
-    step_id: Option<String>,
+    /// The step's ID, and its text with the asides that apply.
+    step: Option<(String, Document)>,
+    /// The ID of the latest coach note or notice.
+    note: Option<u64>,
+    /// Whether there's a damage report or a button for a second terminal above the command.
+    extras: [bool; 2],
     is_complete: bool,
     shows_overview: bool,
     /// On a phone, a coach note takes some of the lesson's space.
@@ -37,8 +42,8 @@ struct ScrollTrigger {
     layout: [&'static str; 2],
 }
 
-/// Scrolls to the current step, or to the ending of a completed lesson, whenever the step or the
-/// pane layout changes. `pane` identifies the selected pane.
+/// Scrolls to the current step, or to the ending of a completed lesson, whenever the pane's
+/// content or layout changes. `pane` identifies the selected pane.
 ///
 /// The overview stays in view until the learner enters a command or completes a step. The first
 /// `automatic_steps` are completed for the learner, so they don't count.
@@ -55,7 +60,18 @@ pub(crate) fn use_reveal(handle: &LabHandle, pane: &'static str, automatic_steps
     // A runbook's step has many commands, so the pane keeps its place while the learner runs them.
     let keeps_place = lab.is_runbook_practice();
     let trigger = ScrollTrigger {
-        step_id: lab.current_step().map(|step| step.id.clone()),
+        step: handle.model().shown_step().map(|step| {
+            let text = (!keeps_place).then(|| lab.step_text(step, handle.terminal_id()));
+            (step.id.clone(), text.unwrap_or_default())
+        }),
+        note: (handle.model().notes().last())
+            .filter(|_| !keeps_place)
+            .map(|it| it.id),
+        extras: [
+            dojo_view::damage_report(lab).is_some(),
+            lab.needs_second_terminal(),
+        ]
+        .map(|it| it && !keeps_place),
         is_complete: lab.is_complete(),
         shows_overview,
         is_squeezed: !keeps_place && handle.model().has_callouts() && !browser::is_wide(),
@@ -131,7 +147,8 @@ fn reveal_step(body: &Element, may_collapse: bool) {
     };
 
     let essential = ESSENTIALS.into_iter().find_map(|it| find(body, it));
-    let last_command = browser::select_all(COMMAND).pop();
+    // A step without a command ends with what it asks for.
+    let last_command = (browser::select_all(COMMAND).pop()).or_else(|| find(body, LAST_BLOCK));
     if !may_collapse || essential.is_none() {
         show(true, "current-step");
     } else if !last_command.iter().chain(&essential).any(fits)
@@ -146,18 +163,9 @@ fn reveal_step(body: &Element, may_collapse: bool) {
     browser::reveal(FOCUSED_TERMINAL);
 }
 
-/// Returns how far `element` extends below the readable part of `body`, in CSS pixels. That part ends
-/// at the step's pinned buttons, and leaves room for the "More below" bar.
+/// Returns how far `element` extends below `body`, in CSS pixels.
 fn overhang(body: &Element, element: &Element) -> f64 {
-    let bar = match browser::element("more-below") {
-        Some(_) => 0.0,
-        None => BAR_HEIGHT,
-    };
-    let buttons = find(body, ".hints > .row")
-        .filter(|_| browser::is_wide())
-        .map_or(0.0, |row| row.get_bounding_client_rect().height());
-    let limit = body.get_bounding_client_rect().bottom() - bar - buttons;
-    element.get_bounding_client_rect().bottom() - limit
+    element.get_bounding_client_rect().bottom() - body.get_bounding_client_rect().bottom()
 }
 
 fn find(body: &Element, selector: &str) -> Option<Element> {

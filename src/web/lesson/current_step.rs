@@ -41,7 +41,7 @@ pub(super) fn current_step(handle: &LabHandle, connect_shortcut: Html) -> Html {
             { how_to_finish(handle, step) }
             { unaided_status(lab) }
             { unmet_conditions(handle) }
-            { hints(handle, step) }
+            { hints(handle) }
             { connect_shortcut }
         </section>
     }

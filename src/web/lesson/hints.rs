@@ -46,9 +46,8 @@ pub(crate) fn use_typed_hint(handle: &LabHandle) {
     });
 }
 
-/// Renders the hints that the learner has revealed so far, followed by the buttons that apply to
-/// `step` ("Hint," "I'm done," "Show me," or "Skip").
-pub(super) fn hints(handle: &LabHandle, step: &Step) -> Html {
+/// Renders the hints that the learner has revealed so far.
+pub(super) fn hints(handle: &LabHandle) -> Html {
     let model = handle.model();
     let ladder = model.hints();
     let available = model.applicable_hints();
@@ -61,12 +60,17 @@ pub(super) fn hints(handle: &LabHandle, step: &Step) -> Html {
     for hint in ladder.revealed(&available) {
         items.push(hint_item(None, lesson_prose(handle, hint)));
     }
-    let list = html! {
-        <ol role="list" aria-label="Hints" id={LIST_ID} tabindex="-1">
+    html! {
+        <ol class="hints" role="list" aria-label="Hints" id={LIST_ID} tabindex="-1">
             { for items }
         </ol>
-    };
+    }
+}
 
+/// Renders the buttons that apply to `step`: "Hint," "I'm done," "Show me," or "Skip."
+pub(super) fn step_buttons(handle: &LabHandle, step: &Step) -> Html {
+    let model = handle.model();
+    let available = model.applicable_hints();
     let mut buttons = Vec::new();
     buttons.extend(next_hint_button(handle, &available));
     // "Submit" is the only way to end an exam.
@@ -86,13 +90,13 @@ pub(super) fn hints(handle: &LabHandle, step: &Step) -> Html {
         let onclick = then_focus(on_skip, STEP_FOCUS_TARGETS);
         buttons.push(html! { <Button label="Skip" variant={Variant::Quiet} {onclick} /> });
     }
-    group("div", "hints", vec![list, group("p", "row", buttons)])
+    group("p", "step-buttons", buttons)
 }
 
 /// Renders a shortcut past the step's glossary terms and code blocks. It's visible only with focus.
 pub(super) fn skip_to_buttons(handle: &LabHandle) -> Option<Html> {
     on_hint(handle)?;
-    let onclick = |_| _ = browser::focus_first(".hints > .row > button");
+    let onclick = |_| _ = browser::focus_first(".step-buttons > button");
     Some(html! { <Button class="skip-link" label="Skip to Hint" {onclick} /> })
 }
 

@@ -1,5 +1,5 @@
 //! The lesson pane's overall layout: a header with the learner's progress, a body that scrolls, and
-//! the undo controls.
+//! a bar with the step's buttons and the undo controls.
 
 use dojo_lab::course::{Course, SHELL_BASICS};
 use dojo_lesson::Lesson;
@@ -8,10 +8,11 @@ use yew::prelude::*;
 
 use super::{
     current_work::current_work,
+    hints::step_buttons,
     more_below::MoreBelow,
     overview::{logins, overview},
     steps::{STEP_LIST_ID, step_list},
-    undo_controls::undo_controls,
+    undo_controls::{history_controls, start_over},
 };
 use crate::web::{
     addresses::{self, LabAddress},
@@ -85,10 +86,13 @@ pub(crate) fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Call
                     </div>
                 </div>
             </div>
-            <MoreBelow {has_feedback} />
-            if !lab.is_exam() {
-                { undo_controls(handle) }
-            }
+            <div class="lesson-bar">
+                { handle.model().shown_step().map(|step| step_buttons(handle, step)) }
+                <MoreBelow {has_feedback} />
+                if !lab.is_exam() {
+                    { history_controls(handle, None) }
+                }
+            </div>
         </section>
     }
 }
@@ -116,6 +120,9 @@ pub(crate) fn header(handle: &LabHandle, title: &str, parent: Option<(&str, Stri
         <div class="lesson-header">
             <div class="lesson-title">
                 { parent.map(|(label, href)| link(&href, label)) }
+                if !lab.is_exam() {
+                    { start_over(handle) }
+                }
                 <h1>{ safe_text(title) }</h1>
             </div>
             if max > 1 {

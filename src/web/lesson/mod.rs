@@ -56,5 +56,5 @@ pub(super) use step_question::ask_before;
 pub(super) use steps::{STEP_FOCUS_TARGETS, StepBody, step_list_with};
 pub(super) use summary::after_course;
 pub(super) use terms::with_terms;
-pub(super) use undo_controls::undo_controls;
+pub(super) use undo_controls::{history_controls, undo_controls};
 pub(super) use why::why;

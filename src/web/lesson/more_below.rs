@@ -1,4 +1,4 @@
-//! The bar under the lesson pane's text that says when the step continues out of view.
+//! The button in the lesson pane's bar that says when the step continues out of view.
 
 use yew::prelude::*;
 
@@ -16,8 +16,7 @@ pub(crate) struct MoreBelowProps {
     pub has_feedback: bool,
 }
 
-/// The bar takes up its own row, so it never covers text. It's only for pointers, because keyboards
-/// and screen readers reach the rest of the step in order.
+/// It's only for pointers, because keyboards and screen readers reach the rest of the step in order.
 #[function_component]
 pub(crate) fn MoreBelow(props: &MoreBelowProps) -> Html {
     let has_more = use_state_eq(|| false);
@@ -43,8 +42,8 @@ pub(crate) fn MoreBelow(props: &MoreBelowProps) -> Html {
     };
     html! {
         if *has_more {
-            <div id="more-below" class="no-print" aria-hidden="true" {onmousedown} {onclick}>
-                { label }{ Icon::ChevronDown.render() }
+            <div id="more-below" class="no-print" title={label} aria-hidden="true" {onmousedown} {onclick}>
+                <span>{ label }</span>{ Icon::ChevronDown.render() }
             </div>
         }
     }

@@ -15,7 +15,20 @@ use crate::web::{
 /// The maximum number of commands that the history lists in each direction (undo and redo).
 const MAX_HISTORY_ITEMS: usize = 30;
 
+/// Renders a bar with every control, for a pane that has no step buttons.
 pub(crate) fn undo_controls(handle: &LabHandle) -> Html {
+    html! { <div class="lesson-bar">{ history_controls(handle, start_over(handle)) }</div> }
+}
+
+pub(super) fn start_over(handle: &LabHandle) -> Option<Html> {
+    let tooltip = "Reset the lab to its starting state. You can undo this.".to_owned();
+    // A real cluster's copy can't be rebuilt without the user's files.
+    (handle.model().lab().world().import.is_none())
+        .then(|| input_button(handle, "Start over", None, Input::Reset, Some(tooltip)))
+}
+
+/// Renders "Undo," "Redo," and the history list, followed by `last`.
+pub(crate) fn history_controls(handle: &LabHandle, last: Option<Html>) -> Html {
     let lab = handle.model().lab();
     let undo_tooltip = lab
         .undo_labels()
@@ -25,7 +38,6 @@ pub(crate) fn undo_controls(handle: &LabHandle) -> Html {
         .redo_labels()
         .next()
         .map(|label| format!("Redo: {label}"));
-    let reset_tooltip = "Reset the lab to its starting state. You can undo this.".to_owned();
 
     let has_history = undo_tooltip.is_some() || redo_tooltip.is_some();
 
@@ -36,10 +48,7 @@ pub(crate) fn undo_controls(handle: &LabHandle) -> Html {
             if has_history {
                 { undo_history(handle) }
             }
-            // A real cluster's copy can't be rebuilt without the user's files.
-            if lab.world().import.is_none() {
-                { input_button(handle, "Start over", None, Input::Reset, Some(reset_tooltip)) }
-            }
+            { last }
         </div>
     }
 }

@@ -22,7 +22,7 @@ use dojo_runbook::{
 use super::{
     addresses::{self, LabAddress},
     elements::{bool_attribute, marked_up},
-    lesson::{MoreBelow, StepBody, header, step_list_with, undo_controls},
+    lesson::{MoreBelow, StepBody, header, history_controls, step_list_with},
     state::LabHandle,
     ui::{Callout, Tone},
 };
@@ -102,8 +102,10 @@ pub(super) fn pane(handle: &LabHandle) -> Html {
                     <div class="lesson-outline">{ step_list_with(handle, body) }</div>
                 </div>
             </div>
-            <MoreBelow has_feedback=false />
-            { undo_controls(handle) }
+            <div class="lesson-bar">
+                <MoreBelow has_feedback=false />
+                { history_controls(handle, None) }
+            </div>
         </section>
     }
 }
