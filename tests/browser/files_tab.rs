@@ -418,3 +418,26 @@ async fn leaving_the_file_does_not_drop_its_draft() {
         .await;
     assert_eq!(editor(&page).value(), BROKEN_CONFIG);
 }
+
+#[wasm_bindgen_test]
+async fn saving_asks_before_it_overwrites_a_newer_change() {
+    let page = TestPage::fresh(SANDBOX).await;
+    page.submit("echo one > f.txt").await;
+    edit_file(&page, "f.txt").await;
+    set_field(&page, "#file-text", "mine\n");
+    wait_for_render().await;
+    page.submit("echo two >> f.txt").await;
+
+    let page = page.reload().await;
+    page.click("Save").await;
+    assert_contains(
+        &page.text("dialog[open]"),
+        "changed after you started editing",
+    );
+    page.submit("cat f.txt").await;
+    assert_contains(&page.output(), "one\ntwo");
+
+    page.click("Overwrite").await;
+    wait_until("the viewer", || page.find("#panel-files pre").is_some()).await;
+    assert_eq!(page.text("#panel-files pre"), "mine\n");
+}

@@ -76,6 +76,7 @@ async fn static_previews_match_the_pages_that_replace_them() {
 #[wasm_bindgen_test]
 async fn each_course_has_a_page_that_lists_its_lessons() {
     let page = TestPage::fresh("#/").await;
+    page.choose("CloudHSM CLI").await;
     let addresses = links(&page.get("main"), ".course-card a");
     page.close().await;
     assert_eq!(addresses.len(), COURSES.len());
@@ -315,4 +316,13 @@ async fn the_practice_page_offers_a_surprise_in_each_runbook_that_has_them() {
 
     let page = TestPage::open(&hashes[0]).await;
     wait_for_text(&page, "Mark as failed").await;
+}
+
+#[wasm_bindgen_test]
+async fn the_selected_tools_course_comes_first() {
+    let page = TestPage::fresh("#/").await;
+    let first = || links(&page.get("main"), ".course-card a").remove(0);
+    assert_eq!(first(), "#/course/operate-with-cmu");
+    page.choose("CloudHSM CLI").await;
+    assert_eq!(first(), "#/course/build-a-cluster");
 }

@@ -917,3 +917,41 @@ async fn an_answered_question_stays_answered_after_a_reload() {
     assert!(page.find(".step-question").is_none());
     assert!(page.find(".current-step").is_some());
 }
+
+async fn open_question_about_the_account() -> TestPage {
+    let page = TestPage::fresh("#/lesson/plan-cluster").await;
+    page.click(CONNECT).await;
+    page.submit("aws sts get-caller-identity").await;
+    assert!(page.find(".current-step").is_none());
+    page
+}
+
+#[wasm_bindgen_test]
+async fn an_answer_at_the_prompt_goes_to_the_question_and_not_the_shell() {
+    let page = open_question_about_the_account().await;
+    for (answer, verdict) in [("123", "Not quite"), ("111122223333", "Correct")] {
+        page.submit(answer).await;
+        wait_until(verdict, || page.text(".quiz-feedback").contains(verdict)).await;
+    }
+    assert!(!page.output().contains("command not found"));
+    assert!(page.find(".current-step").is_some());
+}
+
+#[wasm_bindgen_test]
+async fn ignoring_a_question_shows_the_next_step_and_keeps_the_question() {
+    let page = open_question_about_the_account().await;
+    page.submit("pwd").await;
+    assert!(page.find(".current-step").is_some());
+    assert!(page.find(".step-question").is_some());
+    assert!(page.find(".step-result").is_none());
+}
+
+#[wasm_bindgen_test]
+async fn a_step_that_a_question_hid_keeps_its_instructions() {
+    let page = open_without_delays("#/lesson/users").await;
+    page.click(CONNECT).await;
+    page.submit_all(&[CMU, "listUsers"]).await;
+    assert!(page.find(".current-step").is_none());
+    page.submit("loginHSM CO admin co12345").await;
+    assert_contains(&page.text(".completed-early"), "so log in as admin");
+}

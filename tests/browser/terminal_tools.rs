@@ -558,3 +558,48 @@ async fn going_back_closes_the_menu_and_names_every_command_in_one_note() {
     assert_eq!(toggle.get_attribute("aria-expanded").unwrap(), "false");
     assert!(crate::support::focused_element().is_same_node(Some(&toggle)));
 }
+
+#[wasm_bindgen_test]
+async fn undoing_from_a_second_terminal_returns_to_where_the_command_was_typed() {
+    let is_first_in_front =
+        |page: &TestPage| !page.get("[aria-label='Terminal']").has_attribute("hidden");
+    for way in [
+        "Undo",
+        "Before changePswd PRECO admin ********",
+        "Start over",
+    ] {
+        let page = TestPage::fresh("#/lesson/activate-linux").await;
+        page.click("Connect to the client instance").await;
+        let change = "changePswd PRECO admin Own-Passw0rd";
+        page.submit_all(&[
+            CMU,
+            "listUsers",
+            "loginHSM PRECO admin password",
+            change,
+            "y",
+        ])
+        .await;
+        page.click_labeled("Open another terminal").await;
+        submit_in_second(&page, "echo later-output").await;
+        let page = page.reload().await;
+
+        if way == "Undo" {
+            page.click(way).await;
+            assert!(!is_first_in_front(&page));
+        }
+        page.click(way).await;
+        assert!(is_first_in_front(&page), "{way}");
+        assert!(!page.text(".terminals").contains("later-output"), "{way}");
+
+        page.click_element(".current-step .code-block .row > :last-child")
+            .await;
+        let (prompt, command) = if way == "Start over" {
+            ("laptop", "ssh ")
+        } else {
+            ("aws-cloudhsm>", "changePswd ")
+        };
+        wait_until("the command", || page.input().value().starts_with(command)).await;
+        assert_contains(&page.prompt(), prompt);
+        page.close().await;
+    }
+}

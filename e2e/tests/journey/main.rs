@@ -46,6 +46,7 @@ mod exam_tabs;
 mod keyboard;
 mod keys;
 mod layout;
+mod mistakes_in_view;
 mod page_audits;
 mod persistent_storage;
 mod printing;

@@ -254,3 +254,35 @@ fn authors_are_told_about_a_question_with_no_answer() {
         assert_eq!(report.failures.len(), failures);
     }
 }
+
+#[test]
+fn a_prompt_takes_a_questions_answers_but_none_of_the_lessons_commands() {
+    let mut taken = 0;
+    for entry in lessons::all() {
+        let lesson = course::built_in(entry.id).unwrap();
+        let lines = || lesson.steps.iter().flat_map(|step| &step.solution);
+        let in_steps = lesson.steps.iter().filter_map(|it| it.question.as_ref());
+        for question in in_steps.chain(&lesson.questions) {
+            let commands = lines().map(String::as_str).filter(|it| it.contains(' '));
+            for line in commands.chain(["quit", "exit", "ls", "listUsers", "help"]) {
+                assert_eq!(
+                    quiz::answer_in(question, line),
+                    None,
+                    "{}: {line}",
+                    entry.id
+                );
+            }
+            if let QuestionKind::ShortAnswer { answers, .. } = &question.kind {
+                for answer in answers.iter().filter(|it| !it.contains('{')) {
+                    assert!(
+                        quiz::answer_in(question, answer).is_some(),
+                        "{}: {answer}",
+                        entry.id
+                    );
+                    taken += 1;
+                }
+            }
+        }
+    }
+    assert!(taken > 0 || !lessons::are_all_selected());
+}
