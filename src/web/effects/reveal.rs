@@ -7,6 +7,9 @@ use yew::prelude::*;
 use super::after_render;
 use crate::web::{browser, state::LabHandle};
 
+/// The room to leave for "More below," in CSS pixels.
+const MORE_BELOW_HEIGHT: f64 = 20.0;
+
 /// The attribute that limits the overview's height to its `--room` property.
 const SHORTENED: &str = "data-shortened";
 
@@ -152,7 +155,7 @@ fn reveal_step(body: &Element, may_collapse: bool) {
     if !may_collapse || essential.is_none() {
         show(true, "current-step");
     } else if !last_command.iter().chain(&essential).any(fits)
-        && let Some(command) = find(body, COMMAND).filter(|_| browser::is_wide())
+        && let Some(command) = find(body, COMMAND).filter(|_| may_pass_text())
     {
         let top = |element: &Element| element.get_bounding_client_rect().top();
         let distance = overhang(body, &command).min(top(&command) - top(body));
@@ -163,9 +166,15 @@ fn reveal_step(body: &Element, may_collapse: bool) {
     browser::reveal(FOCUSED_TERMINAL);
 }
 
-/// Returns how far `element` extends below `body`, in CSS pixels.
+/// On a phone, a step opens at its start. Its text gives way only once a note has taken its room.
+fn may_pass_text() -> bool {
+    browser::is_wide() || !browser::select_all(".workspace.has-notes").is_empty()
+}
+
+/// Returns how far `element` extends below the readable part of `body`, in CSS pixels.
 fn overhang(body: &Element, element: &Element) -> f64 {
-    element.get_bounding_client_rect().bottom() - body.get_bounding_client_rect().bottom()
+    let limit = body.get_bounding_client_rect().bottom() - MORE_BELOW_HEIGHT;
+    element.get_bounding_client_rect().bottom() - limit
 }
 
 fn find(body: &Element, selector: &str) -> Option<Element> {

@@ -210,6 +210,10 @@ fn update_wrapped_line(event: &Event) {
     if needs_copy {
         _ = wrapped.remove_attribute("hidden");
         browser::reveal_in_terminal(&wrapped);
+        // The caret is at the end, so the last line mustn't touch the terminal's edge.
+        if segments.last().is_some_and(|after| after.is_empty()) {
+            super::show_prompt();
+        }
     }
 }
 
