@@ -122,11 +122,11 @@ async fn side_panes_can_be_hidden_and_shown() {
 }
 
 #[wasm_bindgen_test]
-async fn overview_comes_before_first_step_and_suggests_no_other_tool() {
+async fn overview_comes_before_first_step_and_says_which_tool_is_current() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let text = page.text("#pane-lesson");
-    assert!(text.find("In this lesson").unwrap() < text.find("ssh -i").unwrap());
-    assert!(!text.contains("CloudHSM CLI"), "{text}");
+    assert!(text.find("To activate").unwrap() < text.find("ssh -i").unwrap());
+    assert_eq!(text.matches("needs CloudHSM CLI").count(), 1, "{text}");
 }
 
 #[wasm_bindgen_test]

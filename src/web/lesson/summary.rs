@@ -59,7 +59,7 @@ pub(super) fn summary(handle: &LabHandle, score: Option<String>, ask_again: Opti
     };
     let details = html! {
         <>
-            <p class="help">{ "Commands that you run now don't change this result." }</p>
+            <p class="help">{ "Later commands don't change this result." }</p>
             { attempt_details(&summary) }
         </>
     };
