@@ -166,9 +166,9 @@ fn reveal_step(body: &Element, may_collapse: bool) {
     browser::reveal(FOCUSED_TERMINAL);
 }
 
-/// On a phone, a step opens at its start. Its text gives way only once a note has taken its room.
+/// On a phone, a step opens at its start. Its text gives way only after a mistake.
 fn may_pass_text() -> bool {
-    browser::is_wide() || !browser::select_all(".workspace.has-notes").is_empty()
+    browser::is_wide() || !browser::select_all(".notes > .mistake").is_empty()
 }
 
 /// Returns how far `element` extends below the readable part of `body`, in CSS pixels.
