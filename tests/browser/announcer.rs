@@ -22,7 +22,11 @@ async fn assert_heard(page: &TestPage, parts: &[&str]) -> String {
 
 async fn open_cmu() -> TestPage {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    assert_heard(&page, &["To activate an AWS CloudHSM cluster", "Step 1 of 8"]).await;
+    assert_heard(
+        &page,
+        &["To activate an AWS CloudHSM cluster", "Step 1 of 8"],
+    )
+    .await;
     page.click(CONNECT).await;
     page.submit(CMU).await;
     assert_heard(&page, &["aws-cloudhsm>\n", "Step 3 of 8"]).await;

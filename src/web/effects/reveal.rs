@@ -54,7 +54,8 @@ struct ScrollTrigger {
 pub(crate) fn use_reveal(handle: &LabHandle, pane: &'static str, automatic_steps: usize) {
     let lab = handle.model().lab();
     let done = lab.progress().map_or(0, |progress| progress.done().len());
-    let shows_overview = done <= automatic_steps && lab.tally().has_no_activity();
+    let has_overview = !lab.is_task() && !lab.is_unaided();
+    let shows_overview = has_overview && done <= automatic_steps && lab.tally().has_no_activity();
     // In a lesson about diagnosis, the last explanation is the conclusion, so it isn't collapsed.
     let shows_conclusion = lab.current_step().is_none()
         && lab
