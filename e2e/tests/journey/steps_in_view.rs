@@ -141,6 +141,22 @@ fn a_hint_is_four_keystrokes_from_the_terminal_and_keeps_the_focus_in_view() {
     page.await_in_view(".step-buttons button:focus");
 }
 
+#[test]
+fn the_closing_questions_follow_a_last_step_that_has_its_own() {
+    let lesson = course::built_in("verify-identity").unwrap();
+    assert!(lesson.steps.last().unwrap().question.is_some());
+    let page = open_without_delays(LAPTOP);
+    page.goto("#/lesson/verify-identity");
+    for step in &lesson.steps {
+        await_step(&page, &step.id);
+        page.click("Show me");
+    }
+    page.click("Skip the question");
+    page.click("Skip the questions");
+    page.await_button("More options");
+    page.assert_no_errors();
+}
+
 fn is_activation(id: &str) -> bool {
     id.starts_with("activate-")
 }

@@ -47,17 +47,16 @@ impl Model {
         let Some(step) = dojo_view::last_completed_step(&self.lab) else {
             return false;
         };
-        let is_pending = match &self.question {
-            Some(open) => !open.has_line,
-            None => !self
-                .lab
-                .progress()
-                .is_some_and(|it| it.has_answered(&step.id)),
+        let Some(question) = quiz::step_question(&self.lab, step) else {
+            return false;
         };
-        let has_warning = self
-            .current_step()
-            .is_some_and(|it| it.irreversible.is_some());
-        step.question.is_some() && !self.lab.is_exam() && is_pending && !has_warning
+        // The open question can be one of the ending's instead.
+        let is_pending = match &self.question {
+            Some(open) if open.question.id == question.id => !open.has_line,
+            _ => !(self.lab.progress()).is_some_and(|it| it.has_answered(&step.id)),
+        };
+        let has_warning = (self.current_step()).is_some_and(|it| it.irreversible.is_some());
+        is_pending && !has_warning
     }
 
     /// Returns the ID of the step that a question was hiding when the latest command was entered.
