@@ -1,6 +1,6 @@
 //! A course's page, which lists its lessons, and the card that links to it from the home page.
 
-use dojo_lab::course::{Course, CourseLesson, Entry};
+use dojo_lab::course::{Achievement, Course, CourseLesson, Entry};
 use dojo_machine::Flavour;
 use dojo_reference::guides::HelpTopic;
 use yew::prelude::*;
@@ -10,10 +10,10 @@ use super::{
     learning::{self, version},
 };
 use crate::web::{
-    addresses::{self, lesson_hash},
+    addresses::{self, LabAddress, lesson_hash},
     elements::{back_link, page},
     lesson::{earned_badge, system_picker},
-    storage::{self, SavedProgress},
+    storage::{self, ExamSession, SavedProgress},
     ui::{Badge, Button, Card, Icon, ProgressBar, Tone, Variant},
 };
 
@@ -39,6 +39,7 @@ pub(crate) fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
     let (label, target) = match next {
         Some(lesson) => ("Continue course", lesson),
         None if has_results => ("Review course", version(lessons[0], *system)),
+        None if has_taken_exam(&lessons) => ("Continue course", version(lessons[0], *system)),
         None => ("Start course", version(lessons[0], *system)),
     };
     let items = lessons
@@ -74,6 +75,15 @@ pub(crate) fn CoursePage(CoursePageProps { course }: &CoursePageProps) -> Html {
         </>
     };
     page("", vec![contents, footer(HelpTopic::Course)])
+}
+
+/// Returns `true` if the learner has started an exam on any version of `lessons`, which may have
+/// left no progress.
+fn has_taken_exam(lessons: &[CourseLesson]) -> bool {
+    (lessons.iter().flat_map(|lesson| lesson.versions()))
+        .flat_map(Entry::with_unaided)
+        .filter_map(|entry| LabAddress::lesson(entry.id))
+        .any(|address| !ExamSession::started_exams(address).is_empty())
 }
 
 /// Renders a course's card for the home page.
@@ -119,7 +129,13 @@ fn lesson_item(
 ) -> Html {
     let entry = version(lesson, system);
     let current = lesson.versions().find(|version| Some(*version) == next);
-    let (state, status) = if let Some(earned) = learning::earned(lesson, progress) {
+    let earned = learning::earned(lesson, progress);
+    let unaided_label = if earned.is_some_and(|it| it.achievement == Achievement::Unaided) {
+        "Repeat the ticket"
+    } else {
+        "Try it unaided"
+    };
+    let (state, status) = if let Some(earned) = earned {
         ("done", earned_badge(earned))
     } else if let Some(version) = current {
         let label = match progress.lesson(version.id).done.len().min(version.steps) {
@@ -142,7 +158,7 @@ fn lesson_item(
             if let Some(unaided) = entry.unaided {
                 <p class="help">
                     <a class="second-link" href={lesson_hash(unaided.id)}>
-                        { "Try it unaided" }
+                        { unaided_label }
                         <span class="visually-hidden">{ ": " }{ entry.title }</span>
                     </a>
                 </p>

@@ -139,7 +139,7 @@ pub(super) fn course_summary(course: &'static Course) -> Html {
             if let Some(warning) = warning {
                 <p role="status">{ safe_text(&warning) }</p>
             }
-            <PrintedField id={NAME_FIELD} label="Name" initial={storage::learner_name()} />
+            <PrintedField id={NAME_FIELD} label="Your name" initial={storage::learner_name()} />
             <SaveCourseResult course_id={course.id} />
         </header>
     };

@@ -118,7 +118,7 @@ fn cell(class: &Class, title: &'static str, lesson: &LessonGrade) -> Html {
                 <Badge label="Missed the exam" tone={Tone::Warning} />
             }
             { for warnings.map(warning) }
-            { lesson_score::form_link(lesson) }
+            { lesson_score::form_link(title, lesson) }
         </td>
     }
 }

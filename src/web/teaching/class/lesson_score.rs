@@ -14,7 +14,7 @@ use super::{
 use crate::web::{
     browser,
     effects::after_render,
-    elements::{button, link, primary_button, safe_text, status, text_element, text_field},
+    elements::{button, safe_text, status, text_element, text_field},
     teaching::page_hash,
     ui::{Button, Feedback, Icon, Tone},
 };
@@ -25,8 +25,8 @@ fn query(lesson: &LessonGrade) -> String {
     format!("lesson={}", lesson.lesson_override.id)
 }
 
-/// Links to the form if the lesson has an override or needs one.
-pub(super) fn form_link(lesson: &LessonGrade) -> Option<Html> {
+/// Links to the form for the lesson that's called `title`.
+pub(super) fn form_link(title: &str, lesson: &LessonGrade) -> Html {
     let label = if lesson.grade_override.is_some() || lesson.lesson_override.excuse.is_some() {
         "Edit"
     } else if lesson.is_pending() && !lesson.awaits_decision {
@@ -34,10 +34,12 @@ pub(super) fn form_link(lesson: &LessonGrade) -> Option<Html> {
     } else if lesson.source == Some(ScoreSource::MissingExam) {
         "Excuse"
     } else {
-        return None;
+        "Adjust"
     };
     let href = page_hash(&format!("results?{}", query(lesson)));
-    Some(html! { <div class="no-print">{ link(&href, label) }</div> })
+    html! {
+        <div class="no-print"><a {href} aria-label={format!("{label}: {title}")}>{ label }</a></div>
+    }
 }
 
 /// Renders the form that the URL's query string selects, if any.
@@ -102,9 +104,7 @@ fn LessonScore(props: &LessonScoreProps) -> Html {
             </div>
             <h2 id={HEADING_ID} tabindex="-1">{ safe_text(&escape_control(&props.learner)) }</h2>
             <p>{ props.title }{ ": " }{ props.lesson.label() }</p>
-            if is_missing || excuse.is_some() {
-                { excuse_form }
-            }
+            { excuse_form }
             if excuse.is_none() {
                 <OverrideForm {total} {current} {is_open} {on_change} />
             }
@@ -141,7 +141,7 @@ fn ExcuseForm(ExcuseFormProps { id, current }: &ExcuseFormProps) -> Html {
             { text_element("p", "muted", EXCUSE_HELP) }
             { text_field("Reason for the excuse", &reason, Callback::from(move |text| set_reason.set(text))) }
             <p class="row">
-                { primary_button("Excuse", on_excuse.reform(|_| ())) }
+                { button("Excuse", on_excuse.reform(|_| ())) }
                 if current.is_some() {
                     { button("Remove excuse", on_remove) }
                 }

@@ -11,10 +11,12 @@ mod replaced_overrides;
 mod summary;
 mod table;
 
-use std::rc::Rc;
+use std::{cmp::Reverse, collections::BTreeSet, rc::Rc};
 
 use dojo_base::text::{escape_bidi, escape_control};
-use dojo_classroom::results::{self, ExerciseSummary, ResultFile, VERIFICATION_DISCLAIMER};
+use dojo_classroom::results::{
+    self, ExerciseSummary, LessonGrade, ResultFile, VERIFICATION_DISCLAIMER,
+};
 use yew::prelude::*;
 
 use self::{
@@ -221,7 +223,7 @@ fn Exercises(ExercisesProps { class, query }: &ExercisesProps) -> Html {
     let Some(exercise) = exercises
         .iter()
         .position(|exercise| exercise.id == *exercise_id)
-        .or((!exercises.is_empty()).then_some(0))
+        .or_else(|| most_decisive(class))
     else {
         return course::reports(class);
     };
@@ -255,6 +257,23 @@ fn Exercises(ExercisesProps { class, query }: &ExercisesProps) -> Html {
             { summary::common_mistakes(&exercises[exercise]) }
         </>
     }
+}
+
+/// Returns the index of the exercise to show first. That's the one that most learners took as an
+/// exam, or else the one that decides the most course scores.
+fn most_decisive(class: &Class) -> Option<usize> {
+    let rows = class.courses.iter().flat_map(|course| &course.rows);
+    let deciding: BTreeSet<_> = (rows.flat_map(|row| &row.lessons))
+        .filter_map(LessonGrade::graded_result)
+        .collect();
+    (0..class.exercises.len()).min_by_key(|&index| {
+        let grades = class.exercises[index].grades.iter();
+        let graded =
+            (grades.clone()).filter_map(|it| class.files.results[it.index].result.graded());
+        let exams = graded.filter(|attempt| attempt.start.exam.is_some());
+        let scores = grades.filter(|grade| deciding.contains(&grade.index));
+        Reverse((exams.count(), scores.count()))
+    })
 }
 
 /// Identifies a result in the URL. Indexes shift when a file is removed, so the class size is
