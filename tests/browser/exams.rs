@@ -15,6 +15,13 @@ const EXAM: &str = "#/lesson/activate-linux?exam=30";
 const EXAM_SESSION: &str = "hsm-dojo.1.exam.exam-30.activate-linux";
 const CONNECT: &str = "Connect to the client instance";
 
+/// The verdict follows the replay, which needs the HSMs' certificates.
+async fn wait_for_verdict(page: &mut TestPage) {
+    page.provide_certificates(crate::teaching::certificates())
+        .await;
+    wait_until("the verdict", || page.find(".verdict").is_some()).await;
+}
+
 #[wasm_bindgen_test]
 async fn attempts_survive_starting_over_and_importing_older_files() {
     let page = TestPage::fresh(LESSON).await;
@@ -46,6 +53,8 @@ async fn attempts_survive_starting_over_and_importing_older_files() {
         result.attempts.iter().map(summarize).collect::<Vec<_>>(),
         [(1, 0, false), (0, 1, false), (0, 2, false)]
     );
+    let mut page = page;
+    wait_for_verdict(&mut page).await;
     assert_eq!(page.text(".attempt:nth-of-type(2) .badge"), "Incomplete");
 }
 
@@ -161,6 +170,8 @@ async fn exam_ends_at_time_limit_even_without_input() {
         r#"{"format":1,"value":{"began":1000,"is_over":false}}"#,
     );
     wait_for_text(&page, "Exam result").await;
+    let mut page = page;
+    wait_for_verdict(&mut page).await;
     assert_eq!(page.text(".verdict"), "Timed out");
     assert_contains(&page.text("main [role=alert]"), "Time's up.");
     assert_contains(&page.text("main"), "0 of 5 goals met in 30 min 0 s");
@@ -302,4 +313,31 @@ async fn a_ticket_result_names_its_misses_except_during_an_exam() {
     wait_for_lab(&page).await;
     browser::navigate(RESULT);
     wait_until("the redirect to the exam", || browser::hash() == EXAM).await;
+}
+
+#[wasm_bindgen_test]
+async fn a_scenario_exam_names_its_damage_with_the_verdict() {
+    let mut page = TestPage::fresh("#/lesson/repair-closed-port?exam=10").await;
+    wait_for_text(&page, "graded on the state of the lab").await;
+    page.click("Start exam").await;
+    wait_for_lab(&page).await;
+    page.click(CONNECT).await;
+    page.submit_all(&[
+        "G=$(aws cloudhsmv2 describe-clusters --query 'Clusters[0].SecurityGroup' --output text)",
+        "aws ec2 authorize-security-group-ingress --group-id $G --protocol tcp --port 2223-2225 \
+         --cidr 0.0.0.0/0 > out",
+        "/opt/cloudhsm/bin/cloudhsm-cli user list",
+    ])
+    .await;
+    assert_contains(&page.text("#pane-lesson"), "checked after the exam ends");
+
+    page.click("Submit").await;
+    page.click("Submit exam").await;
+    wait_for_text(&page, "Checking your work").await;
+    assert!(page.find(".badge").is_none());
+    wait_for_verdict(&mut page).await;
+    let header = page.text(".page-header");
+    assert_contains(&header, "Incomplete");
+    assert_contains(&header, "(1 point)");
+    assert_contains(&header, "HSM ports are open");
 }

@@ -845,14 +845,11 @@ async fn step_completed_early_still_shows_instructions() {
     let page = open_without_delays("#/lesson/users").await;
     page.click(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM CO admin co12345"]).await;
-    assert_eq!(page.step_state("log-in"), "todo");
+    assert_eq!(page.step_state("log-in"), "done");
     assert!(page.find(".completed-early").is_none());
 
     page.submit("listUsers").await;
-    wait_until("the log-in step to complete", || {
-        page.step_state("log-in") == "done"
-    })
-    .await;
+    wait_for_text(&page, "Skip the question").await;
     page.click("Skip the question").await;
     assert_contains(&page.text(".completed-early"), "so log in as admin");
 }

@@ -45,7 +45,7 @@ async fn create_task() -> TestPage {
     // The draft and its starting state survive a reload.
     let page = page.reload().await;
     page.click("Capture goals from lab").await;
-    wait_for_text(&page, "bob exists on every HSM with the user type CU.").await;
+    wait_for_text(&page, "bob exists on every HSM as a crypto user (CU).").await;
     page.click("Continue").await;
     wait_for_text(&page, "is worth 1 point").await;
     page
@@ -157,7 +157,7 @@ async fn condition_can_be_added_and_task_removed() {
     page.click("Add condition").await;
     wait_for_text(
         &page,
-        "carol exists on every HSM with the user type CU.GoalNot met in your lab",
+        "carol exists on every HSM as a crypto user (CU).GoalNot met in your lab",
     )
     .await;
 

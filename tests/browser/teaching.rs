@@ -329,7 +329,7 @@ async fn answer_key_and_exam_link_update_with_their_fields() {
     fill_field(&page, "Time limit", "45").await;
     assert!(
         browser::field_value(&page.get("[aria-label=Link]"))
-            .ends_with("#/lesson/activate-cloudhsm-cli-linux?exam=45")
+            .ends_with("#/lesson/activate-cloudhsm-cli-linux-unaided?exam=45")
     );
 }
 

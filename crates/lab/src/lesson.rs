@@ -49,6 +49,18 @@ impl Lab {
         }
     }
 
+    /// Like [`Self::steps`], but a step that was completed early is done already, as it is in a grade.
+    pub fn credited_steps(&self) -> Vec<(&Step, StepState)> {
+        let mut steps = self.steps();
+        let progress = self.progress().filter(|_| !self.is_runbook_practice());
+        for (step, state) in &mut steps {
+            if progress.is_some_and(|it| it.done().contains(&step.id)) {
+                *state = StepState::Done;
+            }
+        }
+        steps
+    }
+
     /// Returns the step that the learner should do next, or `None` if there isn't one.
     pub fn current_step(&self) -> Option<&Step> {
         self.progress()?.current(self.lesson()?)
@@ -157,7 +169,7 @@ impl Lab {
         let missing = progress.missing(lesson, &scene, requested);
         missing
             .into_iter()
-            .map(|sentence| course::expand_sentence(sentence, &scene))
+            .map(|sentence| self.name_broken_safeguard(course::expand_sentence(sentence, &scene)))
             .collect()
     }
 

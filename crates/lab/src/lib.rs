@@ -138,7 +138,7 @@ impl Lab {
 
     fn with_state(start: Start, lesson: Option<Rc<Lesson>>, state: State) -> Self {
         let exercise = start.lesson.as_deref().and_then(Exercise::find_any);
-        Self {
+        let mut lab = Self {
             start,
             kind: exercise.map(|exercise| exercise.kind),
             lesson,
@@ -156,7 +156,9 @@ impl Lab {
             record: None,
             passwords: PasswordMemory::default(),
             asking: Asking::default(),
-        }
+        };
+        lab.defer_scenario_verdict();
+        lab
     }
 
     /// Sets the real Unix time, in seconds. Call this if the front end gives tools access to real
@@ -309,6 +311,10 @@ impl Lab {
                 "You can't use \"Hint,\" \"Show me,\" \"Undo,\" \"Redo,\" or \"Start over\" during \
                  an exam.",
             );
+            return Input::WaitUntil(LabTime::default());
+        }
+        if matches!(input, Input::Check) && self.is_scenario_exam() {
+            console.notice("Your work is checked after the exam ends.");
             return Input::WaitUntil(LabTime::default());
         }
         if matches!(input, Input::Show(_)) && self.is_unaided() {

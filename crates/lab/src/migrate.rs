@@ -19,6 +19,10 @@ const UNRECORDED_REVISION_1: [&str; 5] = [
     "tear-down",
 ];
 
+/// The lowest revision of a built-in scenario whose exam is graded on the final state. An earlier
+/// exam earned a point for each step.
+pub(crate) const FIRST_FINAL_STATE_SCENARIO: u32 = 2;
+
 /// Returns the revision to replay an attempt at. Releases up to 0.1.2 didn't always record one.
 pub(crate) fn replayed_revision(start: &Start, recorded: Option<u32>) -> u32 {
     let id = start.lesson.as_deref().unwrap_or_default();

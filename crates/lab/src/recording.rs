@@ -68,8 +68,8 @@ pub struct Outcome {
     /// 2026-12-26 release don't have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goals: Vec<GoalResult>,
-    /// The status of each problem and safeguard in a repair drill. Attempts recorded by the
-    /// 2026-12-26 release don't have them.
+    /// The status of each problem and safeguard in a repair drill or a scenario exam. Attempts
+    /// recorded by the 2026-12-26 release don't have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub repairs: Vec<GoalResult>,
 }
@@ -299,6 +299,7 @@ impl Lab {
         // the current step as complete if it's only waiting for that confirmation.
         if let Some(step) = self.current_step()
             && self.is_exam()
+            && !self.is_scenario_exam()
             && self
                 .terminals()
                 .any(|terminal| self.awaits_confirmation(terminal))
@@ -306,9 +307,9 @@ impl Lab {
             completed_steps.insert(step.id.clone());
         }
 
-        // A drill's earlier steps only suggest where to look, so an exam doesn't require them.
-        let repairs = self.drill_goals();
-        if let Some(lesson) = self.lesson().filter(|lesson| lesson.is_repair_drill())
+        // The steps before a repair only suggest where to look, so an exam doesn't require them.
+        let repairs = [self.drill_goals(), self.scenario_goals()].concat();
+        if let Some(lesson) = self.lesson().filter(|_| !repairs.is_empty())
             && self.is_exam()
             && repairs.iter().all(|goal| goal.met)
         {

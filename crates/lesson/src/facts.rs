@@ -813,6 +813,19 @@ impl Fact {
         }
     }
 
+    /// Returns the name of the one user that the fact is about, if there is one.
+    pub fn user(&self) -> Option<&str> {
+        match self {
+            Self::UserExists { name, .. }
+            | Self::UserId { name, .. }
+            | Self::LockedOut { name, .. }
+            | Self::PasswordIs { name, .. }
+            | Self::PasswordUnchanged { name, .. }
+            | Self::KeyRegistered { name, .. } => Some(name),
+            _ => None,
+        }
+    }
+
     /// Returns the HSMs that the fact applies to, or `None` if it has no `on` field.
     pub fn on(&self) -> Option<&Quantifier> {
         match self {

@@ -79,6 +79,10 @@ pub struct Lesson {
     /// **Show me**.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unaided: bool,
+    /// In an unaided version, a requirement's message for when it's unmet, and what a result says
+    /// when it's met.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub met_messages: Vec<(Vec<Inline>, Vec<Inline>)>,
     /// The ID of the lesson to suggest next.
     pub next: Option<String>,
     /// The ID of the built-in lesson that does the same job with CloudHSM CLI.
@@ -413,6 +417,12 @@ impl Lesson {
         let all = steps.chain(goals).chain(notes).chain(changes);
         let all = all.chain(checkpoints.map(|checkpoint| checkpoint.since));
         all.flatten().max().unwrap_or(0)
+    }
+
+    /// Says what the learner achieved by meeting the requirement that has the message `unmet`.
+    pub fn achieved_instead_of(&self, unmet: &[Inline]) -> Option<&[Inline]> {
+        let (_, met) = self.met_messages.iter().find(|(it, _)| it == unmet)?;
+        Some(met)
     }
 
     /// Looks up a step by its ID.

@@ -12,9 +12,14 @@ pub fn submission_notes(lab: &Lab) -> Vec<String> {
     let mut notes = grading(lab);
     let world = lab.world();
     if let Some((change, _)) = pending_change(world) {
+        let effect = if world.account().is_some_and(Account::is_deleting) {
+            "A deletion counts as soon as it starts if you had to keep what you're deleting, but a"
+        } else {
+            "A"
+        };
         notes.push(format!(
-            "An AWS operation is still in progress, and won't count until it finishes. {change} To \
-             finish it now, cancel and choose \"Skip the wait.\""
+            "An AWS operation is still in progress. {change} {effect} goal that needs the operation \
+             to finish isn't met yet. To finish it now, cancel and choose \"Skip the wait.\""
         ));
     } else if (world.account().and_then(Account::last_due_time))
         .is_some_and(|due| due > world.clock)
@@ -32,11 +37,11 @@ fn grading(lab: &Lab) -> Vec<String> {
     let Some(lesson) = lab.lesson() else {
         return Vec::new();
     };
-    let (at_submission, as_completed): (Vec<_>, Vec<_>) = (lab.steps().into_iter())
+    let (at_submission, as_completed): (Vec<_>, Vec<_>) = (lab.credited_steps().into_iter())
         .filter(|(step, _)| !step.optional && step.since <= Some(lab.revision()))
         .partition(|(step, _)| lesson.ends_on_confirmation(step));
-    // A repair drill's steps only suggest where to look.
-    if lesson.is_repair_drill() || as_completed.is_empty() {
+    // The steps before a repair only suggest where to look.
+    if lesson.is_repair_drill() || lab.is_scenario_exam() || as_completed.is_empty() {
         return vec!["You'll be graded on the lab as it is now.".to_owned()];
     }
 

@@ -67,7 +67,9 @@ pub fn step_progress(lab: &Lab) -> (usize, usize) {
 
 /// Returns the heading that announces that the lab's lesson or task is complete.
 pub fn completion_heading(lab: &Lab) -> &'static str {
-    if lab.is_task() {
+    if lab.is_exam() {
+        "No steps left"
+    } else if lab.is_task() {
         "Task complete"
     } else if lab.is_runbook_practice() {
         "Practice ended"

@@ -104,6 +104,8 @@ pub(crate) fn header(handle: &LabHandle, title: &str, parent: Option<(&str, Stri
     // Reaching the end of a runbook doesn't mean that its job is done.
     let end = if lab.is_runbook_practice() {
         "Ended"
+    } else if lab.is_exam() {
+        "Ready to submit"
     } else {
         "Complete"
     };

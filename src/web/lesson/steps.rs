@@ -45,7 +45,7 @@ pub(crate) fn step_list(handle: &LabHandle) -> Html {
 }
 
 pub(crate) fn step_list_with(handle: &LabHandle, body: StepBody) -> Html {
-    let steps = handle.model().lab().steps();
+    let steps = handle.model().lab().credited_steps();
     let items = steps
         .into_iter()
         .map(|(step, state)| step_item(handle, step, state, body));

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use dojo_lab::course::Exercise;
 use dojo_lesson::Lesson;
 use gloo::timers::callback::Interval;
 use yew::prelude::*;
@@ -158,7 +159,8 @@ fn introduction(
          it keeps running if you leave or reload the page.",
         dojo_base::text::pluralize(minutes as usize, "minute")
     );
-    let grading = if lesson.steps.len() == 1 || lesson.is_repair_drill() {
+    let is_scenario = Exercise::find(&lesson.id).is_some_and(|it| it.entry.is_repair_drill());
+    let grading = if lesson.steps.len() == 1 || lesson.is_repair_drill() || is_scenario {
         "You're graded on the state of the lab when the exam ends, so use any commands you like. \
          Don't change or delete anything that you don't need to."
     } else {

@@ -18,8 +18,8 @@ use crate::web::{
     addresses::{self, LabAddress},
     browser,
     elements::{
-        button, group, link_button, page, primary_button, safe_text, status, text_element,
-        text_field,
+        bullet_list, button, group, link_button, page, primary_button, safe_text, status,
+        text_element, text_field,
     },
     lesson::earned_badge,
     storage::{self, ExamSession},
@@ -58,9 +58,11 @@ pub(crate) fn ResultPage(ResultPageProps { lesson }: &ResultPageProps) -> Html {
         .fold(page, |page, address| redirect_during_exam(address, page))
 }
 
-/// Returns `true` if the result can name damage without giving away a drill's answer.
-fn names_damage(lesson: &Lesson) -> bool {
+/// Returns `true` if the result can name damage without giving away a problem that the learner is
+/// still practicing.
+fn names_damage(lesson: &Lesson, attempts: &[AttemptEntry]) -> bool {
     lesson.unaided
+        || attempts.iter().any(|attempt| attempt.start.exam.is_some())
         || lesson.findings.is_empty()
         || storage::read_progress().0.lesson(&lesson.id).has_damage
 }
@@ -81,28 +83,22 @@ fn best_earned(result: &ResultFile) -> Option<Earned> {
 }
 
 /// Verifies the result as the instructor will, which grades a ticket's requirements and finds the
-/// best achievement. Returns `None` until that's done, or if it would add nothing.
+/// best achievement. Returns `None` until that's done.
 #[hook]
 fn use_checked(lesson: Rc<Lesson>, attempts: Vec<AttemptEntry>) -> Option<Rc<CheckedResult>> {
     let checked = use_state(|| None);
     let set_checked = checked.setter();
-    use_effect_with(attempts, move |attempts| {
+    use_effect_with(attempts, move |_| {
         set_checked.set(None);
-        let has_others = results::other_versions(&lesson.id)
-            .iter()
-            .any(|version| !load_attempts(version.id).0.is_empty());
-        if names_damage(&lesson) || attempts.len() > 1 || has_others {
-            spawn_local(async move {
-                let parsed = ParsedResult {
-                    result: standalone_result(&lesson, ""),
-                    first_edit: None,
-                };
-                let mut runner = BrowserRunner::new().await;
-                let checked =
-                    results::check(String::new(), parsed, Some(lesson), &mut runner).await;
-                set_checked.set(Some(Rc::new(checked)));
-            });
-        }
+        spawn_local(async move {
+            let parsed = ParsedResult {
+                result: standalone_result(&lesson, ""),
+                first_edit: None,
+            };
+            let mut runner = BrowserRunner::new().await;
+            let checked = results::check(String::new(), parsed, Some(lesson), &mut runner).await;
+            set_checked.set(Some(Rc::new(checked)));
+        });
     });
     (*checked).clone()
 }
@@ -145,12 +141,16 @@ fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
             dojo_base::text::pluralize(graded.claim.points(), "point")
         );
     }
-    if lesson.unaided && verified.is_none() {
-        summary = checked
-            .as_ref()
-            .map_or("Checking your work…", |_| NOT_GRADED)
-            .to_owned();
+    if checked.is_none() {
+        "Checking your work…".clone_into(&mut summary);
+    } else if lesson.unaided && verified.is_none() {
+        NOT_GRADED.clone_into(&mut summary);
     }
+    let harm: Vec<_> = (verified.filter(|_| names_damage(lesson, &result.attempts)))
+        .into_iter()
+        .flat_map(|verified| &verified.harm)
+        .map(|warning| warning.message.clone())
+        .collect();
     let is_unconfirmed =
         lesson.unaided && !is_exam && !graded.claim.complete && graded.claim.points() == total;
     let best = verified.and_then(|verified| best_earned(&verified.result));
@@ -158,8 +158,14 @@ fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
         <header class="page-header">
             <p class="eyebrow">{ eyebrow }</p>
             <h1>{ safe_text(&lesson.title) }</h1>
-            <p class="verdict">{ verdict_badge(graded) }</p>
+            // The verdict waits for the replay, so that it never appears without the damage.
+            if checked.is_some() {
+                <p class="verdict">{ verdict_badge(graded) }</p>
+            }
             <p class="muted" aria-live="polite">{ summary }</p>
+            if !harm.is_empty() {
+                <Callout tone={Tone::Warning}>{ bullet_list(harm) }</Callout>
+            }
             if let Some(best) = best {
                 <p>{ "Your best in this lesson: " }{ earned_badge(best) }</p>
             }
@@ -182,12 +188,9 @@ fn Report(ResultPageProps { lesson }: &ResultPageProps) -> Html {
         );
         children.push(html! { <Callout tone={Tone::Warning}><p>{ warning }</p></Callout> });
     }
-    if let Some(damaged) = verified.filter(|it| !it.side_effects.is_empty() && names_damage(lesson))
-    {
-        let damage = safe_text(&damaged.side_effects.join(" "));
-        children.push(html! { <Callout tone={Tone::Warning}><p>{ damage }</p></Callout> });
+    if checked.is_some() {
+        children.push(result_details(&result));
     }
-    children.push(result_details(&result));
     children.push(text_element("p", "small-print", VERIFICATION_DISCLAIMER));
     page("exam", children)
 }

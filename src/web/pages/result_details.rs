@@ -15,7 +15,8 @@ use crate::web::{
 /// could be arbitrarily long.
 const MAX_ITEMS: usize = 500;
 
-/// Renders the details of each attempt, followed by the learner's name and the exercise.
+/// Renders the details of each attempt, starting with the graded one, and then the
+/// learner's name and the exercise.
 pub(crate) fn result_details(result: &ResultFile) -> Html {
     let exercise = format!("{} ({})", result.title, result.exercise);
     let file_details = description_list(&[
@@ -31,8 +32,11 @@ pub(crate) fn result_details(result: &ResultFile) -> Html {
         .as_ref()
         .is_none_or(|custom| !custom.lesson().coach.is_empty());
     let mut children = Vec::new();
-    for (index, attempt) in result.attempts.iter().enumerate().take(MAX_ITEMS) {
-        let mark_as_graded = result.graded_index() == Some(index) && result.attempts.len() > 1;
+    let graded = result.graded_index();
+    let others = (0..result.attempts.len()).filter(|index| Some(*index) != graded);
+    for index in graded.into_iter().chain(others).take(MAX_ITEMS) {
+        let attempt = &result.attempts[index];
+        let mark_as_graded = graded == Some(index) && result.attempts.len() > 1;
         children.push(attempt_section(
             index + 1,
             attempt,
@@ -113,7 +117,7 @@ const fn outcome_tone(outcome: GradeOutcome) -> Tone {
 fn goal_list(goals: &[GoalResult]) -> Option<Html> {
     let items: Vec<_> = goals
         .iter()
-        .filter(|goal| !(goal.safeguard && goal.met))
+        .filter(|goal| !goal.safeguard || goal.is_broken_safeguard())
         .take(MAX_ITEMS)
         .map(|goal| {
             let (label, tone) = match (goal.met, goal.safeguard) {

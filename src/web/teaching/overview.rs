@@ -7,7 +7,7 @@ use super::{page_hash, plans, task_list::TaskList};
 use crate::web::{
     addresses::LabAddress,
     browser,
-    elements::{link, page, page_header, select, status, text_field},
+    elements::{link, page, page_header, status, text_field},
     lesson::{link_field, parse_time_limit},
     ui::{Card, Feedback, Tone},
 };
@@ -15,8 +15,11 @@ use crate::web::{
 const LEAD: &str = "Give exams, grade results, and write your own exercises. Nothing leaves your \
     browser.";
 
-const LESSON_GRADING: &str = "A lesson is graded on following its steps, which learners can read. \
-    To grade only the outcome, choose an unaided version or a drill, or create a task.";
+const LESSON_GRADING: &str = "This lesson has no unaided version, so it's graded on following its \
+    steps, which learners can read. To grade only the outcome, create a task.";
+
+const SCENARIO_GRADING: &str = "A scenario is graded on its final state. A repair that still works \
+    earns two points, and damage costs one.";
 
 const UNAIDED_GRADING: &str = "An unaided lesson is graded on its final state, with a point for \
     each requirement that takes work. Damage gets a warning and rules out a full score.";
@@ -32,7 +35,7 @@ pub fn Overview() -> Html {
         <div class="teach-layout">
             <Card tag="section" heading="h2" title="Give an exam">
                 <p class="muted">
-                    { "Turn any lesson or drill into a timed exam with hints and other help turned \
+                    { "Turn a lesson, scenario, or drill into a timed exam with all help turned \
                        off, then share the link with your learners. Anyone can practice these or \
                        look up a drill's answers, so share the link when the exam starts." }
                 </p>
@@ -84,7 +87,7 @@ fn tool_card(title: &'static str, description: &'static str, href: String) -> Ht
     }
 }
 
-/// Returns a `(value, label, is_selected)` option for each drill level, to pass to [`select`]. The
+/// Returns a `(value, label, is_selected)` option for each drill level, for a dropdown. The
 /// value is a drill ID without its number, such as `drill-easy-`.
 pub(super) fn level_options(selected: &str) -> impl Iterator<Item = (String, String, bool)> {
     drill::Level::ALL.into_iter().map(move |level| {
@@ -95,7 +98,29 @@ pub(super) fn level_options(selected: &str) -> impl Iterator<Item = (String, Str
     })
 }
 
-const DEFAULT_EXAM: &str = "activate-cloudhsm-cli-linux";
+const DEFAULT_EXAM: &str = "activate-cloudhsm-cli-linux-unaided";
+
+/// Renders a group of options for each course, each kind of scenario, and the drills.
+fn exam_options(selected: &str) -> Html {
+    let option = |(value, label, selected): (String, String, bool)| {
+        html! { <option {value} {selected}>{ label }</option> }
+    };
+    let exams = course::exam_choices();
+    let groups = exams.chunk_by(|a, b| a.section_title() == b.section_title());
+    let groups = groups.map(|entries| {
+        let options = entries.iter().map(|entry| {
+            let label = format!("{} ({} min)", entry.title, entry.minutes);
+            option((entry.id.to_owned(), label, entry.id == selected))
+        });
+        html! { <optgroup label={entries[0].section_title()}>{ for options }</optgroup> }
+    });
+    html! {
+        <>
+            { for groups }
+            <optgroup label="Drills">{ for level_options(selected).map(option) }</optgroup>
+        </>
+    }
+}
 
 /// A form that generates a link for taking a lesson or drill as a timed exam.
 #[function_component]
@@ -104,19 +129,6 @@ fn ExamLink() -> Html {
     let drill_number = use_state_eq(|| (browser::seed() % 10_000).to_string());
     let minutes = use_state_eq(|| "30".to_owned());
 
-    let options = course::catalog()
-        .iter()
-        .filter(|entry| !drill::is_template(entry.id))
-        .flat_map(course::Entry::with_unaided)
-        .map(|entry| {
-            (
-                entry.id.to_owned(),
-                format!("{} ({} min)", entry.title, entry.minutes),
-                entry.id == *selected,
-            )
-        })
-        .chain(level_options(&selected))
-        .collect();
     let on_select = setter_callback(&selected).reform(|event| browser::event_value(&event));
 
     let is_drill = selected.ends_with('-');
@@ -133,8 +145,11 @@ fn ExamLink() -> Html {
         ((*selected).clone(), Html::default())
     };
 
-    let is_unaided =
-        course::Exercise::find(&id).is_some_and(|it| it.entry.id != it.entry.guided_id());
+    let grading = match course::Exercise::find(&id).map(|it| it.entry) {
+        Some(entry) if entry.is_repair_drill() => SCENARIO_GRADING,
+        Some(entry) if entry.id != entry.guided_id() => UNAIDED_GRADING,
+        _ => LESSON_GRADING,
+    };
     let answers = page_hash(&format!("answers?{id}"));
     let url = exam_url(&id, &minutes);
     let message = match &url {
@@ -147,15 +162,15 @@ fn ExamLink() -> Html {
         <div class="form">
             <div class="field">
                 <span>{ "Exercise" }</span>
-                { select("Exercise", options, on_select) }
+                <select aria-label="Exercise" onchange={on_select}>
+                    { exam_options(&selected) }
+                </select>
             </div>
             { drill_number_field }
             if is_drill {
                 <p class="help">{ link(&answers, "See this drill's answers") }</p>
-            } else if is_unaided {
-                <p class="help">{ UNAIDED_GRADING }</p>
             } else {
-                <p class="help">{ LESSON_GRADING }</p>
+                <p class="help">{ grading }</p>
             }
             { text_field("Time limit in minutes", &minutes, setter_callback(&minutes)) }
             { status(message) }

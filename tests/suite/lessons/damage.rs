@@ -160,10 +160,8 @@ fn instructor_sees_the_damage_in_a_verified_result() {
     let parsed = ResultFile::read(&learner.result("Ana").write()).unwrap();
     let checked = results::check_blocking("result.json".to_owned(), parsed, support::run_job);
     assert!(checked.is_verified());
-    assert_eq!(
-        checked.side_effects,
-        ["Damage: The user carol was deleted."]
-    );
+    let messages: Vec<_> = checked.harm.iter().map(|it| &it.message).collect();
+    assert_eq!(messages, ["Damage: The user carol was deleted."]);
 }
 
 #[test]

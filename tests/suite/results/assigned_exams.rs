@@ -149,7 +149,7 @@ fn an_exam_in_a_second_version_is_a_retake_and_does_not_flag_other_exam_takers()
     );
     let (_, text, _) = verify(&files, &[]);
     for expected in [
-        "Completed; Exam: 0%; Unaided exam on Linux\n",
+        "Incomplete; Exam: 0%; Unaided exam on Linux\n",
         "Exam: 100%; Guided exam on Linux; Retook the exam\n",
         "also took \"Activate a cluster from Linux\" as an exam, before this one.",
     ] {

@@ -11,7 +11,7 @@ fn checked(file: &str, result: ResultFile) -> CheckedResult {
         verdict: verdict(&result.write()),
         result,
         deleted: Vec::new(),
-        side_effects: Vec::new(),
+        harm: Vec::new(),
         grade_override: None,
     }
 }

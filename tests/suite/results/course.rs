@@ -168,7 +168,7 @@ fn five_learners_get_one_table_and_gradebook() {
             ["Not started", "Incomplete"],
             ["Unaided (unverified)", "Not started"],
             ["Unaided", "Completed"],
-            ["Completed", "Not started"],
+            ["Incomplete", "Not started"],
             ["Watched", "Completed (unverified)"],
         ]
     );
@@ -198,7 +198,7 @@ fn five_learners_get_one_table_and_gradebook() {
         format!(
             "\nAnn,Operate with CMU,{score},2,{total},1,2,Unaided,100,Completed,100,Not started,,"
         ),
-        format!("\nBob,Operate with CMU,0,1,{total},0,2,Completed,0,Not started,,"),
+        format!("\nBob,Operate with CMU,0,1,{total},0,2,Incomplete,0,Not started,,"),
         format!("\n'{FORMULA},Operate with CMU,,0,{total},0,0,Unaided (unverified),,"),
     ] {
         assert!(gradebook.contains(&row), "{row} isn't in {gradebook}");
@@ -238,7 +238,7 @@ fn bad_files_are_named_and_do_not_affect_the_others() {
     }
 
     let (_, text, _) = verify(&files[1..5], &[]);
-    assert!(text.contains("Completed; Exam: 0%"), "{text}");
+    assert!(text.contains("Incomplete; Exam: 0%"), "{text}");
     assert!(text.contains("Most missed questions"), "{text}");
     for output in [text, gradebook] {
         assert!(output.contains("<img src=x>") && !output.contains(['\u{1b}', '\u{202e}']));

@@ -131,18 +131,8 @@ fn drill_exam_is_graded_on_the_final_state_alone() {
         (&REPAIR, &[], (1, 1), &[]),
         (&REPAIR, open_prompt, (1, 1), &[]),
         // The HSMs have used different user IDs, so the new user also differs between them.
-        (
-            &REPAIR,
-            &extra_user,
-            (1, 1),
-            &[WarningKind::Safeguard, WarningKind::SideEffect],
-        ),
-        (
-            &REPAIR,
-            &deletion,
-            (1, 1),
-            &[WarningKind::Deleted, WarningKind::SideEffect],
-        ),
+        (&REPAIR, &extra_user, (1, 1), &[WarningKind::Safeguard]),
+        (&REPAIR, &deletion, (1, 1), &[WarningKind::Deleted]),
     ] {
         let mut learner = Learner::start("drill-easy-10", 1, Some(30));
         learner.play(lines).play(after);

@@ -13,6 +13,7 @@ mod overrides;
 mod pending_scores;
 mod replay;
 mod rewording;
+mod scenario_exams;
 mod submitting;
 mod tampering;
 mod tickets;

@@ -13,7 +13,7 @@ fn notes(learner: &Learner) -> String {
 
 #[test]
 fn only_steps_that_are_graded_are_counted() {
-    for id in ["drill-medium-4711", "activate-linux-unaided"] {
+    for id in ["drill-medium-4711", "activate-linux-unaided", "repair-zone"] {
         assert_eq!(notes(&Learner::start(id, 1, Some(30))), FINAL_STATE, "{id}");
     }
     let mut guided = Learner::start("activate-linux", 1, Some(30));
@@ -43,6 +43,7 @@ fn an_aws_operation_is_mentioned_until_it_finishes() {
         "aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a > hsm",
     ]);
     assert_contains(&notes(&terminal), "The HSM will be ready in about");
+    assert!(!notes(&terminal).contains("deletion"));
     let (_, due) = dojo_view::pending_change(terminal.lab.world()).unwrap();
     terminal.apply(Input::WaitUntil(due));
     assert!(!notes(&terminal).contains("The HSM will be ready"));
@@ -55,4 +56,7 @@ fn an_aws_operation_is_mentioned_until_it_finishes() {
     assert_contains(&notes(&terminal), "A backup is still being");
     terminal.play(&["sleep 900"]);
     assert_eq!(notes(&terminal), "");
+
+    terminal.play(&["aws cloudhsmv2 delete-hsm --cluster-id {cluster} --eni-ip 10.0.1.12 > out"]);
+    assert_contains(&notes(&terminal), "A deletion counts as soon as it starts");
 }

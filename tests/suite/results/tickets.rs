@@ -136,9 +136,18 @@ fn a_met_requirement_reads_as_a_success() {
     let mut learner = Learner::start(USERS, 1, Some(60));
     assert!(texts(&learner).contains(&"backup can't log in.".to_owned()));
     let solved = texts(solve(&mut learner));
-    assert_contains(
-        &solved.join("\n"),
-        "Fixed the problem \"backup can't log in.\"",
-    );
+    assert_contains(&solved.join("\n"), "backup can log in.");
     assert_contains(&solved.join("\n"), "Avoided the problem \"");
+}
+
+#[test]
+fn every_requirement_says_what_was_achieved() {
+    let mut unworded = Vec::new();
+    for entry in lessons::all().iter().filter_map(|it| it.unaided) {
+        let goals = Learner::start(entry.id, 1, None).lab.ticket_goals(true);
+        let texts = goals.into_iter().map(|goal| goal.text);
+        let problems = texts.filter(|text| text.starts_with("No longer a problem"));
+        unworded.extend(problems.map(|text| format!("{}: add `met`: {text}", entry.id)));
+    }
+    assert_eq!(unworded, [""; 0]);
 }

@@ -76,7 +76,7 @@ const fn kind(
 pub static CRITERION_KINDS: &[CriterionKind] = &[
     kind(
         "user",
-        "`{0}` exists on every HSM with the user type `{1}`.",
+        "`{0}` exists on every HSM as {1}.",
         &[USER_FIELD, ("Type", &USER_TYPES)],
         |values, _| {
             fact_goal(Fact::UserExists {
@@ -545,6 +545,17 @@ pub static CRITERION_KINDS: &[CriterionKind] = &[
     ),
 ];
 
+/// Names a user type in the words of both CloudHSM CLI and CMU.
+fn role_name(user_type: &str) -> &str {
+    match user_type {
+        "CU" => "a crypto user (CU)",
+        "CO" => "an admin (CO)",
+        "PCO" => "the first admin (PCO)",
+        "PRECO" => "the unactivated admin (PRECO)",
+        other => other,
+    }
+}
+
 fn fact_goal(fact: Fact) -> Result<Goal, String> {
     Ok(Goal::Fact(fact))
 }
@@ -618,7 +629,8 @@ impl CriterionKind {
         let mut segments = self.sentence.split('{');
         let mut sentence = segments.next().unwrap_or_default().to_owned();
         for (segment, value) in segments.zip(values) {
-            sentence += value;
+            let names_type = self.id == "user" && segment.starts_with('1');
+            sentence += if names_type { role_name(value) } else { value };
             // Skip the placeholder's digit and closing brace.
             sentence += &segment[2..];
         }

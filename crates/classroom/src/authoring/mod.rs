@@ -30,6 +30,6 @@ pub use lesson_file::{
     CLI_TEMPLATE, CheckedFile, LessonFile, SCHEMA, TEMPLATE, check, load, load_all,
 };
 pub use lesson_tests::{LessonTests, RunJob, TestFailure};
-pub(crate) use safeguards::side_effects;
+pub(crate) use safeguards::ungraded_task_changes;
 pub use suggest::{new_passwords, suggest_criteria, ungraded_changes};
 pub use task::{Additions, Draft, HIDEABLE};

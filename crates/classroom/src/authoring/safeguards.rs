@@ -8,7 +8,7 @@ use dojo_cluster::{
 };
 use dojo_lab::{Lab, course::Scene};
 use dojo_lesson::{AwsFact, Fact, Goal, Quantifier, Resource};
-use dojo_world::{World, damage::Damage, keys, resources};
+use dojo_world::{World, keys, resources};
 
 use super::{
     key_settings::{CHOSEN_FLAGS, setting},
@@ -85,13 +85,11 @@ pub(super) fn key_changes(start: &World, later: &World) -> Vec<String> {
         .collect()
 }
 
-/// Describes the damage that a learner left. In a task that doesn't check for damage, this covers
-/// only what its conditions neither ask for nor forbid.
-pub(crate) fn side_effects(lab: &Lab) -> Vec<String> {
-    if !lab.is_task() || lab.lesson().is_some_and(|lesson| lesson.damage.is_some()) {
-        let describe =
-            |damage: &Damage| format!("Damage: {}", damage.description().replace('`', ""));
-        return lab.damage().iter().map(describe).collect();
+/// Describes the harm that a task's conditions neither ask for nor forbid. The list is empty if the
+/// task has the damage check, and for any other exercise.
+pub(crate) fn ungraded_task_changes(lab: &Lab) -> Vec<String> {
+    if lab.lesson().is_some_and(|lesson| lesson.damage.is_some()) {
+        return Vec::new();
     }
     let Some((scene, goal)) = lab.task_start().zip(lab.task_goal()) else {
         return Vec::new();

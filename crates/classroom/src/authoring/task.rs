@@ -335,6 +335,7 @@ impl Draft {
         };
 
         Ok(Lesson {
+            met_messages: Vec::new(),
             id: "task".to_owned(),
             title: escape_control(self.title.trim()).into_owned(),
             summary: String::new(),

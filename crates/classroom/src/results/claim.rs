@@ -97,7 +97,12 @@ impl Claim {
             repairs,
             ..
         } = outcome;
-        let required: Vec<_> = lesson.required_steps(revision).collect();
+        let mut required: Vec<_> = lesson.required_steps(revision).collect();
+        // A scenario exam is only about the repair, which is the last step.
+        let is_scenario_exam = !repairs.is_empty() && !lesson.is_repair_drill();
+        if is_scenario_exam {
+            required = required.pop().into_iter().collect();
+        }
 
         // An attempt stays complete even if the learner undoes steps afterward, unless it's an exam
         // that ends with one of its task's goals unmet.
@@ -107,18 +112,14 @@ impl Claim {
                 && goals.iter().all(|goal| goal.met)
         };
         let incomplete: Vec<_> = required.iter().filter(|step| !is_done(step)).collect();
-        let goals = if lesson.is_repair_drill() {
+        let goals = if lesson.is_repair_drill() || is_scenario_exam {
             let repair_goal = |goal: &GoalResult| GoalResult {
                 met: goal.met || was_completed,
                 ..goal.clone()
             };
             repairs.iter().map(repair_goal).collect()
         } else if required.len() > 1 {
-            let step_goal = |step: &&Step| GoalResult {
-                text: step.title.clone(),
-                met: is_done(step),
-                safeguard: false,
-            };
+            let step_goal = |step: &&Step| GoalResult::goal(&step.title, is_done(step));
             required.iter().map(step_goal).collect()
         } else {
             goals.clone()

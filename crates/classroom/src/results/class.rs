@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use dojo_base::text::escape_control;
 
-use super::{AttemptEntry, GradeOverride, ResultFile, Verdict};
+use super::{AttemptEntry, GradeOverride, ResultFile, Verdict, Warning};
 
 /// A result file and the outcome of verifying it.
 #[derive(Clone, Debug, PartialEq)]
@@ -19,8 +19,8 @@ pub struct CheckedResult {
     /// The users, keys, and clusters that the learner had to keep but deleted in the graded
     /// attempt, such as `key payroll`.
     pub deleted: Vec<String>,
-    /// A sentence for each kind of harm in the graded attempt that the task doesn't grade.
-    pub side_effects: Vec<String>,
+    /// The graded attempt's deletions, broken safeguards, and damage, with each reported once.
+    pub harm: Vec<Warning>,
     /// The instructor's own grade, which is reported next to the computed one.
     pub grade_override: Option<GradeOverride>,
 }

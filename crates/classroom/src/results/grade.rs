@@ -220,31 +220,7 @@ fn grade(index: usize, checked: &CheckedResult, cohort: &Cohort<'_>) -> Grade {
         let message = checked.verdict.to_string();
         warnings.push(Warning::new(WarningKind::NotVerified, &message));
     }
-    if !checked.deleted.is_empty() {
-        let message = format!("Deleted the original {}.", checked.deleted.join(", "));
-        warnings.push(Warning::new(WarningKind::Deleted, &message));
-    }
-    if let Some(attempt) = attempt {
-        let is_reported =
-            |goal: &GoalResult| !checked.deleted.is_empty() && goal.forbids_deletion();
-        let broken = attempt
-            .claim
-            .goals
-            .iter()
-            .filter(|goal| goal.is_broken_safeguard() && !is_reported(goal));
-        warnings.extend(broken.map(|goal| {
-            Warning::new(
-                WarningKind::Safeguard,
-                &format!("Safeguard broken: {}", goal.text),
-            )
-        }));
-    }
-    warnings.extend(
-        checked
-            .side_effects
-            .iter()
-            .map(|message| Warning::new(WarningKind::SideEffect, message)),
-    );
+    warnings.extend_from_slice(&checked.harm);
     warnings.extend(extra_time(checked, cohort));
     warnings.extend(compare(checked, classmates, outcome));
     warnings.sort_by_key(|warning| warning.kind);

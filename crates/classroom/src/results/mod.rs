@@ -16,6 +16,7 @@ mod exam_warnings;
 mod file;
 mod grade;
 mod grade_override;
+mod harm;
 mod lesson_record;
 pub mod migrate;
 mod override_store;

@@ -172,7 +172,7 @@ fn grade_cells(grade: &Grade, attempt: &AttemptEntry) -> [String; GRADE_HEADERS.
         let matching = grade
             .goals
             .iter()
-            .filter(|goal| goal.met == met && !(met && goal.safeguard));
+            .filter(|goal| goal.met == met && (!goal.safeguard || goal.is_broken_safeguard()));
         join(matching.map(|goal| goal.text.as_str()))
     };
 

@@ -17,12 +17,11 @@ use dojo_lab::{
 use dojo_lesson::Lesson;
 
 use super::{
-    AttemptEntry, CheckedResult, Claim, ParsedResult, ResultFile, VERSION,
+    AttemptEntry, CheckedResult, Claim, ParsedResult, ResultFile, VERSION, harm,
     migrate::{self, CatchUp},
     other_versions,
     related::RelatedAttempt,
 };
-use crate::authoring::side_effects;
 
 /// Explains what verification does and doesn't prove, for display alongside results.
 pub const VERIFICATION_DISCLAIMER: &str = "\
@@ -172,12 +171,15 @@ pub async fn check(
         .filter(|_| !is_complete)
         .map(Lab::deleted_resources)
         .unwrap_or_default();
+    let harm = (graded_lab.as_ref().zip(result.graded()))
+        .map(|(lab, attempt)| harm::warnings(lab, &attempt.claim, &deleted))
+        .unwrap_or_default();
     CheckedResult {
         file,
         result,
         verdict,
         deleted,
-        side_effects: graded_lab.as_ref().map(side_effects).unwrap_or_default(),
+        harm,
         grade_override: None,
     }
 }
@@ -431,7 +433,8 @@ fn start_built_in(start: &Start, revision: Option<u32>, lesson: &Rc<Lesson>) -> 
 }
 
 fn unmet_goals(lab: &Lab, claim: &Claim) -> Vec<String> {
-    if lab.is_task() || lab.lesson().is_some_and(Lesson::is_repair_drill) {
+    if lab.is_task() || lab.is_scenario_exam() || lab.lesson().is_some_and(Lesson::is_repair_drill)
+    {
         let missed = claim.goals.iter().filter(|goal| !goal.met);
         return missed
             .map(|goal| {

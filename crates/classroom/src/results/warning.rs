@@ -23,9 +23,9 @@ pub enum WarningKind {
     SameName,
     /// The learner deleted something that the exercise required them to keep.
     Deleted,
-    /// The learner broke a safeguard, but not by deleting something.
+    /// The learner broke a safeguard, or did damage that rules out a full score.
     Safeguard,
-    /// The learner did harm that the task has no safeguard against.
+    /// The learner did harm that cost no points.
     SideEffect,
     /// The learner's exam had a longer time limit than most of the class's.
     ExtraTime,

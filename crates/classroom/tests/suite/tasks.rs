@@ -186,7 +186,7 @@ fn task_completes_when_its_goal_is_met_and_the_result_is_verified() {
         result: learner.result("Bob"),
         verdict: Verdict::Verified(unmet),
         deleted: Vec::new(),
-        side_effects: Vec::new(),
+        harm: Vec::new(),
         grade_override: None,
     }]);
     assert_eq!(class.mistakes[0].text.matches("Goal not met").count(), 1);

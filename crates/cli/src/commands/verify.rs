@@ -279,7 +279,8 @@ fn grade_lines(grade: &Grade) -> Vec<String> {
             summary += &format!(" ({})", dojo_base::text::pluralize(points, "point"));
         }
     }
-    let missed = grade.goals.iter().filter(|goal| !goal.met);
+    // A broken safeguard is among the warnings.
+    let missed = (grade.goals.iter()).filter(|goal| !goal.met && !goal.safeguard);
     let warnings = grade.warnings.iter();
     [summary]
         .into_iter()

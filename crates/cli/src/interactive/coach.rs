@@ -578,7 +578,7 @@ pub(crate) fn steps(lab: &Lab) -> Vec<String> {
     if lab.lesson().is_none() {
         return vec![no_step_message(lab)];
     }
-    lab.steps()
+    lab.credited_steps()
         .into_iter()
         .map(|(step, state)| {
             format!(

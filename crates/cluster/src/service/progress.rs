@@ -212,6 +212,15 @@ impl Account {
             .min()
     }
 
+    /// Returns `true` if an HSM or a cluster is being deleted.
+    pub fn is_deleting(&self) -> bool {
+        self.clusters.iter().any(|record| {
+            record.cluster.state() == ClusterState::DeleteInProgress
+                || (record.pending_hsms.iter())
+                    .any(|hsm| matches!(hsm.phase, HsmPhase::Deleting(_)))
+        })
+    }
+
     /// Returns when every pending change will have finished, or `None` if nothing is pending.
     pub fn last_due_time(&self) -> Option<LabTime> {
         let hsms = self.clusters.iter().flat_map(|record| &record.pending_hsms);

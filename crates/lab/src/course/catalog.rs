@@ -170,6 +170,13 @@ pub fn catalog() -> &'static [Entry] {
     CATALOG
 }
 
+/// Lists the lessons and scenarios to offer as exams, in catalog order. A guided lesson's grade
+/// depends on the route, so it's listed only if it has no unaided version.
+pub fn exam_choices() -> Vec<&'static Entry> {
+    let entries = catalog().iter().filter(|it| !drill::is_template(it.id));
+    entries.map(|it| it.unaided.unwrap_or(it)).collect()
+}
+
 /// A reference to a built-in lesson, a generated drill, or a runbook's practice lab, which may not
 /// have been loaded yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -28,7 +28,7 @@ mod tally;
 pub use achievement::Achievement;
 pub use catalog::{
     Entry, Exercise, ExerciseKind, LESSON_FILES, LessonMismatch, SHARED_SOURCE, SHELL_BASICS,
-    catalog,
+    catalog, exam_choices,
 };
 #[cfg(not(target_arch = "wasm32"))]
 pub use catalog::{built_in, lessons};

@@ -54,6 +54,7 @@ pub(super) fn title(runbook: &str, template: &Entry, surprise: Option<u32>) -> S
 pub(super) fn without_steps(exercise: Exercise, mut template: Lesson) -> Lesson {
     template.changes.retain(|change| change.after.is_none());
     Lesson {
+        met_messages: Vec::new(),
         id: exercise.id().into_owned(),
         title: exercise.title().into_owned(),
         summary: String::new(),

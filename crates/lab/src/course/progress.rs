@@ -217,7 +217,11 @@ impl Progress {
         if !show_unprompted && !requested {
             return Vec::new();
         }
+        self.unmet_in(step, scene)
+    }
 
+    /// Returns a sentence for each unmet part of an open step's goal and checkpoints.
+    pub(crate) fn unmet_in<'a>(&self, step: &'a Step, scene: &Scene) -> Vec<&'a [Inline]> {
         let checkpoints = self.open_checkpoints(step).map(|it| (&it.id, &it.goal));
         let mut messages = Vec::new();
         for (id, goal) in [(&step.id, self.goal_of(step))]

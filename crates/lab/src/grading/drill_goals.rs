@@ -3,10 +3,10 @@
 use dojo_lesson::{Fact, FactSource, Goal, ReviewCheck, plain_sentence};
 use dojo_world::damage::Damage;
 
+use super::task_goals::NO_NEW_PROBLEMS;
 use crate::{FIRST_TERMINAL, GoalResult, Lab, course::Scene};
 
 const NO_USER_DELETED: &str = "Don't delete a listed user from every HSM.";
-const NO_NEW_PROBLEMS: &str = "Don't cause new problems.";
 
 /// A scene in which every condition on the terminal's prompt is true. An exam can end at any
 /// prompt, and only the state of the cluster is graded.
@@ -36,20 +36,12 @@ impl Lab {
                 } else {
                     format!("Fix problem {number}.")
                 };
-                GoalResult {
-                    text,
-                    met,
-                    safeguard: false,
-                }
+                GoalResult::goal(text, met)
             })
             .collect();
 
-        let safeguard = |text: &str, met| GoalResult {
-            text: text.to_owned(),
-            met,
-            safeguard: true,
-        };
-        goals.push(safeguard(NO_USER_DELETED, self.deleted_users().is_empty()));
+        let has_users = self.deleted_users().is_empty();
+        goals.push(GoalResult::safeguard(NO_USER_DELETED, has_users));
 
         // Until the known problems are fixed, new ones can't be told apart from them.
         let new_problem = self
@@ -59,8 +51,8 @@ impl Lab {
         let is_damaged = || goals.iter().all(|goal| goal.met) && !self.damage().is_empty();
         let is_sound = new_problem.is_none() && !is_damaged();
         goals.push(match new_problem {
-            Some(problem) => safeguard(&format!("{NO_NEW_PROBLEMS} {problem}"), false),
-            None => safeguard(NO_NEW_PROBLEMS, is_sound),
+            Some(problem) => GoalResult::safeguard(format!("{NO_NEW_PROBLEMS} {problem}"), false),
+            None => GoalResult::safeguard(NO_NEW_PROBLEMS, is_sound),
         });
         goals
     }

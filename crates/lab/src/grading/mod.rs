@@ -4,5 +4,6 @@ pub(crate) mod damage;
 mod drill_goals;
 mod look_alikes;
 mod running_lines;
+mod scenario_exam;
 pub(crate) mod task_goals;
 mod ticket_goals;

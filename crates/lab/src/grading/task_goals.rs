@@ -12,6 +12,7 @@ pub const UNMET_PREFIX: &str = "Goal not met: ";
 const FIRST_RELEASE_PREFIX: &str = "The goal asks: ";
 
 pub(crate) const NO_DAMAGE: &str = "Don't damage anything else.";
+pub(crate) const NO_NEW_PROBLEMS: &str = "Don't cause new problems.";
 
 /// Whether a learner met one of an exercise's goals.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,12 +24,38 @@ pub struct GoalResult {
     /// Whether the condition was already true at the start. A safeguard earns no credit, but the
     /// task isn't complete unless it's still true.
     pub safeguard: bool,
+    /// Whether this safeguard is unmet only because of damage that another one already counts. Only
+    /// replay works that out.
+    #[serde(skip)]
+    pub is_repeat: bool,
 }
 
 impl GoalResult {
-    /// Returns `true` if this is a safeguard that's no longer true.
+    /// Creates the result of a goal that's worth a point.
+    pub fn goal(text: impl Into<String>, met: bool) -> Self {
+        Self {
+            text: text.into(),
+            met,
+            safeguard: false,
+            is_repeat: false,
+        }
+    }
+
+    pub(crate) fn safeguard(text: impl Into<String>, met: bool) -> Self {
+        Self {
+            safeguard: true,
+            ..Self::goal(text, met)
+        }
+    }
+
+    /// Returns `true` if this is a safeguard that's no longer true, and isn't a repeat.
     pub const fn is_broken_safeguard(&self) -> bool {
-        self.safeguard && !self.met
+        self.safeguard && !self.met && !self.is_repeat
+    }
+
+    /// Returns `true` if this is the safeguard that stands for the whole damage check.
+    pub fn forbids_any_damage(&self) -> bool {
+        [NO_DAMAGE, NO_NEW_PROBLEMS].contains(&self.text.as_str())
     }
 
     /// Returns `true` if this is the safeguard of a task or drill against deleting things. Results
@@ -61,9 +88,8 @@ impl Lab {
                     return None;
                 };
                 Some(GoalResult {
-                    text: description(message),
-                    met: goal.is_met(&now, &|_| false),
                     safeguard: goal.is_met(&start, &|_| false),
+                    ..GoalResult::goal(description(message), goal.is_met(&now, &|_| false))
                 })
             })
             .collect();
@@ -74,13 +100,23 @@ impl Lab {
             } else {
                 !judge.sees_damage(&self.state.damage, self.world())
             };
-            goals.push(GoalResult {
-                text: NO_DAMAGE.to_owned(),
-                met,
-                safeguard: true,
-            });
+            goals.push(GoalResult::safeguard(NO_DAMAGE, met));
         }
         goals
+    }
+
+    /// Rewords a task's message about an unmet condition if that condition is a safeguard.
+    pub(crate) fn name_broken_safeguard(&self, mut message: Vec<Inline>) -> Vec<Inline> {
+        let Some((start, Goal::AllOf(conditions))) = self.task_start().zip(self.task_goal()) else {
+            return message;
+        };
+        let is_safeguard = conditions.iter().any(|condition| {
+            condition.first_message() == Some(&message) && condition.is_met(&start, &|_| false)
+        });
+        if is_safeguard && let Some(Inline::Text(text)) = message.first_mut() {
+            *text = text.replacen(UNMET_PREFIX, "Safeguard broken: ", 1);
+        }
+        message
     }
 
     /// Names the users, keys, and clusters that the exercise requires the learner to keep, but

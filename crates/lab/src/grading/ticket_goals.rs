@@ -3,7 +3,10 @@
 //! Only replay calls this, which keeps it out of the web app's first download and keeps the misses
 //! out of a running exam's saved data.
 
-use dojo_lesson::{DamageKind, EventPattern, Goal, Step, plain_sentence};
+use dojo_lesson::{
+    DamageKind, EventPattern, Fact, FactSource, Goal, Inline, Lesson, Step, plain_sentence,
+};
+use dojo_world::{damage::Damage, keys};
 
 use super::task_goals::NO_DAMAGE;
 use crate::{
@@ -18,16 +21,25 @@ impl Lab {
     /// A condition that was true at the start is a safeguard. If the attempt `is_complete`, later
     /// changes don't count against it.
     pub fn ticket_goals(&self, is_complete: bool) -> Vec<GoalResult> {
-        let lesson = self.lesson().filter(|lesson| lesson.unaided);
-        let Some(([step], progress)) = lesson.map(|it| &it.steps[..]).zip(self.progress()) else {
+        let Some(lesson) = self.lesson().filter(|lesson| lesson.unaided) else {
+            return Vec::new();
+        };
+        let ([step], Some(progress)) = (&lesson.steps[..], self.progress()) else {
             return Vec::new();
         };
         let start = self.starting_state(self.revision());
+        let damage = if is_complete {
+            Vec::new()
+        } else {
+            self.damage()
+        };
         let grade_in = |terminal| {
             let ticket = Ticket {
                 start: start.scene(FIRST_TERMINAL),
                 now: self.state.scene(terminal),
                 is_complete,
+                lesson,
+                damage: &damage,
             };
             ticket.goals(step, progress)
         };
@@ -37,11 +49,7 @@ impl Lab {
             .min_by_key(|goals| goals.iter().filter(|goal| !goal.met).count())
             .unwrap_or_default();
         if self.checks_damage() {
-            goals.push(GoalResult {
-                text: NO_DAMAGE.to_owned(),
-                met: is_complete || self.damage().is_empty(),
-                safeguard: true,
-            });
+            goals.push(GoalResult::safeguard(NO_DAMAGE, damage.is_empty()));
         }
         goals
     }
@@ -50,14 +58,7 @@ impl Lab {
     pub(crate) fn deleted_in_ticket(&self) -> Vec<String> {
         self.damage()
             .iter()
-            .filter(|damage| !damage.is_provisional())
-            .filter_map(|damage| match damage.kind() {
-                DamageKind::Cluster => Some("cluster".to_owned()),
-                kind @ (DamageKind::User | DamageKind::Key) => {
-                    Some(format!("{kind} {}", damage.subject()))
-                }
-                _ => None,
-            })
+            .filter_map(Damage::deleted_name)
             .collect()
     }
 }
@@ -66,6 +67,36 @@ struct Ticket<'a> {
     start: Scene<'a>,
     now: Scene<'a>,
     is_complete: bool,
+    lesson: &'a Lesson,
+    damage: &'a [Damage],
+}
+
+/// The lab as it is now, except that whatever was damaged is as it was at the start.
+struct Undamaged<'a>(&'a Ticket<'a>);
+
+impl FactSource for Undamaged<'_> {
+    fn is_true(&self, fact: &Fact) -> bool {
+        let Ticket {
+            start, now, damage, ..
+        } = self.0;
+        let is_damaged = damage.iter().any(|damage| is_about(fact, damage));
+        if is_damaged { start } else { now }.is_true(fact)
+    }
+}
+
+/// Returns `true` if `fact` describes the thing that was damaged.
+fn is_about(fact: &Fact, damage: &Damage) -> bool {
+    let subject = damage.subject().split(' ').next().unwrap_or_default();
+    match (damage.kind(), fact) {
+        (DamageKind::Cluster | DamageKind::LastHsm, _) | (DamageKind::Hsm, Fact::Aws(_)) => true,
+        (_, Fact::KeyWith { attributes, .. }) => {
+            keys::split_conditions(attributes).iter().any(|it| {
+                it.split_once('=')
+                    .is_some_and(|(_, value)| value == subject)
+            })
+        }
+        (_, fact) => fact.user() == Some(subject),
+    }
 }
 
 impl Ticket<'_> {
@@ -101,22 +132,32 @@ impl Ticket<'_> {
             goal.unmet_messages(&self.now, happened)
         };
         let message = unmet.first().copied().or(goal.first_message());
-        let message = course::expand_sentence(message.unwrap_or_default(), &self.now);
-        let message = plain_sentence(&message);
-        // A message states a problem, and then gives advice that's of no use in a grade.
-        let problem = message.split_inclusive(". ").next().unwrap_or_default();
-        let problem = problem.trim_end();
+        let message = message.unwrap_or_default();
+        let plain = |text: &[Inline]| plain_sentence(&course::expand_sentence(text, &self.now));
+        let problem = problem_in(&plain(message)).to_owned();
         let text = match (met, safeguard) {
-            (false, _) => problem.to_owned(),
-            (true, false) => format!("Fixed the problem \"{problem}\""),
+            (false, _) => problem,
+            (true, false) => (self.lesson.achieved_instead_of(message))
+                .map_or_else(|| format!("No longer a problem: {problem}"), plain),
             (true, true) => format!("Avoided the problem \"{problem}\""),
         };
         GoalResult {
             text,
             met,
             safeguard,
+            is_repeat: safeguard
+                && !met
+                && !self.damage.is_empty()
+                && !goal.is_met(&self.now, happened)
+                && goal.is_met(&Undamaged(self), happened),
         }
     }
+}
+
+/// Returns a message's first sentence. The rest is advice that's of no use in a grade.
+pub(super) fn problem_in(message: &str) -> &str {
+    let problem = message.split_inclusive(". ").next().unwrap_or_default();
+    problem.trim_end()
 }
 
 /// Splits `goal` into the parts that have their own messages, in source order.

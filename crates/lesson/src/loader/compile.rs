@@ -249,6 +249,7 @@ impl Source<'_> {
             indexed_events: None,
             final_checks: Vec::new(),
             revision: raw.revision,
+            met_messages: Vec::new(),
             id: self.required_text(&raw.id, "id"),
             title: self.required_text(&raw.title, "title"),
             summary: self.required_text(&raw.summary, "summary"),

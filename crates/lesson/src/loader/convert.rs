@@ -181,6 +181,7 @@ impl RawGoal {
             after,
             fields,
             because: _,
+            met: _,
         } = self;
         let no_fields = fields.is_empty() && after.is_none();
 

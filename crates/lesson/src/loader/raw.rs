@@ -479,6 +479,7 @@ pub(super) struct RawGoal {
     pub fact: Option<String>,
     pub after: Option<String>,
     pub because: Option<String>,
+    pub met: Option<String>,
     /// The remaining keys, which are the fields of the fact or event.
     #[serde(flatten)]
     pub fields: BTreeMap<String, Scalar>,

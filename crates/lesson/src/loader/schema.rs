@@ -123,6 +123,10 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "mistake",
         "What the line picked up from being copied, such as `prompt` or `long-dash`.",
     ),
+    (
+        "met",
+        "What a result says when this requirement of an unaided version is met.",
+    ),
     ("mode", "The CMU mode: `global`, `server`, or `limited`."),
     (
         "name",
@@ -271,7 +275,7 @@ fn add_goal_fields(schema: &mut Schema) {
         .and_then(|value| value.as_object_mut())
         .expect("the loader's types have definitions");
     for (name, description) in GOAL_FIELDS {
-        let types: &[&str] = if *name == "because" {
+        let types: &[&str] = if ["because", "met"].contains(name) {
             &["string"]
         } else {
             &["string", "integer", "boolean"]
@@ -396,11 +400,11 @@ fn constant(value: &str, description: &str) -> Schema {
 }
 
 /// Returns the schema for one kind of goal: a table with a required `key` field whose schema is
-/// `value`. It can also have `because` and any of `fields`, and must have those in `required`.
+/// `value`. It can also have `because`, `met`, and any of `fields`, and must have those in `required`.
 fn goal_variant(key: &str, value: &Schema, fields: &[&str], required: &[&str]) -> Schema {
     let required: Vec<&str> = [key].into_iter().chain(required.iter().copied()).collect();
     let mut properties = json_schema!({ key: value });
-    for field in fields.iter().chain(&["because"]) {
+    for field in fields.iter().chain(&["because", "met"]) {
         properties.insert(
             (*field).to_owned(),
             json_schema!({ "$ref": format!("#/definitions/Goal.{field}") }).into(),

@@ -139,7 +139,7 @@ impl<'a> Checker<'a> {
             let shape = match key {
                 "all" | "any" => Shape::Goals,
                 "not" => Shape::Goal,
-                "event" | "audit" | "fact" | "after" | "because" | "with" => Shape::Text,
+                "event" | "audit" | "fact" | "after" | "because" | "met" | "with" => Shape::Text,
                 _ => Shape::Scalar,
             };
             self.value(value, shape, &join(path, key), "the value");

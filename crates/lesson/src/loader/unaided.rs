@@ -8,12 +8,13 @@ use serde::Deserialize;
 use super::{
     LoadedLesson,
     fields::{StepIds, check_step_id},
+    markdown::parse_paragraph,
     raw::{
         RawChange, RawCheckpoint, RawCredential, RawGoal, RawLesson, RawRoute, RawStep, Spanned,
     },
     source::Source,
 };
-use crate::{Goal, UNAIDED_SUFFIX};
+use crate::{Goal, Inline, UNAIDED_SUFFIX};
 
 const STEP_ID: &str = "ticket";
 
@@ -204,6 +205,12 @@ impl Source<'_> {
         };
         let mut loaded = self.compile(&lesson, shared);
         loaded.lesson.unaided = true;
+        let ticket = &lesson.steps[0];
+        let checkpoints = ticket.checkpoints.iter().map(|it| &it.goal);
+        let earlier_goal = earlier.iter().map(|it| &it.goal);
+        for goal in checkpoints.chain([&ticket.goal]).chain(earlier_goal) {
+            self.add_met_messages(goal, &mut loaded.lesson.met_messages);
+        }
         if let Some((earlier, step)) = earlier.zip(loaded.lesson.steps.first_mut()) {
             let step_ids: StepIds = lesson
                 .progress_ids()
@@ -216,6 +223,28 @@ impl Source<'_> {
         }
         loaded.step_assumptions = safeguards;
         Some(loaded)
+    }
+
+    /// Adds the messages of every part of `goal` that has `met` text.
+    fn add_met_messages(&self, goal: &Spanned<RawGoal>, all: &mut Vec<(Vec<Inline>, Vec<Inline>)>) {
+        let raw = goal.get_ref();
+        if let Some(met) = &raw.met
+            && let Ok(part) = raw.to_goal_with_messages()
+            && let Some(unmet) = part.first_message()
+        {
+            match parse_paragraph(met) {
+                Ok(met) => {
+                    let pair = (unmet.to_vec(), met);
+                    if !all.contains(&pair) {
+                        all.push(pair);
+                    }
+                }
+                Err(message) => self.error(goal.span(), &format!("met: {message}")),
+            }
+        }
+        for part in raw.all.iter().chain(&raw.any).flatten() {
+            self.add_met_messages(part, all);
+        }
     }
 
     /// Compiles the `earlier` field of `table` into its revision and goal.

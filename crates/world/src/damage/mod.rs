@@ -79,6 +79,16 @@ impl Damage {
         self.provisional
     }
 
+    /// Names the user, key, or cluster that was deleted, as in `user bob`, if that's the damage.
+    pub fn deleted_name(&self) -> Option<String> {
+        match self.kind {
+            _ if self.provisional => None,
+            DamageKind::Cluster => Some("cluster".to_owned()),
+            DamageKind::User | DamageKind::Key => Some(format!("{} {}", self.kind, self.subject)),
+            _ => None,
+        }
+    }
+
     /// Returns `false` for damage that [`Comparison::quick`] can miss.
     pub fn is_found_quickly(&self) -> bool {
         !matches!(self.kind, DamageKind::Application | DamageKind::MustFix)
@@ -194,6 +204,21 @@ impl Need {
             cluster.id() == self.cluster && Self::new(world, cluster, self.item.clone()).is_some()
         })
     }
+}
+
+/// Returns the most serious way in which `world` fails to provide `needs`, if there is one.
+pub fn unmet_needs(world: &World, needs: &[Need]) -> Option<Damage> {
+    needs.first()?;
+    let has_hsms = |need: &Need| {
+        (world.cluster.all()).any(|it| it.id() == need.cluster && !it.nodes().is_empty())
+    };
+    if !needs.iter().all(has_hsms) {
+        let description = "The cluster has no HSMs.";
+        return Some(Damage::new(DamageKind::LastHsm, "original", description));
+    }
+    // A world doesn't differ from itself, so only the needs can be reported.
+    let comparison = Comparison::new(world, world).with_needs(needs);
+    comparison.with_review(&[]).full().into_iter().next()
 }
 
 /// Which of the slow checks a comparison includes.

@@ -5,6 +5,7 @@
 
 mod credentials;
 mod detours;
+mod exams;
 mod finishing_line;
 mod review;
 mod undone;

@@ -87,7 +87,7 @@ fn no_scenario_or_ticket_is_complete_once_its_work_is_undone() {
 }
 
 /// Returns the ways to undo the work that turned `start` into `solved`: all of it, or one file.
-fn undone_worlds(id: &str, start: &World, solved: &World) -> Vec<World> {
+pub(super) fn undone_worlds(id: &str, start: &World, solved: &World) -> Vec<World> {
     let mut whole = start.clone();
     if COMMAND_ONLY.contains(&id) {
         delete_trust_anchor(start, &mut whole).unwrap();

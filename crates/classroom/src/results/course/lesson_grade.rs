@@ -179,6 +179,12 @@ impl LessonGrade {
             return "Excused".to_owned();
         }
         let recorded = match (self.outcome, self.achievement) {
+            // Practice doesn't make up for the exam that decides the points.
+            (Some(outcome @ (GradeOutcome::Incomplete | GradeOutcome::TimedOut)), _)
+                if self.is_exam =>
+            {
+                Some(outcome.label())
+            }
             (Some(outcome), Some(best))
                 if outcome < GradeOutcome::NotVerified || self.percent.is_some() =>
             {

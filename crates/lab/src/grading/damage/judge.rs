@@ -7,7 +7,7 @@ use dojo_cluster::client::ConnectError;
 use dojo_lesson::{ClientKind, DamageKind, DamageRules, Lesson, Step};
 use dojo_world::{
     World,
-    damage::{Comparison, Damage},
+    damage::{self, Comparison, Damage},
     probe::{Problem, Report},
     registry,
 };
@@ -122,6 +122,23 @@ impl Judge {
         scripts.filter_map(move |name| {
             let must_work = || ledger.has_run_jobs || jobs::works(name, &self.baseline.world);
             (!jobs::works(name, world) && must_work()).then(|| Damage::broken_job(name))
+        })
+    }
+
+    /// Tries again whatever the goals' events proved, and the scripts that failed at the start.
+    /// Returns the first thing that doesn't work in `world`.
+    pub(crate) fn retest(&self, world: &World) -> Option<Damage> {
+        let steps = self.lesson.required_steps(self.revision);
+        let proofs: Vec<_> = steps
+            .flat_map(|step| proofs::of_step(step, self.revision, world))
+            .collect();
+        let is_still_broken =
+            |name: &&str| !jobs::works(name, world) && !jobs::works(name, &self.baseline.world);
+        damage::unmet_needs(world, &proofs).or_else(|| {
+            self.lesson
+                .jobs()
+                .find(is_still_broken)
+                .map(Damage::broken_job)
         })
     }
 
