@@ -14,13 +14,16 @@ use crate::{
     },
     support::{
         duration,
-        options::{parse_before_command, value},
+        options::{flag, parse_before_command, value},
     },
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Timeout {
     until: LabTime,
+    /// Whether the command stays in the terminal's process group, where Ctrl-C reaches it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_foreground: bool,
 }
 
 const EXIT_TIMED_OUT: i32 = 124;
@@ -29,7 +32,7 @@ const EXIT_TIMED_OUT: i32 = 124;
 const EXIT_ERROR: i32 = 125;
 
 const INTERRUPT_NOTICE: &str = "On a real machine, Ctrl-C stops timeout only when you run it from the \
-    prompt. Inside a script, its command keeps running.";
+    prompt. Inside a script, its command keeps running unless you add --foreground.";
 
 impl Interactive for Timeout {
     fn has_side_effects(&self) -> bool {
@@ -46,7 +49,7 @@ impl Run for Timeout {
         match event {
             Event::Started(arguments) => Outcome::Exited(self.start(&arguments, context)),
             Event::ChildrenExited(status) => {
-                if context.was_interrupted {
+                if context.was_interrupted && !self.is_foreground {
                     context.console.notice_once(INTERRUPT_NOTICE);
                 }
                 Outcome::Exited(status)
@@ -62,7 +65,11 @@ impl Timeout {
     /// Sets the deadline and starts the command. The returned exit status matters only if the
     /// command couldn't be started.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let supported = [value('k', "kill-after"), value('s', "signal")];
+        let supported = [
+            flag('f', "foreground"),
+            value('k', "kill-after"),
+            value('s', "signal"),
+        ];
         let Ok(options) = parse_before_command("timeout", arguments, &supported, context) else {
             return EXIT_ERROR;
         };
@@ -71,6 +78,7 @@ impl Timeout {
             return EXIT_ERROR;
         }
 
+        self.is_foreground = options.has('f');
         let time = &options.operands[0];
         let Some(micros) = duration::parse_micros(time) else {
             context.print_error_line(&format!(

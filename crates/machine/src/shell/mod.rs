@@ -101,6 +101,10 @@ impl Interactive for Shell {
         }
     }
 
+    fn deadline(&self) -> Option<dojo_base::clock::LabTime> {
+        self.bash.pending_read.as_ref()?.deadline()
+    }
+
     fn input_kind(&self) -> Option<InputKind> {
         if self.bash.has_pending_input() {
             Some(InputKind::Continuation)

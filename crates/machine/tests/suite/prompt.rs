@@ -309,3 +309,15 @@ fn interrupting_a_negated_command_in_bash_4_shows_a_warning() {
         "this interrupted command",
     );
 }
+
+#[test]
+fn read_gives_up_when_its_time_is_over() {
+    for line in [
+        "read -rs -t 0.2 -n 1000 x; [[ $? == 142 ]] && echo ok",
+        "{ printf a; sleep 9; } | { read -t 1 x; [[ $?$x == 142a ]] && echo ok; }",
+        "{ sleep 1; echo a; } | { read -t 9 x && [[ $x == a ]] && echo ok; }",
+        "timeout --foreground -k 5 1 sleep 9; [[ $? == 124 ]] && echo ok",
+    ] {
+        assert_prints_ok(BASH_5, line);
+    }
+}

@@ -476,7 +476,10 @@ pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramConte
             shell.bash.here_delimiter = None;
             shell.interrupt(context);
         }
-        Event::Time => shell.bash.has_yielded = false,
+        Event::Time => {
+            shell.bash.has_yielded = false;
+            shell.expire_read(context);
+        }
         Event::File(_) | Event::Job(_) => {}
     }
     let outcome = shell.resume(context);

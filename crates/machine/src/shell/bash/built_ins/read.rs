@@ -5,7 +5,7 @@ use std::ops::Not;
 
 use crate::LineUse;
 use dojo_base::passwords::{self, TypedPassword};
-use dojo_base::{bytes::Bytes, console::Prompt, program::Waiting};
+use dojo_base::{bytes::Bytes, clock::LabTime, console::Prompt, program::Waiting};
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -35,6 +35,9 @@ const READ_USAGE: &str = "read [-ers] [-a array] [-d delim] [-i text] [-n nchars
 const MAPFILE_USAGE: &str = "mapfile [-n count] [-O origin] [-s count] [-t] [-u fd] \
                              [-C callback] [-c quantum] [array]";
 
+/// The exit status of a `read` that timed out, which is 128 plus `SIGALRM`.
+const TIMED_OUT: i32 = 142;
+
 /// A `read` or `mapfile` command that's waiting for input.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -48,6 +51,9 @@ pub(crate) struct PendingRead {
     separators: Option<String>,
     #[serde(skip_serializing_if = "Request::is_default")]
     request: Request,
+    /// When `read -t` gives up.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until: Option<LabTime>,
 }
 
 impl ShellText for PendingRead {
@@ -140,9 +146,15 @@ impl PendingRead {
         }
     }
 
+    pub(crate) fn deadline(&self) -> Option<LabTime> {
+        self.until
+    }
+
     pub(crate) fn waiting(&self) -> Waiting {
         if self.request.is_piped {
             Waiting::Input
+        } else if let Some(until) = self.until {
+            Waiting::Time(until)
         } else if self.hidden {
             Waiting::Line(Prompt::hidden(self.prompt.as_str()))
         } else {
@@ -229,11 +241,7 @@ impl Shell {
         if let Some(letter) = flags.any_of("i").filter(|_| is_terminal) {
             return Err(Halt::Unsupported(format!("read -{letter}")));
         }
-        if is_terminal && flags.any_of("dnN").is_some() {
-            context.console.notice(
-                "A real shell reads each key as you press it. In this lab, press Enter afterward.",
-            );
-        }
+        let mut until = None;
         if let Some(timeout) = flags.value('t') {
             let timeout = if timeout.is_empty() { "0" } else { timeout };
             let seconds = timeout
@@ -253,8 +261,17 @@ impl Shell {
                     }
                     return Ok(self.finish_with(0));
                 }
-                _ => {}
+                // A prompt in the lab has no timer, but no one could answer one this brief.
+                (Some(1.0..), Source::Terminal) => {}
+                (Some(seconds), _) => {
+                    until = Some(context.now().plus_micros((seconds * 1e6) as u64));
+                }
             }
+        }
+        if is_terminal && until.is_none() && flags.any_of("dnN").is_some() {
+            context.console.notice(
+                "A real shell reads each key as you press it. In this lab, press Enter afterward.",
+            );
         }
 
         let ifs = invocation.variables.iter().rfind(|(name, _)| name == "IFS");
@@ -269,13 +286,14 @@ impl Shell {
                 escapes: !flags.has('r'),
                 ..request(&flags)?
             },
+            until,
         };
         if read.request.limit == Some(0) {
             Version::of(context).reject_if_4_2("reading zero characters")?;
         }
         let flow = self.start_reading(read, context);
         // The command in `<(...)` has already finished, however long it took.
-        let has_waited = flow == Flow::Wait
+        let has_waited = (flow == Flow::Wait && until.is_none())
             || matches!(context.streams.input, Source::Pipe(pipe) if self.bash.captures(pipe));
         if has_waited && flags.has('t') {
             context
@@ -352,6 +370,19 @@ impl Shell {
         }
         self.finish_read(is_complete, context);
         Flow::Continue
+    }
+
+    /// Ends a `read -t` whose time is up. It keeps whatever input it has received.
+    pub(in crate::shell::bash) fn expire_read(&mut self, context: &mut ProgramContext) {
+        let deadline = self
+            .bash
+            .pending_read
+            .as_ref()
+            .and_then(PendingRead::deadline);
+        if deadline.is_some_and(|until| until <= context.now()) {
+            self.finish_read(false, context);
+            self.status = TIMED_OUT;
+        }
     }
 
     /// Gives more input to the waiting command. Anything that it doesn't need stays in the pipe.
