@@ -168,6 +168,22 @@ async fn runbook_flags_a_check_mark_on_a_step_that_has_changed() {
 }
 
 #[wasm_bindgen_test]
+async fn runbook_says_that_a_checked_step_or_a_field_has_been_removed() {
+    let record = r#"{"format":2,"value":{"values":{"OLD_FIELD":"<b>kept","AWS_REGION":"eu-west-1"},
+        "checked":["tools","connect","save-cluster","save-network"]}}"#;
+    let key = "hsm-dojo.1.runbook.check-a-cluster";
+    let page = TestPage::with_record("#/runbook/check-a-cluster", key, record).await;
+    assert_contains(&page.text("main"), "no longer has 2 of the items");
+    assert_contains(&page.text("main"), "OLD_FIELD, which you set to <b>kept.");
+
+    page.click("Dismiss").await;
+    let page = page.reload().await;
+    assert!(!page.text("main").contains("no longer"));
+    assert!(page.find("#runbook-connect :checked").is_some());
+    assert_contains(&page.text("main"), "AWS_REGION=eu-west-1");
+}
+
+#[wasm_bindgen_test]
 async fn changing_the_cluster_id_clears_the_check_marks() {
     let page = TestPage::fresh("#/runbook/tear-down").await;
     let has_marks_with = async |id| {

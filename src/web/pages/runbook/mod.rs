@@ -3,6 +3,7 @@
 mod conflict;
 mod contents;
 mod draft;
+mod removed;
 pub(crate) mod resume;
 mod sheet;
 pub(crate) mod step;
@@ -101,6 +102,7 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
             header,
             conflict::render(&sheet).unwrap_or_default(),
             changed_steps(&sheet).unwrap_or_default(),
+            removed::render(&sheet).unwrap_or_default(),
             warning,
             actions(&sheet),
             body,
