@@ -1,13 +1,20 @@
 #!/usr/bin/env bash
 # Saves what HSM Dojo needs to review an AWS CloudHSM cluster, in one new file in this directory.
-# Every command only reads. The file names your users, keys, and networks, but has no passwords or
-# key material.
+# Every command only reads, and Ctrl-C stops the script. The file has no passwords, secret keys, or
+# private keys. It has:
+#   - your AWS identity, the cluster's description, and its custom key store
+#   - every backup and every HSM's IP address in the Region, including other clusters'
+#   - the VPC and its subnets, route tables, security groups, and instances, with their tags
+#   - this host's name, its Client SDK 5 configuration files, and the cluster's CA certificate
+#   - the HSMs' details, users, quorum values, and mutual TLS settings, and the keys' attributes
+#   - any error that a command printed
 #
 # Usage: bash check-cluster.sh CLUSTER_ID [USERNAME...]
 #
 # Run it on a client instance that has AWS CLI version 2, jq, and CloudHSM CLI 5.13 or later. Set
-# AWS_REGION if the cluster isn't in your default Region. It offers to log in as one admin and as
-# each crypto user, or as only the users that you name. Logins are optional.
+# AWS_REGION if the cluster isn't in your default Region. If the instance can't reach AWS's APIs,
+# also run it on a computer that can, on the same day. It offers to log in as one admin and as each
+# crypto user, or as only the users that you name. Logins are optional.
 
 # Tracing would print a password, and an exported variable would pass it to other programs.
 set +a +e +x
@@ -35,8 +42,9 @@ work=$(mktemp -d) || exit
 trap 'rm -rf "$work"' EXIT
 file=$(mktemp "$cluster-$(date -u +%F)-XXXXXX.txt") || exit
 printf '%s\n' "HSM Dojo collection 1" "cluster: $cluster" "host: $(uname -n)" > "$file"
-# If you press Ctrl-C, the file still has everything that finished.
 trap 'rm -rf "$work"; [[ ! -e $file ]] || printf "\nend\n" >> "$file"' EXIT
+trap 'printf "\nnote: The script was interrupted.\n" >> "$file"
+  printf "\nStopped. %s has everything that finished.\n" "$file"; exit 130' INT
 
 # Tells you, and the report's reader, why something is missing.
 note() {
@@ -57,21 +65,24 @@ record() {
   } >> "$file" || stop "Couldn't write to $file."
   [[ $status == 0 ]] && ! grep -q '^ *"error_code": *[1-9]' "$work/out" && return
   if [[ $status == 124 ]]; then echo "Timed out: $*"; else echo "Failed: $*"; fi
-  cat "$work/err" "$work/out" | head -n 5
+  # CloudHSM CLI prints most errors as JSON, and can log many lines to standard error before them.
+  jq -er '.data | strings' "$work/out" 2> /dev/null | grep . || grep -h . "$work/err" | tail -n 5
   is_whole=
   return 1
 }
 
-# Runs and records a command that needs no login.
+# Runs and records a command that needs no login. Without --foreground, Ctrl-C wouldn't reach it.
 run() {
-  timeout -k 5 120 "$@" < /dev/null > "$work/out" 2> "$work/err"
+  echo "Running: $*"
+  timeout --foreground -k 5 120 "$@" < /dev/null > "$work/out" 2> "$work/err"
   record $? "$@"
 }
 
 # Runs and records one CloudHSM CLI command as $name. This is the only use of the password.
 run_as_user() {
+  echo "Running as $name: $cli $*"
   CLOUDHSM_ROLE=$role CLOUDHSM_PIN=$name:$password \
-    timeout -k 5 900 "$cli" "$@" < /dev/null > "$work/out" 2> "$work/err"
+    timeout --foreground -k 5 900 "$cli" "$@" < /dev/null > "$work/out" 2> "$work/err"
   record $? "$cli" "$@" "# as $role $name"
 }
 
@@ -91,14 +102,16 @@ collect_from_aws() {
   run aws cloudhsmv2 describe-clusters --query 'Clusters[].Hsms[].[EniIp,EniIpV6]' "${options[@]}" &&
     cp "$work/out" "$work/addresses"
   run aws cloudhsmv2 describe-backups "${options[@]}"
-  run aws kms describe-custom-key-stores "${options[@]}"
+  run aws kms describe-custom-key-stores "${options[@]}" \
+    --query "{CustomKeyStores: CustomKeyStores[?CloudHsmClusterId=='$cluster']}"
   for list in vpcs subnets route-tables security-groups instances; do
     run aws ec2 "describe-$list" --filters "Name=vpc-id,Values=$vpc" "${options[@]}"
   done
 }
 
-# CloudHSM CLI's responses don't name their cluster, so its configuration has to. A replaced HSM
-# leaves an address that's no longer anyone's, which is fine.
+# CloudHSM CLI's responses don't name their cluster, so its configuration has to. It connects by
+# address, so the ID counts only if AWS gave no addresses. A replaced HSM leaves an address that's
+# no longer anyone's, which is fine.
 check_configuration() {
   jq -rs --arg id "$cluster" '
     [.[0].Hsms[]? | .EniIp, .EniIpV6 | strings | ascii_downcase] as $ours |
@@ -107,9 +120,10 @@ check_configuration() {
     [$entries[].servers[] | select(.enable != false).hostname | ascii_downcase] as $hosts |
     if ($entries | length) > 1 or any($entries[]; (.cluster_id // $id) != $id)
       or ($hosts - $theirs) != $hosts then "lists another cluster"
-    elif $entries[0].cluster_id == $id or ($hosts - $ours) != $hosts then "matches"
-    elif .[0] == null then "has no cluster ID, and AWS gave no addresses to compare"
-    else "has neither the ID of this cluster nor a current HSM address" end
+    elif ($hosts - $ours) != $hosts then "matches"
+    elif .[0] != null then "has none of the addresses that AWS lists for this cluster"
+    elif $entries[0].cluster_id == $id then "matches"
+    else "has no cluster ID" end
   ' "$work/cluster" "$work/addresses" "$etc/cloudhsm-cli.cfg" 2> /dev/null ||
     echo "is missing or unreadable"
 }
@@ -125,13 +139,11 @@ print_certificates() {
 }
 
 collect_from_client() {
-  local verdict config anchor
-  verdict=$(check_configuration)
-  if [[ $verdict != matches ]]; then
+  local anchor
+  if [[ $verdict != matches && $verdict != "has no cluster ID" ]]; then
     note "Didn't use CloudHSM CLI, because $etc/cloudhsm-cli.cfg $verdict."
     return 1
   fi
-  for config in "$etc"/cloudhsm-*.cfg; do run cat "$config"; done
   anchor=$(jq -r '.clusters[0].cluster.hsm_ca_file' "$etc/cloudhsm-cli.cfg")
   [[ $anchor != /opt/cloudhsm/etc/* ]] || anchor=$etc/${anchor#/opt/cloudhsm/etc/}
   print_certificates "$anchor" > "$work/out" 2> "$work/err"
@@ -160,6 +172,8 @@ list_logins() {
 # Tries one login. Nothing more runs as this user after a command fails or times out.
 collect_as_user() {
   local password
+  # Discard anything that was typed before the prompt, even part of a line.
+  while read -rs -t 0.2 -n 1000 password; do :; done
   IFS= read -rs -p "$name ($role) password: " password || is_asking=
   echo
   if [[ -z $is_asking || -z $password ]]; then
@@ -183,7 +197,10 @@ collect_as_user() {
 
 collect_with_logins() {
   local logins login role name obstacle is_asking=yes has_admin=''
-  list_logins "$@" > "$work/logins"
+  if ! list_logins "$@" > "$work/logins"; then
+    note "Skipped the logins, because the user list couldn't be read."
+    return
+  fi
   for name in "$@"; do
     grep -qiF -- ":$name:" "$work/logins" || note "There's no admin or crypto user named $name."
   done
@@ -206,10 +223,15 @@ collect_with_logins() {
 echo null > "$work/cluster"
 echo '[]' > "$work/addresses"
 needs_enforcement=
-echo "Reading $cluster from AWS and from this client."
+for config in "$etc"/cloudhsm-*.cfg; do
+  [[ ! -e $config ]] || run cat "$config"
+done
 collect_from_aws
+verdict=$(check_configuration)
 if ! collect_from_client; then
   note "Skipped the logins, because there's no user list."
+elif [[ $verdict != matches ]]; then
+  note "Skipped the logins, because neither AWS nor a cluster ID shows which cluster this client uses."
 elif [[ -t 0 ]]; then
   collect_with_logins "$@"
 else
@@ -219,7 +241,8 @@ fi
 if [[ -n $is_whole ]]; then
   echo "Saved $file. Nothing failed or was skipped."
 elif [[ $(< "$work/cluster") == null ]]; then
-  echo "Saved $file. A report also needs AWS's side, so check your credentials and AWS_REGION."
+  echo "Saved $file. A report also needs AWS's side. Check your credentials and AWS_REGION,"
+  echo "or run this script today on a computer that can reach AWS, and add both files."
 else
   echo "Saved $file. The report will say what's missing from it."
 fi

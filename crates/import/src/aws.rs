@@ -206,6 +206,25 @@ impl RouteTable {
         (self.associations.iter()).any(|it| is_associated(&it["AssociationState"]) && test(it))
     }
 
+    /// Describes each route that isn't local or to an internet gateway, as `DESTINATION to TARGET`.
+    pub(crate) fn other_routes(&self) -> Vec<String> {
+        let describe = |route: &Value| {
+            let members = || route.as_object().into_iter().flatten();
+            let (_, destination) = members().find(|(name, _)| name.starts_with("Destination"))?;
+            let is_target = |name: &str| {
+                !name.starts_with("Destination")
+                    && name != "InstanceOwnerId"
+                    && (name.ends_with("Id") || name.ends_with("Arn"))
+            };
+            let target = members().find(|(name, _)| is_target(name))?.1.as_str()?;
+            (target != "local" && !target.starts_with("igw-")).then_some(crate::plain(&format!(
+                "{} to {target}",
+                destination.as_str()?
+            )))
+        };
+        self.routes.iter().filter_map(describe).collect()
+    }
+
     pub(crate) fn has_internet_gateway(&self) -> bool {
         self.routes.iter().any(|route| {
             (route["GatewayId"].as_str()).is_some_and(|id| id.starts_with("igw-"))

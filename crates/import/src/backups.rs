@@ -3,9 +3,10 @@
 use dojo_cluster::service::{RealBackup, network::is_region};
 
 use crate::{
-    ImportError, Importer,
+    ImportError,
     aws::{self, is_id},
     facts::{Listing, documents},
+    runs::Selection,
 };
 
 /// How many backups a copy keeps. It prefers the newest ones that are ready.
@@ -21,11 +22,11 @@ pub(crate) struct Backups<'a> {
 
 impl<'a> Backups<'a> {
     pub(crate) fn gather(
-        importer: &'a Importer,
+        selection: &'a Selection<'a>,
         cluster: &aws::Cluster,
         region: &'a str,
     ) -> Result<Self, ImportError> {
-        let all = Listing::new(documents!(importer, Backups), |it| &it.backup_id)?;
+        let all = Listing::new(documents!(selection, Backups), |it| &it.backup_id)?;
         let id = Some(&cluster.cluster_id);
         let region_of = |backup: &'a aws::Backup| match &backup.backup_arn {
             Some(arn) => arn.split(':').nth(3).filter(|name| is_region(name)),
@@ -50,7 +51,8 @@ impl<'a> Backups<'a> {
             }
         }
         found.sort_by_key(|(it, _)| (it.backup_state == "READY", aws::time(&it.create_timestamp)));
-        let is_for_others = found.is_empty() && !all.items.is_empty();
+        // A list that has only other clusters' backups could be filtered, or for another Region.
+        let is_for_others = found.is_empty() && !all.items.is_empty() && !all.covers_region(region);
         Ok(Self {
             is_complete: all.is_complete && !has_unknown && !is_for_others,
             files: all.files,

@@ -1,11 +1,13 @@
 //! The parts of CloudHSM CLI's responses and Client SDK 5's configuration files that an import uses.
 
+use std::net::IpAddr;
+
 use dojo_base::{
     bytes::{Bytes, from_hex},
     crypto::keys::{Algorithm, Curve},
 };
 use dojo_cluster::{
-    cloudhsm_cli::{CLIENT_FILE_KEYS, attributes::ATTRIBUTES},
+    cloudhsm_cli::{ADDRESS_PLACEHOLDER, CLIENT_FILE_KEYS, attributes::ATTRIBUTES},
     hsm::{Attribute, Class, Flag, Flags, KeyQuorum},
 };
 pub(crate) use dojo_world::review::evidence::{Extent, Role};
@@ -15,6 +17,8 @@ use dojo_world::{
 };
 use serde::Deserialize;
 use serde_json::Value;
+
+use crate::aws;
 
 /// What CloudHSM CLI prints instead of a value that differs between HSMs.
 pub(crate) const INCONSISTENT: &str = "inconsistent";
@@ -95,6 +99,25 @@ fn is_full(coverage: &Value) -> Result<bool, &'static str> {
     }
 }
 
+/// One row of `cluster hsm-info`.
+pub(crate) struct HsmInfo {
+    pub serial_number: String,
+    /// `None` if the row doesn't say.
+    pub is_fips: Option<bool>,
+}
+
+impl HsmInfo {
+    pub(crate) fn read(row: &Value) -> Self {
+        let state = row["fips-state"]
+            .as_str()
+            .filter(|it| it.contains("FIPS mode"));
+        Self {
+            serial_number: row["serial-number"].to_string(),
+            is_fips: state.map(|it| !it.contains("non-FIPS")),
+        }
+    }
+}
+
 /// The quorum values for the `user`, `quorum`, and `cluster` services.
 pub(crate) type QuorumValues = [QuorumValue; 3];
 
@@ -128,9 +151,6 @@ pub(crate) struct KeyPage {
     /// Whether the command had a `--filter`, or `None` if the file doesn't show the command.
     #[serde(skip)]
     pub is_filtered: Option<bool>,
-    /// How many HSMs responded at the time, if the collection script saved the list.
-    #[serde(skip)]
-    pub hsm_count: Option<usize>,
 }
 
 #[derive(Deserialize)]
@@ -303,26 +323,49 @@ pub(crate) struct Config {
     /// `HOST:PATH`, if the collection script copied the file.
     pub place: Option<String>,
     pub entries: Vec<ConfigEntry>,
+    /// Whether the file isn't JSON, in which case there are no entries.
+    pub is_malformed: bool,
 }
 
 pub(crate) struct ConfigEntry {
     pub cluster_id: Option<String>,
     /// The enabled servers.
     pub hosts: Vec<String>,
+    disabled_hosts: Vec<String>,
     pub skips_availability_check: bool,
     pub has_client_certificate: bool,
+}
+
+impl ConfigEntry {
+    /// Returns `true` if any server, even a disabled one, has the address of one of `cluster`'s HSMs.
+    pub(crate) fn lists_hsm_of(&self, cluster: &aws::Cluster) -> bool {
+        (self.hosts.iter().chain(&self.disabled_hosts)).any(|host| cluster.has_hsm_at(host))
+    }
+
+    pub(crate) fn is_configured(&self) -> bool {
+        self.hosts.iter().any(|host| host != ADDRESS_PLACEHOLDER)
+    }
+
+    pub(crate) fn has_host_name(&self) -> bool {
+        let mut hosts = self.hosts.iter().filter(|it| *it != ADDRESS_PLACEHOLDER);
+        hosts.any(|host| host.parse::<IpAddr>().is_err())
+    }
 }
 
 impl Config {
     pub(crate) fn read(file_name: &str, json: &Value) -> Self {
         let entry = |entry: &Value| {
             let cluster = &entry["cluster"];
-            let servers = cluster["servers"].as_array().into_iter().flatten();
+            let hosts = |is_enabled: bool| {
+                let servers = cluster["servers"].as_array().into_iter().flatten();
+                (servers.filter(|server| (server["enable"] != false) == is_enabled))
+                    .filter_map(|server| Some(server["hostname"].as_str()?.to_owned()))
+                    .collect()
+            };
             ConfigEntry {
                 cluster_id: cluster["cluster_id"].as_str().map(str::to_owned),
-                hosts: (servers.filter(|server| server["enable"] != false))
-                    .filter_map(|server| Some(server["hostname"].as_str()?.to_owned()))
-                    .collect(),
+                hosts: hosts(true),
+                disabled_hosts: hosts(false),
                 skips_availability_check: cluster["options"]["disable_key_availability_check"]
                     == true,
                 has_client_certificate: cluster[CLIENT_FILE_KEYS[0]].is_string(),
@@ -347,6 +390,7 @@ impl Config {
             program: (named_in(file_name).or_else(|| named_in(log)))
                 .map_or(Program::Simulated(Component::Cli), |(_, program)| program),
             place: None,
+            is_malformed: false,
             entries: entries.map(entry).collect(),
         }
     }

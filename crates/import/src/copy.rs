@@ -132,7 +132,7 @@ fn account(
             .map(|it| certificates::to_pem(std::slice::from_ref(it))),
         trust_anchor: facts.ca.as_ref().map(|ca| certificates::to_pem(&ca.links)),
         hsm_type: cluster.hsm_type.clone(),
-        mode: cluster.mode.as_deref().unwrap_or("FIPS").to_owned(),
+        mode: facts.mode().unwrap_or("FIPS").to_owned(),
         retention_days: cluster.retention_days(),
         created: aws::time(&cluster.create_timestamp).unwrap_or(world.clock),
         tags: (cluster.tag_list.iter())
@@ -226,6 +226,14 @@ fn other_stand_ins(facts: &Facts) -> impl Iterator<Item = String> {
         (
             facts.silent_count() > 0,
             "The files say how many HSMs didn't respond, but not which ones, so the copy picks them.",
+        ),
+        (
+            !facts.reaches.outages.is_empty(),
+            "A client reached no HSM, but the files don't say why, so the copy's clients can connect.",
+        ),
+        (
+            facts.mode().is_none(),
+            "The files don't show the cluster's mode, so the copy is in FIPS mode.",
         ),
         (
             facts.cluster.hsms.iter().any(|hsm| !hsm.is_active()),

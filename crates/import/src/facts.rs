@@ -8,17 +8,13 @@ use std::{
 use dojo_base::crypto::x509::Certificate;
 use dojo_cluster::{
     cloud::{ClusterState, HSMS_MAX},
-    cloudhsm_cli::ADDRESS_PLACEHOLDER,
     hsm::USERS_MAX,
     service::network::{Placement, region_of},
 };
-use dojo_world::{
-    probe::Component,
-    review::evidence::{InputFile, Program},
-};
+use dojo_world::{probe::Component, review::evidence::Program};
 
 use crate::{
-    ImportError, Importer, Sourced,
+    ImportError, Sourced,
     aws::{self, Page, is_id},
     backups::Backups,
     certificates::{self, Chain},
@@ -26,21 +22,26 @@ use crate::{
     keys::Keys,
     network::Network,
     plain,
+    reach::{Reaches, Since},
     recognize::{Document, SDK_3},
+    runs::Selection,
 };
 
 /// Iterates over the documents of one variant, as `(file name, contents)`.
 macro_rules! documents {
-    ($importer:expr, $variant:ident) => {
-        $importer.documents.iter().filter_map(|it| match &it.value {
-            $crate::recognize::Document::$variant(value) => Some((it.file.as_str(), value)),
-            _ => None,
-        })
+    ($selection:expr, $variant:ident) => {
+        $selection
+            .documents
+            .iter()
+            .filter_map(|it| match &it.value {
+                $crate::recognize::Document::$variant(value) => Some((it.file.as_str(), value)),
+                _ => None,
+            })
     };
 }
 pub(crate) use documents;
 
-const CLI: Program = Program::Simulated(Component::Cli);
+pub(crate) const CLI: Program = Program::Simulated(Component::Cli);
 
 /// A value from a file, with that file's name.
 pub(crate) type Found<'a, T> = (&'a str, &'a T);
@@ -92,6 +93,12 @@ impl<'a, T: PartialEq> Listing<'a, T> {
         })
     }
 
+    /// Returns `true` if a file shows a command that lists everything in `region`.
+    pub(crate) fn covers_region(&self, region: &str) -> bool {
+        let mut scopes = self.pages.iter().filter_map(|page| page.scope.as_ref());
+        scopes.any(|scope| scope.region.as_deref() == Some(region))
+    }
+
     pub(crate) fn get(&self, id: &str) -> Option<&'a T> {
         Some(self.items.get(id)?.1)
     }
@@ -109,8 +116,11 @@ pub(crate) struct Client<'a> {
     pub program: Program,
     pub entry: &'a ConfigEntry,
     pub has_other_clusters: bool,
-    /// Whether the entry names the cluster or one of its HSMs. Otherwise, it names no cluster at all.
+    /// Whether the entry has the cluster's ID, or no ID and one of its HSMs. Otherwise, it might be
+    /// for another cluster.
     pub is_for_cluster: bool,
+    /// Whether its addresses can't be compared with today's HSMs, because it's from another time.
+    pub is_outdated: bool,
 }
 
 /// Everything that the files say about one cluster.
@@ -129,13 +139,11 @@ pub(crate) struct Facts<'a> {
     pub quorums: Option<Found<'a, QuorumValues>>,
     pub enforcement: Option<Found<'a, Extent>>,
     pub anchors: Option<Found<'a, Vec<ListedAnchor>>>,
-    /// The `hsm-info` response that has the fewest HSMs.
-    pub responding: Option<Found<'a, Vec<String>>>,
+    pub reaches: Reaches<'a>,
     pub keys: Keys<'a>,
     /// Whether CloudHSM CLI's responses, which don't name their cluster, might be about another one.
     pub is_cli_ambiguous: bool,
-    /// The files that were recognized, by name.
-    pub files: &'a BTreeMap<String, InputFile>,
+    pub selection: &'a Selection<'a>,
     /// The account ID that the AWS CLI's credentials were for.
     pub account: Option<&'a str>,
     /// Whether the script copied every configuration file from each instance that it used.
@@ -143,16 +151,19 @@ pub(crate) struct Facts<'a> {
 }
 
 impl<'a> Facts<'a> {
-    pub(crate) fn gather(importer: &'a Importer, id: Option<&str>) -> Result<Self, ImportError> {
-        reject_sdk_3(importer)?;
-        let clusters = Listing::new(documents!(importer, Clusters), |it| &it.cluster_id)?;
-        let (cluster_file, cluster) = choose(&clusters, wanted(importer, &clusters, id)?)?;
+    pub(crate) fn gather(
+        selection: &'a Selection<'a>,
+        id: Option<&str>,
+    ) -> Result<Self, ImportError> {
+        reject_sdk_3(selection)?;
+        let clusters = Listing::new(documents!(selection, Clusters), |it| &it.cluster_id)?;
+        let (cluster_file, cluster) = choose(&clusters, wanted(selection, &clusters, id)?)?;
         let region =
             validate(cluster).map_err(|cause| ImportError::in_file(cluster_file, &cause))?;
         let pem = cluster.certificates.cluster_certificate.as_deref();
         let certificate = pem.and_then(|pem| certificates::read(pem)?.into_iter().next());
-        let clients = clients(importer, cluster, &clusters)?;
-        let users = only(documents!(importer, Users))?;
+        let clients = clients(selection, cluster, &clusters)?;
+        let users = only(documents!(selection, Users))?;
         let is_pinned = (clients.iter())
             .any(|it| it.program == CLI && it.is_for_cluster && !it.has_other_clusters);
 
@@ -160,23 +171,23 @@ impl<'a> Facts<'a> {
             state: state(cluster, users)?,
             ca: certificate
                 .as_ref()
-                .map_or(Ok(None), |it| ca(importer, it))?,
-            backups: Backups::gather(importer, cluster, region)?,
-            network: Network::gather(importer, cluster, region)?,
-            key_stores: Listing::new(documents!(importer, KeyStores), |it| {
+                .map_or(Ok(None), |it| ca(selection, it))?,
+            backups: Backups::gather(selection, cluster, region)?,
+            network: Network::gather(selection, cluster, region)?,
+            key_stores: Listing::new(documents!(selection, KeyStores), |it| {
                 &it.custom_key_store_id
             })?,
-            quorums: only(documents!(importer, QuorumValues))?,
-            enforcement: only(documents!(importer, Enforcement))?,
-            anchors: only(documents!(importer, TrustAnchors))?,
-            responding: responding(importer, cluster)?,
-            keys: Keys::gather(importer, users)?,
+            quorums: only(documents!(selection, QuorumValues))?,
+            enforcement: only(documents!(selection, Enforcement))?,
+            anchors: only(documents!(selection, TrustAnchors))?,
+            reaches: Reaches::gather(selection, cluster)?,
+            keys: Keys::gather(selection, users)?,
             is_cli_ambiguous: clusters.values().filter(|it| is_live(it)).count() > 1 && !is_pinned,
-            files: &importer.files,
-            account: documents!(importer, Account)
+            selection,
+            account: documents!(selection, Account)
                 .next()
                 .map(|(_, id)| id.as_str()),
-            has_every_config: has_every_config(importer),
+            has_every_config: has_every_config(selection),
             cluster,
             cluster_file,
             region,
@@ -208,9 +219,21 @@ impl<'a> Facts<'a> {
 
     /// Returns how many `ACTIVE` HSMs didn't respond to CloudHSM CLI.
     pub(crate) fn silent_count(&self) -> usize {
-        let responding = self.responding.filter(|_| !self.is_cli_ambiguous);
-        let active = self.cluster.active_hsms().count();
-        responding.map_or(0, |(_, hsms)| active.saturating_sub(hsms.len()))
+        if self.is_cli_ambiguous {
+            return 0;
+        }
+        self.reaches.silent_count()
+    }
+
+    /// Returns `FIPS` or `NON_FIPS`, if a file shows it. An older AWS CLI leaves the mode out.
+    pub(crate) fn mode(&self) -> Option<&'a str> {
+        let hsms = documents!(self.selection, HsmInfo).flat_map(|(_, hsms)| hsms);
+        let mut modes = hsms
+            .filter(|_| !self.is_cli_ambiguous)
+            .filter_map(|it| it.is_fips);
+        // `hsm1.medium` has only one mode.
+        let is_fips = modes.next().or(self.cluster.is_hsm1().then_some(true));
+        (self.cluster.mode.as_deref()).or(is_fips.map(|it| if it { "FIPS" } else { "NON_FIPS" }))
     }
 
     /// Returns the configuration that the copy gives `component`. If several machines' files are for
@@ -233,8 +256,8 @@ impl<'a> Facts<'a> {
 }
 
 /// Rejects Client SDK 3's configuration files, unless the client has Client SDK 5 too.
-fn reject_sdk_3(importer: &Importer) -> Result<(), ImportError> {
-    let find = |test: fn(&Document) -> bool| importer.documents.iter().find(|it| test(&it.value));
+fn reject_sdk_3(selection: &Selection) -> Result<(), ImportError> {
+    let find = |test: fn(&Document) -> bool| selection.documents.iter().find(|it| test(&it.value));
     let sdk_5 = find(|it| matches!(it, Document::Config(_) | Document::Users(_)));
     match find(|it| matches!(it, Document::Sdk3Config)) {
         Some(Sourced { file, .. }) if sdk_5.is_none() => Err(ImportError::in_file(file, SDK_3)),
@@ -248,21 +271,23 @@ fn is_live(cluster: &aws::Cluster) -> bool {
 
 /// Returns the ID of the cluster to pick, which the script's files leave no choice about.
 fn wanted<'a>(
-    importer: &'a Importer,
+    selection: &'a Selection<'a>,
     clusters: &Listing<aws::Cluster>,
     id: Option<&'a str>,
 ) -> Result<Option<&'a str>, ImportError> {
-    let Some((file, collected)) = importer.collected_cluster() else {
+    let runs = selection.runs.iter();
+    let Some((&file, run)) = runs.max_by_key(|(_, run)| run.collection.time) else {
         return Ok(id);
     };
+    let collected = run.collection.cluster_id.as_str();
     let cause = if let Some(id) = id.filter(|id| *id != collected) {
         format!("is about `{collected}`, not `{}`.", plain(id))
     } else if clusters.files.is_empty() {
-        let mut notes = importer.files[file].notes.iter();
+        let mut notes = selection.files[file].failures.iter();
         let note = notes.find(|note| note.contains("describe-clusters"));
         format!(
-            "doesn't have AWS's description of the cluster. {}Add a file that has it, or fix that \
-             and run the script again.",
+            "doesn't have AWS's description of the cluster. {}Fix that and run the script again, or \
+             add a file from a run on the same day on a computer that can reach AWS.",
             note.map_or_default(|note| format!("{note} "))
         )
     } else {
@@ -271,11 +296,11 @@ fn wanted<'a>(
     Err(ImportError::in_file(file, &cause))
 }
 
-fn has_every_config(importer: &Importer) -> bool {
-    let mut runs = documents!(importer, Config)
-        .filter_map(|(file, _)| importer.collections.get(file))
+fn has_every_config(selection: &Selection) -> bool {
+    let mut runs = documents!(selection, Config)
+        .filter_map(|(file, _)| selection.runs.get(file))
         .peekable();
-    runs.peek().is_some() && runs.all(|run| run.has_every_config)
+    runs.peek().is_some() && runs.all(|run| run.collection.has_every_config)
 }
 
 fn choose<'a>(
@@ -417,15 +442,15 @@ fn state(
 }
 
 fn ca<'a>(
-    importer: &'a Importer,
+    selection: &'a Selection<'a>,
     certificate: &Certificate,
 ) -> Result<Option<Chain<'a>>, ImportError> {
-    let files: Vec<_> = documents!(importer, Certificates).collect();
+    let files: Vec<_> = documents!(selection, Certificates).collect();
     if let Some(chain) = Chain::of(certificate, &files) {
         return Ok(Some(chain));
     }
     // The script ties its file to the cluster, so there it's only the client that has the wrong CA.
-    let mut loose = (files.iter()).filter(|(file, _)| !importer.collections.contains_key(*file));
+    let mut loose = (files.iter()).filter(|(file, _)| !selection.runs.contains_key(*file));
     match loose.find(|(_, all)| all.iter().any(|link| link.is_self_signed)) {
         Some((file, _)) => Err(ImportError::mismatch(
             file,
@@ -436,58 +461,46 @@ fn ca<'a>(
 }
 
 fn clients<'a>(
-    importer: &'a Importer,
+    selection: &'a Selection<'a>,
     cluster: &aws::Cluster,
     clusters: &Listing<aws::Cluster>,
 ) -> Result<Vec<Client<'a>>, ImportError> {
+    let has_responses = (selection.documents.iter()).any(|it| it.value.kind().is_from_cli());
     let mut clients = Vec::new();
-    for (file, config) in documents!(importer, Config) {
+    for (file, config) in documents!(selection, Config) {
+        let run = selection.runs.get(file);
+        let then = run.map_or(Some(cluster), |run| run.description);
+        let listed_then = |it: &ConfigEntry| then.is_some_and(|then| it.lists_hsm_of(then));
+        let lists_hsm = |it: &ConfigEntry| it.lists_hsm_of(cluster) || listed_then(it);
         let entries = || config.entries.iter();
-        let lists_hsm = |entry: &ConfigEntry, cluster: &aws::Cluster| {
-            entry.hosts.iter().any(|host| cluster.has_hsm_at(host))
-        };
-        let is_configured = |it: &ConfigEntry| it.hosts.iter().any(|it| it != ADDRESS_PLACEHOLDER);
         // Another cluster's HSM can have the same private IP address.
         let entry = (entries().find(|it| it.cluster_id.as_ref() == Some(&cluster.cluster_id)))
-            .or_else(|| entries().find(|it| it.cluster_id.is_none() && lists_hsm(it, cluster)));
-        let has_responses = importer.documents.iter().any(|it| it.value.is_from_cli());
+            .or_else(|| entries().find(|it| it.cluster_id.is_none() && lists_hsm(it)));
         let names_another = entries().any(|it| it.cluster_id.is_some());
+        // The script copies every file, whichever cluster it's for.
         if entry.is_none()
+            && run.is_none()
             && config.program == CLI
-            && entries().any(is_configured)
+            && entries().any(ConfigEntry::is_configured)
             && (has_responses || names_another)
         {
             let detail = format!("isn't configured for `{}`", cluster.cluster_id);
             return Err(ImportError::mismatch(file, &detail));
         }
-        let stray = entries().find(|it| {
-            is_configured(it) && !names_another && !clusters.values().any(|one| lists_hsm(it, one))
-        });
-        clients.extend(entry.or(stray).map(|found| Client {
+        let is_unplaced = |it: &ConfigEntry| {
+            it.is_configured() && !names_another && !clusters.values().any(|c| it.lists_hsm_of(c))
+        };
+        let doubtful = entries().find(|it| lists_hsm(it) || is_unplaced(it));
+        clients.extend(entry.or(doubtful).map(|found| Client {
             file,
             name: config.place.as_deref().unwrap_or(file),
             program: config.program,
             entry: found,
             has_other_clusters: config.entries.len() > 1,
             is_for_cluster: entry.is_some(),
+            is_outdated: then.is_none()
+                || (listed_then(found) && Since::of(then, cluster) != Since::Unchanged),
         }));
     }
     Ok(clients)
-}
-
-fn responding<'a>(
-    importer: &'a Importer,
-    cluster: &aws::Cluster,
-) -> Result<Option<Found<'a, Vec<String>>>, ImportError> {
-    let mut serial_numbers = BTreeSet::new();
-    for (file, hsms) in documents!(importer, HsmInfo) {
-        serial_numbers.extend(hsms);
-        if serial_numbers.len().max(hsms.len()) > cluster.hsms.len() {
-            return Err(ImportError::mismatch(
-                file,
-                "lists HSMs that the cluster doesn't have",
-            ));
-        }
-    }
-    Ok(documents!(importer, HsmInfo).min_by_key(|(_, hsms)| hsms.len()))
 }

@@ -12,37 +12,42 @@ use dojo_cluster::{
 };
 
 use crate::{
-    ImportError, Importer,
-    cli::{KeyPage, KeyRow, ListedKey, Role, User},
-    facts::{Found, documents},
+    ImportError,
+    cli::{KeyRow, ListedKey, Role, User},
+    facts::Found,
+    key_lists::{self, KeyList},
     material::Materials,
+    runs::Selection,
 };
 
 /// The highest reference that a copy keeps, which leaves room for new keys.
 const HANDLE_MAX: u32 = u32::MAX - (1 << 20);
 
 /// Picks the best description of each key, since the lists overlap.
-fn merge<'a>(
-    importer: &Importer,
-    pages: &[Found<'a, KeyPage>],
-) -> Result<BTreeMap<u64, &'a ListedKey>, ImportError> {
+fn merge<'a>(lists: &[KeyList<'a>]) -> Result<BTreeMap<u64, &'a ListedKey>, ImportError> {
     // A user who shares a key on only some HSMs sees it as missing from the others.
     let insight = |key: &ListedKey| (key.has_drift(), key.is_on_every_hsm, key.shared_with.len());
     let keys_max = HsmType::Hsm2m.keys_max();
     let mut best = BTreeMap::<_, ((Option<LabTime>, _), &ListedKey)>::new();
-    for &(file, page) in pages {
-        // The script's files can be days apart, so a key can have changed in between.
-        let time = page.hsm_count.and(importer.saved(file));
-        for row in &page.keys {
+    for &KeyList {
+        file,
+        time,
+        total,
+        ref rows,
+        ..
+    } in lists
+    {
+        for row in rows {
             let Some(key) = &row.details else { continue };
             let rank = (time, insight(key));
             if let Some((known_rank, known)) = best.get(&row.reference) {
                 let could_change = known.has_drift() || key.has_drift();
+                // The script's files can be days apart, so a key can have changed in between.
                 let has_same_label =
                     known.label == key.label || time.is_some() || known_rank.0.is_some();
-                if known.class != key.class
-                    || !(could_change || has_same_label && known.pair == key.pair)
-                {
+                let is_same = known.class == key.class
+                    && (could_change || has_same_label && known.pair == key.pair);
+                if !is_same && time.zip(known_rank.0).is_none_or(|(a, b)| a == b) {
                     let detail = format!(
                         "and another key list disagree about the key `{:#018x}`",
                         row.reference
@@ -55,7 +60,7 @@ fn merge<'a>(
             }
             best.insert(row.reference, (rank, key));
         }
-        if page.total.max(page.keys.len()).max(best.len()) > keys_max {
+        if total.max(rows.len()).max(best.len()) > keys_max {
             let cause =
                 format!("brings the number of keys above {keys_max}, which is AWS's limit.");
             return Err(ImportError::in_file(file, &cause));
@@ -72,8 +77,6 @@ pub(crate) struct Keys<'a> {
     pub listed: BTreeMap<u64, &'a ListedKey>,
     /// The keys that are in a list but can't be copied, by reference.
     pub others: BTreeMap<u64, &'a KeyRow>,
-    /// The fewest HSMs that responded when the script saved one of the lists, and that file.
-    pub fewest_hsms: Option<(usize, &'a str)>,
     /// The crypto users whose lists are proven to be complete, in lowercase.
     pub listed_owners: BTreeSet<String>,
     /// The fewest keys that the cluster can have.
@@ -91,19 +94,19 @@ pub(crate) struct KeyCopies {
 
 impl<'a> Keys<'a> {
     pub(crate) fn gather(
-        importer: &'a Importer,
+        selection: &'a Selection<'a>,
         users: Option<Found<Vec<User>>>,
     ) -> Result<Self, ImportError> {
-        let pages: Vec<_> = documents!(importer, Keys).collect();
-        let listed = merge(importer, &pages)?;
+        let lists = key_lists::current(selection, users);
+        let listed = merge(&lists)?;
         let mut others = BTreeMap::new();
-        for row in pages.iter().flat_map(|(_, page)| &page.keys) {
+        for &row in lists.iter().flat_map(|list| &list.rows) {
             let is_better = row.is_uneven || !others.contains_key(&row.reference);
             if is_better && !listed.contains_key(&row.reference) {
                 others.insert(row.reference, row);
             }
         }
-        let totals = pages.iter().map(|(_, page)| page.total);
+        let totals = lists.iter().map(|list| list.total);
         let total = totals.fold(listed.len() + others.len(), usize::max);
 
         if let Some((users_file, users)) = users {
@@ -112,8 +115,11 @@ impl<'a> Keys<'a> {
                 .map(|it| it.name.to_ascii_lowercase())
                 .collect();
             let is_unknown = |name: &str| !names.contains(&name.to_ascii_lowercase());
-            for (file, page) in &pages {
-                let owners = page.keys.iter().filter_map(|it| it.details.as_ref());
+            for KeyList {
+                file, page, rows, ..
+            } in &lists
+            {
+                let owners = rows.iter().filter_map(|it| it.details.as_ref());
                 let viewer = page.viewer.iter().map(|(name, _)| name);
                 if let Some(name) = viewer
                     .chain(owners.map(|it| &it.owner))
@@ -125,17 +131,14 @@ impl<'a> Keys<'a> {
             }
         }
         // Every key has an owner, and AWS doesn't promise that an admin sees them all.
-        let listed_owners = listed_owners(&pages, &listed);
+        let listed_owners = listed_owners(&lists, &listed);
         let has_every_owner = users.is_some_and(|(_, users)| {
             let mut owners = users.iter().filter(|user| user.may_be(Role::CryptoUser));
             owners.all(|user| listed_owners.contains(&user.name.to_ascii_lowercase()))
         });
         Ok(Self {
-            files: pages.iter().map(|(file, _)| *file).collect(),
+            files: lists.iter().map(|list| list.file).collect(),
             is_complete: listed.len() == total && has_every_owner,
-            fewest_hsms: (pages.iter())
-                .filter_map(|(file, page)| Some((page.hsm_count?, *file)))
-                .min(),
             others,
             listed_owners,
             listed,
@@ -243,14 +246,12 @@ fn drifted(listed: &ListedKey, key: &Rc<Key>) -> Option<Rc<Key>> {
 }
 
 /// Names the crypto users whose list shows its login, its command with no filter, and every key.
-fn listed_owners(pages: &[Found<KeyPage>], listed: &BTreeMap<u64, &ListedKey>) -> BTreeSet<String> {
-    let complete = pages.iter().map(|(_, page)| page).filter(|page| {
-        page.is_filtered == Some(false)
-            && page.keys.len() == page.total
-            && (page.keys.iter()).all(|it| listed.contains_key(&it.reference))
-    });
-    (complete.filter_map(|page| page.viewer.as_ref()))
-        .filter(|(_, role)| *role == Role::CryptoUser)
-        .map(|(name, _)| name.to_ascii_lowercase())
-        .collect()
+fn listed_owners(lists: &[KeyList], listed: &BTreeMap<u64, &ListedKey>) -> BTreeSet<String> {
+    let is_described =
+        |list: &&KeyList| (list.rows.iter()).all(|it| listed.contains_key(&it.reference));
+    (lists
+        .iter()
+        .filter(is_described)
+        .filter_map(KeyList::complete_for))
+    .collect()
 }

@@ -13,10 +13,13 @@ mod collection;
 mod copy;
 mod facts;
 mod hsms;
+mod key_lists;
 mod keys;
 mod material;
 mod network;
+mod reach;
 mod recognize;
+mod runs;
 mod shown;
 mod summary;
 
@@ -27,13 +30,17 @@ use dojo_base::{
     clock::LabTime,
     text::{escape_bidi, escape_control},
 };
-use dojo_world::{World, review::evidence::InputFile};
+use dojo_world::{
+    World,
+    review::evidence::{Command, Dating, InputFile},
+};
 use sha2::{Digest, Sha256};
 
 use self::{
     collection::Collection,
     facts::Facts,
     recognize::{Document, Recognized},
+    runs::Selection,
 };
 
 /// The most bytes that all of the files can have together. Check this before reading them.
@@ -56,7 +63,7 @@ pub fn is_unrelated(head: &[u8]) -> bool {
 /// Collects the files that describe a cluster, and builds a copy from them.
 #[derive(Default)]
 pub struct Importer {
-    documents: Vec<Sourced<Document>>,
+    documents: Vec<Sourced>,
     skipped: Vec<(String, String)>,
     /// The files that were recognized, by name.
     files: BTreeMap<String, InputFile>,
@@ -66,10 +73,12 @@ pub struct Importer {
     byte_count: usize,
 }
 
-/// A value and the name of the file that it came from.
-struct Sourced<T> {
+/// A document and where it came from.
+struct Sourced {
     file: String,
-    value: T,
+    /// The command that the script ran, or `None` in a loose file.
+    command: Option<Command>,
+    value: Document,
 }
 
 impl Importer {
@@ -95,18 +104,21 @@ impl Importer {
 
         let recognized =
             recognize::file(name, bytes).map_err(|cause| ImportError::in_file(&file, &cause))?;
-        let input = |saved, notes| InputFile {
+        let input = |saved, dating| InputFile {
             name: file.clone(),
             checksum: to_hex(&Sha256::digest(bytes)),
             saved,
-            notes,
+            dating,
+            notes: Vec::new(),
+            failures: Vec::new(),
         };
         match recognized {
             Recognized::Unrelated(reason) => self.skip(name, reason),
             Recognized::Documents(documents) => {
                 let seconds = modified.filter(|_| documents.iter().any(Document::is_response));
                 let saved = seconds.map(|it| LabTime::from_unix_seconds(it.min(u32::MAX.into())));
-                self.keep(input(saved, Vec::new()), documents);
+                let documents = documents.into_iter().map(|it| (None, it));
+                self.keep(input(saved, Dating::Modified), documents);
             }
             Recognized::Collection(mut collection) => {
                 if let Some((other, id)) = self.collected_cluster()
@@ -118,13 +130,14 @@ impl Importer {
                     );
                     return Err(ImportError::in_file(&file, &cause));
                 }
-                let notes = mem::take(&mut collection.notes);
-                self.keep(
-                    input(collection.time, notes),
-                    mem::take(&mut collection.documents),
-                );
+                let input = InputFile {
+                    notes: mem::take(&mut collection.notes),
+                    failures: mem::take(&mut collection.failures),
+                    ..input(collection.time, Dating::Collected)
+                };
+                let documents = mem::take(&mut collection.documents).into_iter();
+                self.keep(input, documents.map(|(command, it)| (Some(command), it)));
                 self.collections.insert(file, collection);
-                self.drop_superseded();
             }
         }
         self.file_count += 1;
@@ -132,46 +145,19 @@ impl Importer {
         Ok(())
     }
 
-    fn keep(&mut self, file: InputFile, documents: Vec<Document>) {
-        self.documents
-            .extend(documents.into_iter().map(|value| Sourced {
-                file: file.name.clone(),
-                value,
-            }));
+    fn keep(&mut self, file: InputFile, all: impl Iterator<Item = (Option<Command>, Document)>) {
+        self.documents.extend(all.map(|(command, value)| Sourced {
+            file: file.name.clone(),
+            command,
+            value,
+        }));
         self.files.insert(file.name.clone(), file);
-    }
-
-    /// Keeps only the newest answer to each of the script's questions, since it can be run again at
-    /// any time. Each user has their own key list, and each instance has its own configuration.
-    fn drop_superseded(&mut self) {
-        let slot = |Sourced { file, value }: &Sourced<Document>| {
-            let collection = self.collections.get(file)?;
-            let whose = match value {
-                Document::Keys(page) => format!("{:?}", page.viewer),
-                Document::Config(_) => collection.host.clone(),
-                _ => String::new(),
-            };
-            let kind: &str = value.into();
-            Some(((kind, whose), (collection.time, file.clone())))
-        };
-        let mut newest = BTreeMap::new();
-        for (slot, run) in self.documents.iter().filter_map(slot) {
-            let known = newest.entry(slot).or_default();
-            *known = run.max(mem::take(known));
-        }
-        self.documents
-            .retain(|it| slot(it).is_none_or(|(slot, run)| newest[&slot] == run));
     }
 
     /// Returns one of the script's files, and the cluster that they're all about.
     fn collected_cluster(&self) -> Option<(&str, &str)> {
         let (file, collection) = self.collections.first_key_value()?;
         Some((file, &collection.cluster_id))
-    }
-
-    /// Returns when the commands in `file` ran, if that's known.
-    fn saved(&self, file: &str) -> Option<LabTime> {
-        self.files.get(file)?.saved
     }
 
     /// Lists a file in the summary as skipped, without reading it.
@@ -190,9 +176,10 @@ impl Importer {
         seed: u64,
         now: u64,
     ) -> Result<Imported, ImportError> {
-        let facts = Facts::gather(self, cluster_id)?;
+        let selection = Selection::of(self);
+        let facts = Facts::gather(&selection, cluster_id)?;
         let (world, stand_ins) = copy::build(&facts, seed, now);
-        let summary = summary::of(self, &facts, stand_ins);
+        let summary = summary::of(&self.skipped, &facts, stand_ins);
         Ok(Imported { world, summary })
     }
 }

@@ -7,12 +7,14 @@ use dojo_cluster::service::network::{
 };
 use dojo_world::review::evidence::Exposure;
 use ipnet::{IpNet, Ipv4Net};
+use serde_json::Value;
 
 use crate::{
-    ImportError, Importer,
+    ImportError,
     aws::{self, is_id},
     facts::{Listing, documents},
     plain,
+    runs::Selection,
 };
 
 /// The prefix length of the largest block that a VPC can have.
@@ -33,15 +35,15 @@ pub(crate) struct Network<'a> {
 
 impl<'a> Network<'a> {
     pub(crate) fn gather(
-        importer: &'a Importer,
+        selection: &'a Selection<'a>,
         cluster: &'a aws::Cluster,
         region: &str,
     ) -> Result<Self, ImportError> {
         let vpc = Some(cluster.vpc_id.as_str());
-        let subnets = Listing::new(documents!(importer, Subnets), |it| &it.subnet_id)?;
-        let vpcs = Listing::new(documents!(importer, Vpcs), |it| &it.vpc_id)?;
-        let tables = Listing::new(documents!(importer, RouteTables), |it| &it.route_table_id)?;
-        let groups = Listing::new(documents!(importer, SecurityGroups), |it| &it.group_id)?;
+        let subnets = Listing::new(documents!(selection, Subnets), |it| &it.subnet_id)?;
+        let vpcs = Listing::new(documents!(selection, Vpcs), |it| &it.vpc_id)?;
+        let tables = Listing::new(documents!(selection, RouteTables), |it| &it.route_table_id)?;
+        let groups = Listing::new(documents!(selection, SecurityGroups), |it| &it.group_id)?;
         require_any(&subnets, |it| it.vpc_id == cluster.vpc_id)?;
         require_any(&vpcs, |it| it.vpc_id == cluster.vpc_id)?;
         require_any(&tables, |it| it.vpc_id == cluster.vpc_id)?;
@@ -58,7 +60,7 @@ impl<'a> Network<'a> {
             vpcs,
             route_tables: tables,
             groups,
-            instances: Listing::new(documents!(importer, Instances), |it| &it.instance_id)?,
+            instances: Listing::new(documents!(selection, Instances), |it| &it.instance_id)?,
         })
     }
 
@@ -155,6 +157,25 @@ impl<'a> Network<'a> {
     pub(crate) fn primary_block(&self) -> Option<Ipv4Net> {
         let cidr = block(&self.vpcs.get(&self.placement.vpc)?.cidr_block)?;
         (cidr.prefix_len() >= VPC_PREFIX_MIN).then_some(cidr)
+    }
+
+    /// Returns `true` if a complete list of the VPC's subnets lacks one of the cluster's.
+    pub(crate) fn is_deleted(&self, subnet: &str) -> bool {
+        let is_in_use = self.cluster.hsms.iter().any(|hsm| {
+            (self.cluster.subnet_mapping.get(&hsm.availability_zone)).is_some_and(|id| id == subnet)
+        });
+        let is_listed = self.subnets.get(subnet).is_some();
+        !is_in_use && !is_listed && self.subnets.covers(&self.placement, |it| Some(&it.vpc_id))
+    }
+
+    /// Describes the routes that the subnet would lose with a new route table, other than those to
+    /// the internet gateway.
+    pub(crate) fn other_routes(&self, subnet: &str) -> Vec<String> {
+        let with = |test: &dyn Fn(&Value) -> bool| {
+            self.own_route_tables().find(|it| it.has_association(test))
+        };
+        let table = with(&|it| it["SubnetId"] == subnet).or_else(|| with(&|it| it["Main"] == true));
+        table.map_or_default(aws::RouteTable::other_routes)
     }
 
     /// Returns what the subnet's route table says, or `None` if that table isn't known.

@@ -43,7 +43,6 @@ const MEMBERS: [&str; 13] = [
 ];
 
 /// One command's response, or one configuration or certificate file.
-#[derive(strum::IntoStaticStr)]
 pub(crate) enum Document {
     /// The account ID from `aws sts get-caller-identity`.
     Account(String),
@@ -56,8 +55,8 @@ pub(crate) enum Document {
     Instances(Page<aws::Instance>),
     KeyStores(Page<aws::KeyStore>),
     Users(Vec<cli::User>),
-    /// The serial number of each HSM that responded.
-    HsmInfo(Vec<String>),
+    /// Each HSM that responded.
+    HsmInfo(Vec<cli::HsmInfo>),
     QuorumValues(QuorumValues),
     Enforcement(Extent),
     TrustAnchors(Vec<ListedAnchor>),
@@ -65,6 +64,46 @@ pub(crate) enum Document {
     Config(Config),
     Sdk3Config,
     Certificates(Vec<Certificate>),
+    /// A command that failed for a reason that could be the cluster's, so an older answer is void.
+    Withdrawn(Kind),
+    /// What `hsm-info` amounts to when a client reaches no HSM.
+    Outage,
+}
+
+/// The question that a [`Document`] answers.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Kind {
+    Account,
+    Clusters,
+    Backups,
+    Subnets,
+    Vpcs,
+    RouteTables,
+    SecurityGroups,
+    Instances,
+    KeyStores,
+    Users,
+    HsmInfo,
+    QuorumValues,
+    Enforcement,
+    TrustAnchors,
+    Keys,
+    Config,
+    Certificates,
+}
+
+impl Kind {
+    pub(crate) const fn is_from_cli(self) -> bool {
+        matches!(
+            self,
+            Self::Users
+                | Self::HsmInfo
+                | Self::QuorumValues
+                | Self::Enforcement
+                | Self::TrustAnchors
+                | Self::Keys
+        )
+    }
 }
 
 pub(crate) enum Recognized {
@@ -273,11 +312,7 @@ fn cli_response(data: &Value) -> serde_json::Result<Option<Document>> {
         // This reports why the list couldn't be read the first time.
         Document::Keys(KeyPage::deserialize(data)?)
     } else if let Some(hsms) = data["hsms"].as_array() {
-        Document::HsmInfo(
-            hsms.iter()
-                .map(|hsm| hsm["serial-number"].to_string())
-                .collect(),
-        )
+        Document::HsmInfo(hsms.iter().map(cli::HsmInfo::read).collect())
     } else if let Some(anchors) = data["trust_anchors"].as_array() {
         let anchor = |row: &Value| {
             Some(ListedAnchor {
@@ -369,15 +404,30 @@ impl Document {
         )
     }
 
-    pub(crate) fn is_from_cli(&self) -> bool {
-        matches!(
-            self,
-            Self::Users(_)
-                | Self::HsmInfo(_)
-                | Self::QuorumValues(_)
-                | Self::Enforcement(_)
-                | Self::TrustAnchors(_)
-                | Self::Keys(_)
-        )
+    pub(crate) const fn is_withdrawal(&self) -> bool {
+        matches!(self, Self::Withdrawn(_))
+    }
+
+    pub(crate) const fn kind(&self) -> Kind {
+        match self {
+            Self::Account(_) => Kind::Account,
+            Self::Clusters(_) => Kind::Clusters,
+            Self::Backups(_) => Kind::Backups,
+            Self::Subnets(_) => Kind::Subnets,
+            Self::Vpcs(_) => Kind::Vpcs,
+            Self::RouteTables(_) => Kind::RouteTables,
+            Self::SecurityGroups(_) => Kind::SecurityGroups,
+            Self::Instances(_) => Kind::Instances,
+            Self::KeyStores(_) => Kind::KeyStores,
+            Self::Users(_) => Kind::Users,
+            Self::QuorumValues(_) => Kind::QuorumValues,
+            Self::Enforcement(_) => Kind::Enforcement,
+            Self::TrustAnchors(_) => Kind::TrustAnchors,
+            Self::Keys(_) => Kind::Keys,
+            Self::Certificates(_) => Kind::Certificates,
+            Self::HsmInfo(_) | Self::Outage => Kind::HsmInfo,
+            Self::Config(_) | Self::Sdk3Config => Kind::Config,
+            Self::Withdrawn(kind) => *kind,
+        }
     }
 }

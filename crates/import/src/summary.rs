@@ -4,22 +4,23 @@ use dojo_base::text::pluralize;
 use dojo_cluster::cloud::ClusterState;
 use dojo_world::probe::Component;
 
-use crate::{Importer, Sourced, Summary, facts::Facts, recognize::Document};
+use crate::{Sourced, Summary, facts::Facts, recognize::Document};
 
-pub(crate) fn of(importer: &Importer, facts: &Facts, stand_ins: Vec<String>) -> Summary {
+pub(crate) fn of(skipped: &[(String, String)], facts: &Facts, stand_ins: Vec<String>) -> Summary {
+    let selection = facts.selection;
     let mut summary = Summary {
         read: Vec::new(),
-        skipped: importer.skipped.clone(),
+        skipped: [skipped, &selection.set_aside].concat(),
         missing: missing(facts),
         stand_ins,
     };
-    for (file, run) in &importer.collections {
-        let what = format!("the script's output from `{}`", run.host);
-        summary.read.push((file.clone(), what));
+    for (file, run) in &selection.runs {
+        let what = format!("the script's output from `{}`", run.collection.host);
+        summary.read.push(((*file).to_owned(), what));
     }
-    let documents = importer.documents.iter();
-    for Sourced { file, value } in
-        documents.filter(|it| !importer.collections.contains_key(&it.file))
+    let documents = selection.documents.iter();
+    for Sourced { file, value, .. } in
+        documents.filter(|it| !selection.runs.contains_key(&*it.file))
     {
         match (describe(file, value, facts), summary.read.last_mut()) {
             (Ok(what), Some((last, contents))) if last == file => {
@@ -46,7 +47,7 @@ fn describe(file: &str, document: &Document, facts: &Facts) -> Result<String, &'
         Document::Instances(page) => return Ok(pluralize(page.items.len(), "instance")),
         Document::KeyStores(_) => "custom key stores",
         Document::Users(users) => return Ok(pluralize(users.len(), "user")),
-        Document::HsmInfo(_) => "HSM information",
+        Document::HsmInfo(_) | Document::Outage | Document::Withdrawn(_) => "HSM information",
         Document::QuorumValues(_) => "quorum values",
         Document::Enforcement(_) => "mutual TLS enforcement",
         Document::TrustAnchors(_) => "mutual TLS trust anchors",
@@ -135,7 +136,7 @@ fn missing(facts: &Facts) -> Vec<(String, String)> {
                 copy("cloudhsm-cli.cfg"),
             ),
             (
-                facts.responding.is_some(),
+                !facts.reaches.answers.is_empty(),
                 "HSM information",
                 cli("cluster hsm-info"),
             ),

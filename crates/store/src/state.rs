@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use dojo_base::saved;
-use dojo_lab::save::{LoadError, SavedLab, WORLD_FORMAT, is_world_document};
+use dojo_lab::save::{LoadError, SavedLab, is_world_document, world_format};
 use dojo_world::World;
 use serde::{Deserialize, Serialize};
 
@@ -52,7 +52,7 @@ impl SharedWorld {
         saved::write(&SavedWorld {
             program: PROGRAM.to_owned(),
             kind: WORLD_KIND.to_owned(),
-            format: WORLD_FORMAT,
+            format: world_format(world),
             origin: self.origin.clone(),
             installation: self.installation.clone(),
             world,

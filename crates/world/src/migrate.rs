@@ -67,7 +67,7 @@ impl Import {
             .sources
             .extend(basis.evidence.iter().map(|file| Source {
                 file: file.clone(),
-                saved: None,
+                ..Source::default()
             }));
         let (Some(doubted), Some(mut gap)) = (basis.doubts, self.older_gap(check)) else {
             return;

@@ -111,16 +111,20 @@ fn needs_data(report: &Report) -> Html {
         (report.needs_data.iter()).map(|it| question(it, &format!("{}. {}", it.reason, it.advice)));
     let notes = (report.script_notes.iter()).map(|note| html! { <li>{ marked_up(note) }</li> });
     html! {
+        <>
         if !report.needs_data.is_empty() {
             <section class="card">
                 <h2 class="card-title">{ "Needs more data" }</h2>
                 <ul class="bullet-list">{ for items }</ul>
-                if !report.script_notes.is_empty() {
-                    <p>{ SCRIPT_NOTES_TITLE }</p>
-                    <ul class="bullet-list muted">{ for notes }</ul>
-                }
             </section>
         }
+        if !report.script_notes.is_empty() {
+            <section class="card">
+                <h2 class="card-title">{ SCRIPT_NOTES_TITLE }</h2>
+                <ul class="bullet-list">{ for notes }</ul>
+            </section>
+        }
+        </>
     }
 }
 

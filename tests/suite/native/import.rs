@@ -109,7 +109,7 @@ fn review_reports_the_certificate_with_its_evidence_and_the_skipped_checks() {
         .join(" ");
     for expected in [
         "of the 28 checks",
-        "a real cluster as of 20",
+        "Its newest file is dated 20",
         "Must fix The cluster certificate",
         "Evidence: clusters.json",
         "By hand Password strength: ",
@@ -402,8 +402,8 @@ fn a_runbook_is_not_blamed_for_the_copys_made_up_passwords() {
 
 #[test]
 fn the_review_dates_the_newest_backup() {
-    let title = finding(&imported(), "backups")["title"].to_string();
-    assert_contains(&title, "The newest is from 2026-09-14");
+    let risk = finding(&imported(), "backups")["risk"].to_string();
+    assert_contains(&risk, "is dated 2026-09-14");
 }
 
 #[test]

@@ -4,6 +4,7 @@ use super::helpers::{assert_status, parse_json_lines, run_dojo};
 use crate::support::{
     clusters::ClusterPlan,
     native::{NativeEnv, run},
+    root,
 };
 use crate::tools::mutual_tls::CREATE_CERTIFICATES;
 
@@ -225,5 +226,20 @@ fn review_uses_the_real_files_that_a_client_is_configured_with() {
         let rows = parse_json_lines(&run_dojo(&native, &["review", "w.json", "--json"]).stdout);
         let row = rows.iter().find(|row| row["check"] == check).unwrap();
         assert_eq!(row["status"], status, "{line}: {row}");
+    }
+}
+
+#[test]
+fn a_stored_copy_keeps_its_findings() {
+    for name in ["cluster_copy_world_6.json", "cluster_copy_world_7.json"] {
+        let native = NativeEnv::new();
+        let sample = std::fs::read(root().join("tests/samples").join(name)).unwrap();
+        native.write_file("copy.json", sample);
+        let rows = parse_json_lines(&run_dojo(&native, &["review", "copy.json", "--json"]).stdout);
+        let status =
+            |check: &str| &rows.iter().find(|row| row["check"] == check).unwrap()["status"];
+        assert_eq!(status("hsm-health"), "must-fix", "{name}");
+        assert_eq!(status("key-export"), "warning", "{name}");
+        assert_eq!(status("activated"), "passed", "{name}");
     }
 }

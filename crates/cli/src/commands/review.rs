@@ -9,10 +9,13 @@ use dojo_base::{
 use dojo_cluster::cloud::Cluster;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_store::settings::WorldOptions;
-use dojo_view::report::Report;
+use dojo_view::report::{Report, collection_failures};
 use dojo_world::{
     World,
-    review::{Finding, Need, Review, check_label, evidence::Source},
+    review::{
+        Finding, Need, Review, check_label,
+        evidence::{Dating, Source},
+    },
 };
 use serde::Serialize;
 
@@ -93,18 +96,27 @@ impl Format {
     fn render(self, world: &World, cluster: &Cluster, review: &Review) -> (String, String) {
         let report = || Report::of(world, cluster, review);
         let lines = |lines: Vec<String>| lines.join("\n") + "\n";
+        let provenance = world.import.as_ref().and_then(|it| it.provenance());
+        let after_failures = |notice: String| {
+            [provenance.map_or_default(collection_failures), vec![notice]]
+                .concat()
+                .join("\n")
+        };
         match self {
             Self::Markdown => (report().markdown(), String::new()),
             Self::Csv => {
                 let report = report();
-                (report.keys_csv(), format!("Keys: {}", report.keys.caption))
+                (
+                    report.keys_csv(),
+                    after_failures(format!("Keys: {}", report.keys.caption)),
+                )
             }
             Self::Json => {
                 let rows = rows(review).map(|row| saved::write(&row)).collect();
                 // Every line of the JSON is a check, so the conclusion goes to standard error.
                 let notice = describe_source(review)
                     .map_or_default(|source| format!("{}.\n{source}", review.headline()));
-                (lines(rows), notice)
+                (lines(rows), after_failures(notice))
             }
             Self::Text => {
                 let width = Screen::new().columns().min(WIDTH_MAX);
@@ -168,7 +180,19 @@ fn import_files(command_args: &mut CommandArgs) -> Result<World, Failure> {
     paths.extend(command_args.operands.iter().map(PathBuf::from));
     // Nothing that the seed decides is reviewed.
     let imported = import::build(&paths, None, command_args.cluster_id.as_deref(), 1)?;
-    for (name, reason) in &imported.summary.skipped {
+    // The review itself names the runs that it set aside.
+    let provenance = imported
+        .world
+        .import
+        .as_ref()
+        .and_then(|it| it.provenance());
+    let is_set_aside = |name| provenance.is_some_and(|it| it.set_aside.contains(name));
+    for (name, reason) in imported
+        .summary
+        .skipped
+        .iter()
+        .filter(|it| !is_set_aside(&it.0))
+    {
         print_notice(&escape(&format!("Skipped {name}: {reason}")));
     }
     Ok(imported.world)
@@ -189,7 +213,14 @@ fn describe_source(review: &Review) -> Option<String> {
     } else {
         ""
     };
-    Some(format!("This is a real cluster as of {date}.{changes}"))
+    Some(match review.dating() {
+        Some(Dating::Collected) => format!("This is a real cluster as of {date}.{changes}"),
+        Some(_) => format!(
+            "This is a real cluster. Its newest file is dated {date}, but may show an earlier \
+             state.{changes}"
+        ),
+        None => format!("This is a real cluster, whose files were imported on {date}.{changes}"),
+    })
 }
 
 pub(super) fn rows(review: &Review) -> impl Iterator<Item = Row<'_>> {

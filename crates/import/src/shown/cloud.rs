@@ -6,10 +6,10 @@ use dojo_world::review::evidence::{
 };
 
 use super::{from_files, gap_if};
-use crate::{aws, certificates::to_pem, facts::Facts, plain};
+use crate::{aws, certificates::to_pem, facts::Facts, plain, recognize::Kind};
 
 fn from_description<T>(facts: &Facts, items: impl IntoIterator<Item = T>) -> Part<T> {
-    from_files(facts, [facts.cluster_file], items)
+    from_files(facts, Kind::Clusters, [facts.cluster_file], items)
 }
 
 pub(super) fn description(facts: &Facts) -> Part<Description> {
@@ -24,7 +24,7 @@ pub(super) fn description(facts: &Facts) -> Part<Description> {
             id: cluster.cluster_id.clone(),
             region: facts.region.to_owned(),
             hsm_type: cluster.hsm_type.clone(),
-            mode: cluster.mode.as_deref().unwrap_or("FIPS").to_owned(),
+            mode: facts.mode().unwrap_or(Settings::UNKNOWN_MODE).to_owned(),
             security_group: cluster.security_group.clone(),
             is_backed_up: facts.state == ClusterState::Active,
         }),
@@ -75,7 +75,7 @@ pub(super) fn backups(facts: &Facts) -> Part<Backup> {
             is_ready: backup.backup_state == "READY",
             is_deleted: backup.backup_state == "PENDING_DELETION",
         });
-    from_files(facts, backups.files.iter().copied(), items).incomplete(gap_if(
+    from_files(facts, Kind::Backups, backups.files.iter().copied(), items).incomplete(gap_if(
         !backups.is_complete,
         "The files don't list all of the cluster's backups",
         "Add the full output of `aws cloudhsmv2 describe-backups` for the cluster's Region, and for \
@@ -99,11 +99,29 @@ pub(super) fn key_stores(facts: &Facts) -> Part<KeyStore> {
     let has_no_kms_user = facts.users.is_some()
         && !facts.is_cli_ambiguous
         && (facts.users().iter()).all(|user| user.name != dojo_cluster::service::KMS_USER);
-    from_files(facts, facts.key_stores.files.iter().copied(), stores).incomplete(gap_if(
+    from_files(
+        facts,
+        Kind::KeyStores,
+        facts.key_stores.files.iter().copied(),
+        stores,
+    )
+    .incomplete(gap_if(
         !facts.key_stores.is_complete && !has_no_kms_user,
         "The files don't show whether the cluster has a custom key store",
         "Add the output of `aws kms describe-custom-key-stores`.",
     ))
+}
+
+pub(super) fn disconnected_stores(facts: &Facts) -> Part<String> {
+    let stores = (facts.key_stores())
+        .filter(|it| (it.connection_state.iter()).any(|state| state.starts_with("DISCONNECT")));
+    let files = facts.key_stores.files.iter().copied();
+    from_files(
+        facts,
+        Kind::KeyStores,
+        files,
+        stores.map(|it| it.id().to_owned()),
+    )
 }
 
 fn read(certificates: &[dojo_base::crypto::x509::Certificate]) -> Vec<Certificate> {
@@ -130,16 +148,21 @@ pub(super) fn ca_chain(facts: &Facts) -> Part<Certificate> {
             "Add `customerCA.crt` from a client instance.",
         );
     };
-    from_files(facts, ca.files.iter().copied(), read(&ca.links))
-        .incomplete(gap_if(
-            !ca.is_verified,
-            "The CA certificate couldn't be verified up to a root",
-            "Add a file that has the whole chain, or check each CA's expiration date with `openssl \
+    from_files(
+        facts,
+        Kind::Certificates,
+        ca.files.iter().copied(),
+        read(&ca.links),
+    )
+    .incomplete(gap_if(
+        !ca.is_verified,
+        "The CA certificate couldn't be verified up to a root",
+        "Add a file that has the whole chain, or check each CA's expiration date with `openssl \
              x509 -noout -enddate`.",
-        ))
-        .with_gaps(gap_if(
-            ca.has_alternatives,
-            "The files have several certificates for one CA, and don't show which the cluster has",
-            "Keep only the one that the cluster was initialized with.",
-        ))
+    ))
+    .with_gaps(gap_if(
+        ca.has_alternatives,
+        "The files have several certificates for one CA, and don't show which the cluster has",
+        "Keep only the one that the cluster was initialized with.",
+    ))
 }

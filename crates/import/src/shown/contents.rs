@@ -8,11 +8,13 @@ use dojo_world::review::evidence::{
     User,
 };
 
-use super::{from_files, gap_if, unknown};
+use super::{from_files, gap_if, sources, unknown};
 use crate::{
     cli::{self, QuorumValue, Role},
     facts::Facts,
     plain,
+    reach::{Reach, Since},
+    recognize::Kind,
 };
 
 fn no_responses() -> Gap {
@@ -30,42 +32,98 @@ fn ambiguous<T>() -> Part<T> {
     )
 }
 
+/// Says why `reach` can't be compared with the cluster's current HSMs, if it can't.
+fn out_of_date(reach: &Reach) -> Option<Gap> {
+    let file = reach.file;
+    match (reach.expected, reach.since) {
+        (_, Since::Unchanged) => None,
+        (None, _) => Some(Gap::new(
+            format!("No description of the cluster is from the same day as `{file}`"),
+            "Run the script on that client and on a computer that can reach AWS, on the same day.",
+        )),
+        (Some(_), _) => Some(Gap::new(
+            format!("The cluster's HSMs have changed since `{file}` was saved"),
+            "Run the script again on a client instance, with the same logins.",
+        )),
+    }
+}
+
+/// Says why what CloudHSM CLI reported might not be true of every HSM, if it might not.
+fn shortfall(reach: Option<Reach>) -> Option<Gap> {
+    let Some(reach) = reach else {
+        return Some(no_responses());
+    };
+    out_of_date(&reach).or_else(|| match reach.expected {
+        Some(active) if reach.responding < active => Some(Gap::new(
+            "CloudHSM CLI didn't reach every HSM",
+            "Save the files again when `cloudhsm-cli cluster hsm-info` lists every HSM.",
+        )),
+        active => gap_if(
+            Some(reach.responding) > active,
+            "CloudHSM CLI's responses include an HSM that isn't `ACTIVE`",
+            "Save the files again when every HSM is `ACTIVE`.",
+        ),
+    })
+}
+
 /// Returns a part that CloudHSM CLI reported, which covers only the HSMs that it reached.
 pub(super) fn from_cli<'a, T>(
     facts: &Facts<'a>,
+    kind: Kind,
     files: impl IntoIterator<Item = &'a str>,
     items: impl IntoIterator<Item = T>,
 ) -> Part<T> {
     if facts.is_cli_ambiguous {
         return ambiguous();
     }
-    let active = facts.cluster.active_hsms().count();
-    let gap = match facts.responding.map(|(_, hsms)| hsms.len()) {
-        None => Some(no_responses()),
-        Some(count) if count < active => Some(Gap::new(
-            "CloudHSM CLI didn't reach every HSM",
-            "Save the files again when `cloudhsm-cli cluster hsm-info` lists every HSM.",
-        )),
-        Some(count) => gap_if(
-            count > active,
-            "CloudHSM CLI's responses include an HSM that isn't `ACTIVE`",
-            "Save the files again when every HSM is `ACTIVE`.",
-        ),
-    };
-    let responding = facts.responding.map(|(file, _)| file);
-    from_files(facts, files.into_iter().chain(responding), items).with_gaps(gap)
+    let files: Vec<_> = files.into_iter().collect();
+    let reaches = files.iter().map(|file| facts.reaches.behind(file));
+    let gap = reaches.clone().find_map(shortfall);
+    let loose = reaches.flatten().filter(|it| it.time.is_none());
+    let more = sources(facts, Kind::HsmInfo, loose.map(|it| it.file));
+    (from_files(facts, kind, files, items).with_gaps(gap)).with_sources(more)
 }
 
 pub(super) fn silence(facts: &Facts) -> Part<Silence> {
+    let answers = &facts.reaches.answers;
+    let current = || answers.iter().filter(|it| it.since == Since::Unchanged);
+    // One client's outage could be its own fault, so a later answer from another client stands.
+    let is_latest = |outage: &&Reach| current().all(|it| it.time <= outage.time);
+    let outage = facts.reaches.outages.iter().find(is_latest).map(|_| {
+        Gap::new(
+            "CloudHSM CLI reached no HSM, which could be the client's fault or theirs",
+            "Get the client to connect, and then run the script again.",
+        )
+    });
+    if answers.is_empty() {
+        return Part::unknown(outage.unwrap_or_else(no_responses));
+    }
+    if facts.is_cli_ambiguous {
+        return ambiguous();
+    }
     let silence = Silence {
         count: facts.silent_count(),
         addresses: Vec::new(),
     };
-    match facts.responding {
-        None => Part::unknown(no_responses()),
-        Some(_) if facts.is_cli_ambiguous => ambiguous(),
-        Some((file, _)) => from_files(facts, [file], [silence]),
-    }
+    let has_current = current().next().is_some();
+    let doubtful = answers
+        .iter()
+        .filter(|it| !has_current || it.expected.is_none());
+    from_files(
+        facts,
+        Kind::HsmInfo,
+        answers.iter().map(|it| it.file),
+        [silence],
+    )
+    .with_gaps(outage.into_iter().chain(doubtful.filter_map(out_of_date)))
+}
+
+pub(super) fn cut_off_hosts(facts: &Facts) -> Part<String> {
+    let outages = facts.reaches.outages.iter();
+    let (proven, undated): (Vec<&Reach>, Vec<_>) = outages.partition(|it| it.expected.is_some());
+    let hosts = (proven.iter()).map(|it| facts.selection.runs[it.file].collection.host.clone());
+    from_files(facts, Kind::HsmInfo, proven.iter().map(|it| it.file), hosts)
+        .with_gaps(undated.into_iter().filter_map(out_of_date))
 }
 
 pub(super) const fn everywhere_if(is_everywhere: bool) -> Extent {
@@ -126,7 +184,7 @@ pub(super) fn members(facts: &Facts) -> Part<Member> {
         })
         .collect();
     members.sort_by_cached_key(|it| (it.role, it.name.to_ascii_lowercase()));
-    from_cli(facts, [file], members)
+    from_cli(facts, Kind::Users, [file], members)
 }
 
 pub(super) fn users(facts: &Facts) -> Part<User> {
@@ -146,7 +204,7 @@ pub(super) fn users(facts: &Facts) -> Part<User> {
         known.is_locked |= user.is_locked;
         known.differences.extend(user.differences);
     }
-    from_cli(facts, [file], users.into_values())
+    from_cli(facts, Kind::Users, [file], users.into_values())
 }
 
 pub(super) fn admin_quorums(facts: &Facts) -> Part<AdminQuorum> {
@@ -167,14 +225,14 @@ pub(super) fn admin_quorums(facts: &Facts) -> Part<AdminQuorum> {
         };
         Some(AdminQuorum { service, required })
     });
-    from_cli(facts, [file], quorums)
+    from_cli(facts, Kind::QuorumValues, [file], quorums)
         .incomplete(values.contains(&QuorumValue::Unlisted).then_some(missing))
 }
 
 pub(super) fn enforcement(facts: &Facts) -> Part<Extent> {
     match facts.enforcement {
         _ if facts.cluster.is_hsm1() => Part::known([Extent::Nowhere]),
-        Some((file, extent)) => from_cli(facts, [file], [*extent]),
+        Some((file, extent)) => from_cli(facts, Kind::Enforcement, [file], [*extent]),
         None => unknown(
             "The files don't show whether mutual TLS is enforced",
             "Have any user log in when they run the script, or add the output of `cluster mtls \
@@ -199,11 +257,13 @@ pub(super) fn anchors(facts: &Facts) -> Part<Anchor> {
     });
     match facts.anchors {
         _ if facts.cluster.is_hsm1() => Part::known([]),
-        Some((file, listed)) => from_cli(facts, [file], anchors).with_gaps(gap_if(
-            listed.iter().any(|anchor| anchor.pem.is_none()),
-            "A trust anchor's certificate can't be read",
-            "Save `cloudhsm-cli cluster mtls list-trust-anchors` again, with no edits.",
-        )),
+        Some((file, listed)) => {
+            from_cli(facts, Kind::TrustAnchors, [file], anchors).with_gaps(gap_if(
+                listed.iter().any(|anchor| anchor.pem.is_none()),
+                "A trust anchor's certificate can't be read",
+                "Save `cloudhsm-cli cluster mtls list-trust-anchors` again, with no edits.",
+            ))
+        }
         None => unknown(
             "The files don't list the mutual TLS trust anchors",
             "Add the output of `cloudhsm-cli cluster mtls list-trust-anchors`.",

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use dojo_base::crypto::keys::Algorithm;
 use dojo_cluster::{hsm::Class, service::KMS_USER};
 use dojo_world::review::{
-    evidence::{Gap, Key, KeyQuorum, Part, Required, UnevenKey},
+    evidence::{Gap, Half, Key, KeyQuorum, Part, Required, UnevenKey},
     list_names,
 };
 
@@ -13,7 +13,7 @@ use super::{
     contents::{everywhere_if, from_cli},
     gap_if,
 };
-use crate::{cli::Role, facts::Facts, plain};
+use crate::{cli::Role, facts::Facts, plain, recognize::Kind};
 
 /// Says whose list is missing, if the lists aren't proven to have every key.
 fn missing_lists(facts: &Facts) -> Option<Gap> {
@@ -69,15 +69,8 @@ fn from_key_lists<T>(facts: &Facts, items: impl IntoIterator<Item = T>) -> Part<
             gap.advice,
         )),
     });
-    let responding = facts.responding.map_or(0, |(_, hsms)| hsms.len());
-    let partial = (keys.fewest_hsms.filter(|(count, _)| *count < responding)).map(|(_, file)| {
-        Gap::new(
-            format!("The keys in `{file}` were listed without every HSM responding"),
-            "Run the script again with the same logins.",
-        )
-    });
-    from_cli(facts, keys.files.iter().copied(), items)
-        .with_gaps(shortfall.into_iter().chain(partial))
+    from_cli(facts, Kind::Keys, keys.files.iter().copied(), items)
+        .with_gaps(shortfall)
         .incomplete(missing)
 }
 
@@ -112,6 +105,22 @@ pub(super) fn keys(facts: &Facts) -> Part<Key> {
         "The key lists don't have every key's attributes",
         "Save the key lists again with a current version of CloudHSM CLI, and don't edit them.",
     ))
+}
+
+pub(super) fn rsa_pairs(facts: &Facts) -> Part<Half> {
+    let keys = facts.keys.listed.iter();
+    let keys = keys.filter(|(_, key)| key.is_token && key.algorithm == Algorithm::Rsa);
+    let halves = keys.clone().filter(|(_, key)| key.pair.len() > "0x".len());
+    let gap = gap_if(
+        halves.clone().count() < keys.count(),
+        "The key lists don't have every RSA key's check value",
+        "Save the key lists again with a current version of CloudHSM CLI, and don't edit them.",
+    );
+    let halves = halves.map(|(reference, key)| Half {
+        reference: *reference,
+        pair: plain(&key.pair),
+    });
+    from_key_lists(facts, halves).with_gaps(gap)
 }
 
 pub(super) fn unexamined(facts: &Facts) -> Part<(u64, String)> {

@@ -10,7 +10,7 @@ mod network;
 
 use dojo_world::review::evidence::{ClientKey, Gap, Part, Provenance, Shown, Source};
 
-use crate::{aws::is_account_id, client::has_any_certificate, facts::Facts};
+use crate::{aws::is_account_id, client::has_any_certificate, facts::Facts, recognize::Kind};
 
 /// A response that's this much older than the newest one can't rule a problem out.
 const STALE_DAYS: i64 = 7;
@@ -23,6 +23,7 @@ pub(crate) fn of(facts: &Facts) -> Shown {
         retention_days: cloud::retention_days(facts),
         backups: cloud::backups(facts),
         key_stores: cloud::key_stores(facts),
+        disconnected_stores: cloud::disconnected_stores(facts),
         certificate: cloud::certificate(facts),
         ca_chain: cloud::ca_chain(facts),
 
@@ -34,14 +35,15 @@ pub(crate) fn of(facts: &Facts) -> Shown {
         instances: network::instances(facts),
         clients: network::clients(facts),
         unprotected_clients: network::unprotected_clients(facts),
-        // The importer rejects a file that it can't parse.
-        malformed_configs: Part::known([]),
+        malformed_configs: network::malformed_configs(facts),
+        cut_off_hosts: contents::cut_off_hosts(facts),
 
         silence: contents::silence(facts),
         users: contents::users(facts),
         admin_quorums: contents::admin_quorums(facts),
         has_keys: keys::has_keys(facts),
         keys: keys::keys(facts),
+        rsa_pairs: keys::rsa_pairs(facts),
         unexamined_keys: keys::unexamined(facts),
         members: contents::members(facts),
         key_quorums: keys::key_quorums(facts),
@@ -57,7 +59,8 @@ pub(crate) fn of(facts: &Facts) -> Shown {
         ),
         admin_passwords: by_hand(
             "The files don't show whether admins share a password",
-            "Confirm that each admin set their own password, and that no one else knows it.",
+            "Confirm that each admin set their own password, and that no one else knows it. Also \
+             confirm that each one still needs access.",
         ),
         predictable_passwords: by_hand(
             "The files don't show how strong the passwords are",
@@ -65,8 +68,8 @@ pub(crate) fn of(facts: &Facts) -> Shown {
         ),
         hidden_differences: by_hand(
             "The user list can't show whether a password differs between HSMs",
-            "Have each user log in with CloudHSM CLI while every HSM is reachable. If a login fails \
-             with the right password, reset it with `user change-password`.",
+            "Have each user except `kmsuser` log in with CloudHSM CLI while every HSM is reachable. If \
+             a login fails with the right password, reset it with `user change-password`.",
         ),
         ca_keys: by_hand(
             "The files don't show where the CA's private key is kept",
@@ -84,7 +87,12 @@ pub(crate) fn of(facts: &Facts) -> Shown {
 
 fn client_keys(facts: &Facts) -> Part<ClientKey> {
     if facts.has_every_config && !has_any_certificate(facts) {
-        return from_files(facts, facts.clients.iter().map(|it| it.file), []);
+        return from_files(
+            facts,
+            Kind::Config,
+            facts.clients.iter().map(|it| it.file),
+            [],
+        );
     }
     by_hand(
         "The files don't show who can read any mutual TLS private keys",
@@ -98,7 +106,8 @@ fn provenance(facts: &Facts) -> Provenance {
     let owner = group.and_then(|it| it.owner_id.as_deref().filter(|id| is_account_id(id)));
     Provenance {
         account: owner.or(facts.account).map(str::to_owned),
-        files: facts.files.values().cloned().collect(),
+        files: facts.selection.files.values().cloned().collect(),
+        set_aside: (facts.selection.set_aside.iter().map(|it| it.0.clone())).collect(),
     }
 }
 
@@ -114,19 +123,38 @@ fn gap_if(applies: bool, reason: &str, advice: &str) -> Option<Gap> {
     applies.then(|| Gap::new(reason, advice))
 }
 
-/// Returns a part whose `items` came from `files`.
+/// Names `files`, with the commands in them that gave a document of this `kind`.
+fn sources<'a>(facts: &Facts, kind: Kind, files: impl IntoIterator<Item = &'a str>) -> Vec<Source> {
+    let mut files: Vec<_> = files.into_iter().collect();
+    files.dedup();
+    let source = |name: &str| {
+        let file = facts.selection.files.get(name);
+        let documents = facts.selection.documents.iter();
+        let answers = documents.filter(|it| it.value.kind() == kind && it.file == name);
+        Source {
+            file: name.to_owned(),
+            saved: file.and_then(|it| it.saved),
+            dating: file.map_or_default(|it| it.dating),
+            commands: answers.filter_map(|it| it.command.clone()).collect(),
+        }
+    };
+    files.into_iter().map(source).collect()
+}
+
+/// Returns a part whose `items` came from the documents of one `kind` in `files`.
 fn from_files<'a, T>(
     facts: &Facts,
+    kind: Kind,
     files: impl IntoIterator<Item = &'a str>,
     items: impl IntoIterator<Item = T>,
 ) -> Part<T> {
-    let source = |file: &str| Source {
-        file: file.to_owned(),
-        saved: facts.files.get(file).and_then(|it| it.saved),
-    };
-    let mut sources: Vec<_> = files.into_iter().map(source).collect();
-    sources.dedup();
-    let newest = facts.files.values().filter_map(|it| it.saved).max();
+    let sources = sources(facts, kind, files);
+    let newest = facts
+        .selection
+        .files
+        .values()
+        .filter_map(|it| it.saved)
+        .max();
     let stale = sources.iter().find_map(|source| {
         let days = (newest?.utc() - source.saved?.utc()).whole_days();
         let reason = format!(

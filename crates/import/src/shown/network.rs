@@ -12,8 +12,9 @@ use super::{from_files, gap_if};
 use crate::{
     aws,
     client::{HOSTS_MAX, lacks_certificate},
-    facts::{self, Facts},
+    facts::{self, Facts, documents},
     network, plain,
+    recognize::Kind,
 };
 
 /// Says how to save the output of `aws ec2 OPERATION` so that it's proven to be complete.
@@ -33,7 +34,9 @@ pub(super) fn routing(facts: &Facts) -> Part<Routing> {
         Some(Routing {
             subnet: id.clone(),
             name: (tags.find(|tag| tag.key == "Name")).map(|tag| plain(&tag.value)),
-            exposure: network.exposure(id)?,
+            exposure: (network.is_deleted(id).then_some(Exposure::Deleted))
+                .or_else(|| network.exposure(id))?,
+            other_routes: network.other_routes(id),
         })
     });
     let suspect = (ids.filter(|id| network.exposure(id).is_none()))
@@ -49,8 +52,13 @@ pub(super) fn routing(facts: &Facts) -> Part<Routing> {
         None => "The list of route tables might leave out a subnet's own table".to_owned(),
     };
     let advice = add_full_list(facts, "describe-route-tables");
-    from_files(facts, network.route_tables.files.iter().copied(), routing)
-        .incomplete(Some(Gap::new(reason, advice)))
+    from_files(
+        facts,
+        Kind::RouteTables,
+        network.route_tables.files.iter().copied(),
+        routing,
+    )
+    .incomplete(Some(Gap::new(reason, advice)))
 }
 
 pub(super) fn vpc_blocks(facts: &Facts) -> Part<String> {
@@ -63,7 +71,7 @@ pub(super) fn vpc_blocks(facts: &Facts) -> Part<String> {
         others.map(|it| &it.cidr_block).chain([&vpc.cidr_block])
     });
     let blocks = blocks.filter_map(|it| Some(it.parse::<IpNet>().ok()?.to_string()));
-    from_files(facts, vpcs.files.iter().copied(), blocks).incomplete(gap_if(
+    from_files(facts, Kind::Vpcs, vpcs.files.iter().copied(), blocks).incomplete(gap_if(
         vpc.is_none(),
         "The files don't show which IP addresses are in the VPC",
         "Add the output of `aws ec2 describe-vpcs`.",
@@ -81,7 +89,13 @@ pub(super) fn groups(facts: &Facts) -> Part<Group> {
         None => "The files don't describe the cluster's security group",
         Some(_) => "The files don't describe every security group that the clients use",
     };
-    from_files(facts, network.groups.files.iter().copied(), groups).incomplete(Some(Gap::new(
+    from_files(
+        facts,
+        Kind::SecurityGroups,
+        network.groups.files.iter().copied(),
+        groups,
+    )
+    .incomplete(Some(Gap::new(
         reason,
         "Add the output of `aws ec2 describe-security-groups` for the cluster's VPC and the \
          clients'.",
@@ -100,7 +114,12 @@ pub(super) fn rules(facts: &Facts) -> Part<Rule> {
                 traffic,
             })
         });
-    from_files(facts, facts.network.groups.files.iter().copied(), rules)
+    from_files(
+        facts,
+        Kind::SecurityGroups,
+        facts.network.groups.files.iter().copied(),
+        rules,
+    )
 }
 
 pub(super) fn instances(facts: &Facts) -> Part<Instance> {
@@ -117,7 +136,13 @@ pub(super) fn instances(facts: &Facts) -> Part<Instance> {
                 && exposure == Some(Exposure::Public),
         }
     });
-    from_files(facts, network.instances.files.iter().copied(), instances).incomplete(gap_if(
+    from_files(
+        facts,
+        Kind::Instances,
+        network.instances.files.iter().copied(),
+        instances,
+    )
+    .incomplete(gap_if(
         !network.has_every_instance(),
         "The files might not list every instance that can reach the HSMs",
         &add_full_list(facts, "describe-instances"),
@@ -140,16 +165,37 @@ pub(super) fn clients(facts: &Facts) -> Part<Client> {
     let clients = facts.clients.iter().filter_map(|client| {
         let hosts = (client.entry.hosts.iter()).filter(|host| *host != ADDRESS_PLACEHOLDER);
         let hosts: Vec<_> = hosts.take(HOSTS_MAX).map(|host| plain(host)).collect();
-        (!hosts.is_empty()).then(|| Client {
+        (client.is_for_cluster || !hosts.is_empty()).then(|| Client {
             config: config(facts, client),
             hosts,
             is_for_cluster: client.is_for_cluster,
             lacks_certificate: lacks_certificate(facts, client.entry),
             is_on_windows: client.program == Program::Ksp,
+            is_outdated: client.is_outdated,
         })
     });
-    from_files(facts, facts.clients.iter().map(|it| it.file), clients)
-        .incomplete(missing_configs(facts))
+    from_files(
+        facts,
+        Kind::Config,
+        facts.clients.iter().map(|it| it.file),
+        clients,
+    )
+    .incomplete(missing_configs(facts))
+}
+
+pub(super) fn malformed_configs(facts: &Facts) -> Part<Config> {
+    let malformed = || documents!(facts.selection, Config).filter(|(_, it)| it.is_malformed);
+    let configs = malformed().map(|(file, config)| Config {
+        program: config.program,
+        file: config.place.as_deref().unwrap_or(file).to_owned(),
+        is_simulated: false,
+    });
+    from_files(
+        facts,
+        Kind::Config,
+        malformed().map(|(file, _)| file),
+        configs,
+    )
 }
 
 /// Only the collection script can show that an instance has no other configuration file.
@@ -178,6 +224,6 @@ pub(super) fn unprotected_clients(facts: &Facts) -> Part<Config> {
     });
     let clients = facts.clients.iter().filter(|client| client.is_for_cluster);
     let unprotected = unprotected.into_iter().map(|client| config(facts, client));
-    from_files(facts, clients.map(|it| it.file), unprotected)
+    from_files(facts, Kind::Config, clients.map(|it| it.file), unprotected)
         .incomplete(missing_configs(facts).or(doubt))
 }

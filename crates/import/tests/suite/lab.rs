@@ -6,6 +6,7 @@ use dojo_machine::Flavour;
 use dojo_world::{COPY_PASSWORD, Preset, review::Review};
 
 use crate::{
+    collection::{only, sample},
     example::Files,
     support::{assert_contains, aws_shell::Shell, review_check},
 };
@@ -42,7 +43,7 @@ fn a_fix_updates_the_review_after_a_reload() {
     assert_eq!(finding.status, ReviewStatus::Passed);
     assert!(finding.is_changed && finding.evidence.is_empty());
     assert!(!review_check(ReviewCheck::Backups, shell.0.lab.world()).is_changed);
-    assert_contains(&shell.0.lab.save(), r#""format":6"#);
+    assert_contains(&shell.0.lab.save(), r#""format":8"#);
 }
 
 #[test]
@@ -68,4 +69,17 @@ fn a_stored_copy_still_skips_its_stand_ins() {
     let finding = review_check(ReviewCheck::DistinctPasswords, lab.world());
     assert_eq!(finding.status, ReviewStatus::NotApplicable);
     assert_contains(&finding.title, "no passwords");
+}
+
+#[test]
+fn a_change_to_a_key_does_not_bring_its_made_up_attributes_into_the_report() {
+    let mut shell = open(&only(sample().replace("\"extractable\"", "\"other\"")));
+    let output = shell.run(&format!(
+        "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=issuing_ca:{COPY_PASSWORD} \
+         /opt/cloudhsm/bin/cloudhsm-cli key set-attribute --name label --value renamed \
+         --filter attr.label=ca-2024"
+    ));
+    assert_contains(&output, "Attribute set successfully");
+    let finding = review_check(ReviewCheck::KeyExport, shell.0.lab.world());
+    assert_eq!(finding.status, ReviewStatus::NotApplicable, "{finding:?}");
 }

@@ -186,7 +186,10 @@ fn security_groups_pass_only_if_every_source_and_instance_is_known() {
         });
         rule[member] = json!([source]);
         let pointer = "/SecurityGroups/1/IpPermissions";
-        let files = Files::example().set("security-groups.json", pointer, json!([rule]));
+        let mut rules = Files::example().json("security-groups.json");
+        let rules = rules.pointer_mut(pointer).unwrap().as_array_mut().unwrap();
+        rules.push(rule);
+        let files = Files::example().set("security-groups.json", pointer, rules.clone());
         with_command(files, "instance.json", "aws ec2 describe-instances")
     };
     let range = |cidr: &str| with_source("IpRanges", json!({ "CidrIp": cidr }));
@@ -225,7 +228,7 @@ fn a_much_older_file_can_reveal_a_problem_but_not_rule_one_out() {
     assert_eq!(recent.status, Passed);
     assert_eq!(
         recent.evidence[1].label(),
-        "users.json (2027-01-05 01:46 UTC)"
+        "users.json (last modified 2027-01-05 01:46 UTC)"
     );
     assert_eq!(
         review(&files, 30).title,
@@ -293,8 +296,13 @@ fn a_backup_passes_only_with_its_date() {
         backup["CreateTimestamp"] = time;
         Files::example().set("backups.json", "/Backups", json!([backup]))
     };
+    assert_status(&Files::example(), check, Warning);
+    let mut importer = Importer::default();
+    for (name, bytes) in &Files::example().0 {
+        importer.add(name, bytes, Some(NOW - 112 * 86_400)).unwrap();
+    }
     assert_eq!(
-        Files::example().finding(check).title,
+        review_check(check, &importer.build(None, 1, NOW).unwrap().world).title,
         "The cluster had a backup when the files were saved. The newest is from 2026-09-14, 113 \
          days before this review"
     );

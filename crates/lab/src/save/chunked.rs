@@ -24,7 +24,9 @@ use super::chunks::{AccountChunks, ChunkKey, ChunkReader, ChunkSource, ChunkWrit
 use crate::{
     CustomLesson, Lab, Start,
     course::Tally,
-    save::{CHUNKED_FORMAT, LoadError, SavedHeader, SavedLab, is_chunked_format},
+    save::{
+        CHUNKED_FORMAT, COPY_CHUNKED_FORMAT, LoadError, SavedHeader, SavedLab, is_chunked_format,
+    },
     state::State,
     undo::UndoHistory,
 };
@@ -94,6 +96,7 @@ impl<S, T> Head<S, T> {
             sealed: std::mem::take(&mut self.sealed),
             keys: std::mem::take(&mut self.keys),
             accounts: std::mem::take(&mut self.accounts),
+            has_copy: self.format == COPY_CHUNKED_FORMAT,
         }
     }
 }
@@ -105,12 +108,15 @@ struct Detached {
     sealed: Vec<Vec<Option<ChunkKey>>>,
     keys: Vec<Vec<Vec<ChunkKey>>>,
     accounts: Vec<Option<AccountChunks>>,
+    /// Whether any state is a copy of a real cluster.
+    has_copy: bool,
 }
 
 impl Detached {
     /// Moves a state's audit logs and keys into chunks. Backups are moved too if they're too large
     /// to stay inline.
     fn add(&mut self, state: &mut State, writer: &mut ChunkWriter) {
+        self.has_copy |= state.world.import.is_some();
         let mut sealed = Vec::new();
         let mut keys = Vec::new();
         for hsm in state.world.hsms_mut() {
@@ -150,6 +156,7 @@ impl Detached {
             sealed,
             mut keys,
             mut accounts,
+            has_copy,
         } = self;
         if keys.iter().flatten().all(Vec::is_empty) {
             keys.clear();
@@ -160,7 +167,11 @@ impl Detached {
 
         Head {
             program: PROGRAM.to_owned(),
-            format: CHUNKED_FORMAT,
+            format: if has_copy {
+                COPY_CHUNKED_FORMAT
+            } else {
+                CHUNKED_FORMAT
+            },
             start,
             state,
             tally: tally.clone(),

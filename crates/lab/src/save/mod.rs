@@ -34,15 +34,32 @@ const CHUNKED_FORMAT: u32 = 7;
 /// The format version of a state file that has a world instead of a lab, as a single JSON document.
 pub const WORLD_FORMAT: u32 = 6;
 
+/// The same three versions for a copy of a real cluster, whose evidence older releases would misread.
+const COPY_DOCUMENT_FORMAT: u32 = 8;
+const COPY_CHUNKED_FORMAT: u32 = 9;
+const COPY_WORLD_FORMAT: u32 = 7;
+
+/// Returns the format version of the state file that holds `world` as a single document.
+pub const fn world_format(world: &World) -> u32 {
+    if world.import.is_some() {
+        COPY_WORLD_FORMAT
+    } else {
+        WORLD_FORMAT
+    }
+}
+
 /// Returns `true` if a world in version `format` is a single document that this release can read.
 /// Versions 2 to 5 are journals.
 pub fn is_world_document(format: u64) -> bool {
-    matches!(u32::try_from(format), Ok(0 | 1 | WORLD_FORMAT))
+    matches!(
+        u32::try_from(format),
+        Ok(0 | 1 | WORLD_FORMAT | COPY_WORLD_FORMAT)
+    )
 }
 
 /// Returns `true` if a lab in version `format` is a head, which refers to chunks.
 fn is_chunked_format(format: u32) -> bool {
-    matches!(format, 2 | 3 | 5 | CHUNKED_FORMAT)
+    matches!(format, 2 | 3 | 5 | CHUNKED_FORMAT | COPY_CHUNKED_FORMAT)
 }
 
 /// A lab saved as a single document, with no separate chunks. `T` is either one state or an undo
@@ -96,7 +113,7 @@ impl LoadError {
     pub fn for_format(format: u64) -> Option<Self> {
         match u32::try_from(format).unwrap_or(u32::MAX) {
             format if is_chunked_format(format) => Some(Self::MissingChunks),
-            ..=DOCUMENT_FORMAT => None,
+            ..=DOCUMENT_FORMAT | COPY_DOCUMENT_FORMAT => None,
             newer => Some(Self::NewerFormat(newer)),
         }
     }
@@ -118,7 +135,7 @@ impl fmt::Display for LoadError {
                 write!(
                     f,
                     "this lab was saved by a newer version of HSM Dojo (it uses format {format}, \
-                     and this version reads up to format {CHUNKED_FORMAT})"
+                     and this version reads up to format {COPY_CHUNKED_FORMAT})"
                 )
             }
             Self::Corrupted(problem) => write!(f, "this lab is corrupted ({problem})"),
@@ -282,6 +299,7 @@ impl Lab {
         write(
             &self.start,
             &self.history.to_save(steps_max, &self.passwords),
+            self.world(),
             &self.tally,
             None,
         )
@@ -341,19 +359,23 @@ fn write_lab(
     if chunked::needs_bundle(&state.world) {
         chunked::write_bundle(start, state, tally, custom_lesson)
     } else {
-        write(start, state, tally, custom_lesson)
+        write(start, state, &state.world, tally, custom_lesson)
     }
 }
 
 fn write(
     start: &Start,
     state: &impl Serialize,
+    world: &World,
     tally: &Tally,
     custom_lesson: Option<Rc<CustomLesson>>,
 ) -> String {
     let saved = Saved {
         program: PROGRAM.to_owned(),
-        format: DOCUMENT_FORMAT,
+        format: world
+            .import
+            .as_ref()
+            .map_or(DOCUMENT_FORMAT, |_| COPY_DOCUMENT_FORMAT),
         start,
         state,
         tally: tally.clone(),

@@ -39,7 +39,7 @@ impl Report {
                 .script_notes
                 .iter()
                 .map(|it| format!("- {}", marked_up(it)));
-            blocks.extend([SCRIPT_NOTES_TITLE.to_owned(), lines(notes)]);
+            blocks.extend([format!("## {SCRIPT_NOTES_TITLE}"), lines(notes)]);
         }
         if !self.by_hand.is_empty() {
             let item = |it: &Question| {

@@ -12,7 +12,10 @@ use dojo_cluster::cloud::Cluster;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_world::{
     World,
-    review::{Finding, Inventory, Need, Review, check_label, evidence::Provenance},
+    review::{
+        Finding, Inventory, Need, Review, check_label,
+        evidence::{Dating, InputFile, Provenance},
+    },
 };
 
 pub use self::tables::{Cell, Style, Table};
@@ -22,10 +25,10 @@ pub const SCOPE: &str = "The checks follow the best practices in the AWS CloudHS
     NIST's advice on keys. They don't cover IAM, monitoring, capacity, or other clusters, and this \
     report isn't a compliance assessment. HSM Dojo isn't affiliated with AWS or any other vendor.";
 
-/// Introduces [`Report::script_notes`].
-pub const SCRIPT_NOTES_TITLE: &str = "The script reported:";
+/// The heading for [`Report::script_notes`].
+pub const SCRIPT_NOTES_TITLE: &str = "What failed or was left out";
 
-/// How many of the script's notes a report shows.
+/// How many of the things that the script skipped a report shows.
 const SCRIPT_NOTES_MAX: usize = 30;
 
 /// A finding's text names at most this many keys.
@@ -46,7 +49,7 @@ pub struct Report {
     pub problems: Vec<Problem>,
     /// The checks that more files could decide.
     pub needs_data: Vec<Question>,
-    /// What the collection script skipped or couldn't read, if any check needs more data.
+    /// Every command that failed, each file that was set aside, and then what the script skipped.
     pub script_notes: Vec<String>,
     /// The checks that no file can decide.
     pub by_hand: Vec<Question>,
@@ -102,8 +105,7 @@ impl Report {
             identity: identity(review, provenance),
             remarks: remarks(review, &inventory),
             problems: problems(review, &inventory),
-            script_notes: (provenance.filter(|_| !needs_data.is_empty()))
-                .map_or_default(script_notes),
+            script_notes: provenance.map_or_default(script_notes),
             needs_data,
             by_hand: questions(review, Need::ManualCheck),
             keys: keys::table(&inventory),
@@ -161,15 +163,27 @@ fn identity(review: &Review, provenance: Option<&Provenance>) -> Vec<(&'static s
             ("Mode", settings.mode.clone()),
         ]);
     }
-    let period = provenance.and_then(Provenance::period);
-    identity.push(
-        match period.map(|(first, last)| [first, last].map(format_time)) {
-            Some([first, last]) if first == last => ("Collected", first),
-            Some([first, last]) => ("Collected", format!("{first} to {last}")),
-            None if review.imported_at().is_some() => ("Imported", format_time(review.as_of())),
-            None => ("Lab time", format_time(review.as_of())),
-        },
-    );
+    for dating in [Dating::Collected, Dating::Modified, Dating::Unknown] {
+        let period = provenance.and_then(|it| it.period(dating));
+        identity.extend(period.map(|(first, last)| {
+            let [first, last] = [first, last].map(format_time);
+            let times = if first == last {
+                first
+            } else {
+                format!("{first} to {last}")
+            };
+            let label = if dating == Dating::Modified {
+                "Files last modified"
+            } else {
+                dating.label()
+            };
+            (label, times)
+        }));
+    }
+    if review.dating().is_none() {
+        let label = review.imported_at().map_or("Lab time", |_| "Imported");
+        identity.push((label, format_time(review.as_of())));
+    }
     identity.push((
         "Reviewed by",
         concat!("HSM Dojo ", env!("CARGO_PKG_VERSION")).to_owned(),
@@ -195,6 +209,13 @@ fn remarks(review: &Review, inventory: &Inventory) -> Vec<&'static str> {
             review.settings().is_some_and(|it| it.mode == "NON_FIPS"),
             "The cluster is in non-FIPS mode, so the HSMs' FIPS 140 validation doesn't apply. \
              Changing the mode takes a new cluster.",
+        ),
+        (
+            review.imported_at().is_some()
+                && review
+                    .settings()
+                    .is_some_and(|it| it.hsm_type == "hsm1.medium"),
+            "hsm1.medium has reached end of support. Plan to migrate the cluster to hsm2m.medium.",
         ),
     ]
     .into_iter()
@@ -237,18 +258,33 @@ fn questions(review: &Review, need: Need) -> Vec<Question> {
     questions
 }
 
-fn script_notes(provenance: &Provenance) -> Vec<String> {
-    let mut notes: Vec<_> = (provenance.files.iter())
-        .flat_map(|file| {
-            file.notes.iter().map(|note| match provenance.files.len() {
-                1 => note.clone(),
-                _ => format!("`{}`: {note}", file.name),
+/// Lists the script's failed commands, and the files that were too old to use.
+pub fn collection_failures(provenance: &Provenance) -> Vec<String> {
+    let set_aside = provenance.set_aside.iter().map(|name| {
+        format!("`{name}` was set aside, because it's more than a week older than the newest run.")
+    });
+    (from_each_file(provenance, |file| &file.failures).chain(set_aside)).collect()
+}
+
+fn from_each_file(
+    provenance: &Provenance,
+    sentences: fn(&InputFile) -> &Vec<String>,
+) -> impl Iterator<Item = String> {
+    provenance.files.iter().flat_map(move |file| {
+        sentences(file)
+            .iter()
+            .map(|it| match provenance.files.len() {
+                1 => it.clone(),
+                _ => format!("`{}`: {it}", file.name),
             })
-        })
-        .collect();
+    })
+}
+
+fn script_notes(provenance: &Provenance) -> Vec<String> {
+    let mut notes: Vec<_> = from_each_file(provenance, |file| &file.notes).collect();
     if notes.len() > SCRIPT_NOTES_MAX {
         let rest = notes.split_off(SCRIPT_NOTES_MAX);
-        notes.push(format!("The files have {} more.", rest.len()));
+        notes.push(format!("The files have {} more notes.", rest.len()));
     }
-    notes
+    [collection_failures(provenance), notes].concat()
 }

@@ -207,14 +207,17 @@ pub(super) fn files(provenance: &Provenance) -> Table {
     let rows = provenance.files.iter().map(|file| {
         vec![
             Style::Name.cell(&file.name),
-            Style::Plain.cell(file.saved.map_or_else(|| "Unknown".to_owned(), format_time)),
+            Style::Plain.cell(file.saved.map_or_else(
+                || "Unknown".to_owned(),
+                |time| format!("{} {}", file.dating.label(), format_time(time)),
+            )),
             Style::Name.cell(&file.checksum),
         ]
     });
     Table {
         title: "Files and checksums",
         caption: "The report is based only on these files.".to_owned(),
-        columns: &["File", "Saved", "SHA-256"],
+        columns: &["File", "Time", "SHA-256"],
         rows: rows.collect(),
     }
 }

@@ -92,8 +92,7 @@ impl Finding {
             is_changed,
         } = notes;
         issues.sort_by_key(|issue| issue.status);
-        let mut seen: BTreeSet<_> = outdated.into_iter().map(|it| it.file).collect();
-        sources.retain(|source| seen.insert(source.file.clone()));
+        sources.retain(|source| outdated.iter().all(|it| it.file != source.file));
         let mut seen = BTreeSet::new();
         gaps.retain(|gap| seen.insert(gap.reason.clone()));
         gaps.sort_by_key(|gap| gap.is_manual);
@@ -127,7 +126,7 @@ impl Finding {
             finding.title += " (after changes on the copy)";
         }
         Self {
-            evidence: sources,
+            evidence: one_for_each_file(sources),
             is_changed,
             gaps,
             ..finding
@@ -152,6 +151,21 @@ impl Finding {
             issues,
         }
     }
+}
+
+fn one_for_each_file(sources: Vec<Source>) -> Vec<Source> {
+    let mut files = Vec::<Source>::new();
+    for source in sources {
+        match files.iter_mut().find(|it| it.file == source.file) {
+            None => files.push(source),
+            Some(file) => {
+                let mut commands = source.commands;
+                commands.retain(|command| !file.commands.contains(command));
+                file.commands.append(&mut commands);
+            }
+        }
+    }
+    files
 }
 
 /// Joins the distinct `texts` that aren't empty.

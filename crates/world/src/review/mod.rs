@@ -33,7 +33,7 @@ use dojo_cluster::cloud::Cluster;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use strum::VariantArray;
 
-use self::evidence::{Description, Evidence, Provenance, Settings};
+use self::evidence::{Dating, Description, Evidence, Provenance, Settings};
 pub use self::{
     checks::list_names,
     evidence::KNOWN_PASSWORDS,
@@ -53,6 +53,7 @@ pub struct Review {
     settings: Option<Settings>,
     imported_at: Option<LabTime>,
     as_of: LabTime,
+    dating: Option<Dating>,
 }
 
 impl Review {
@@ -72,14 +73,16 @@ impl Review {
         let (description, _) = evidence.inquire(|it| it.description().one().cloned());
         let (state, settings) =
             description.map_or_default(|it: Description| (it.reported_state, it.settings));
+        let provenance = world.import.as_ref().and_then(|it| it.provenance());
+        let latest = provenance.and_then(Provenance::latest);
         Self {
             findings,
             state,
             settings,
             as_of: (world.import.as_ref()).map_or(world.clock, |import| {
-                let collected = import.provenance().and_then(Provenance::period);
-                collected.map_or(import.at, |(_, last)| last)
+                latest.map_or(import.at, |(time, _)| time)
             }),
+            dating: latest.map(|(_, dating)| dating),
             imported_at: world.import.as_ref().map(|import| import.at),
         }
     }
@@ -104,6 +107,11 @@ impl Review {
     /// For a simulated cluster, it's the lab's time.
     pub fn as_of(&self) -> LabTime {
         self.as_of
+    }
+
+    /// Returns what [`Self::as_of`] is the time of, or `None` if no file has a time.
+    pub fn dating(&self) -> Option<Dating> {
+        self.dating
     }
 
     /// Returns when the files were imported, if this is a review of a real cluster's copy.
@@ -171,16 +179,23 @@ impl Review {
     }
 
     /// Returns a label for each status that at least one check has, such as `2 to fix`. Checks that
-    /// don't apply aren't counted.
+    /// have nothing to check are counted only for a real cluster, and undecided ones never are.
     pub fn totals(&self) -> Vec<(ReviewStatus, String)> {
         let total = |status, label: fn(usize) -> String| {
             let count = self.count(status);
             (count > 0).then(|| (status, label(count)))
         };
+        let idle = self.count(ReviewStatus::NotApplicable) - self.undecided_count();
         [
             total(ReviewStatus::MustFix, |count| format!("{count} to fix")),
             total(ReviewStatus::Warning, |count| pluralize(count, "warning")),
             total(ReviewStatus::Passed, |count| format!("{count} passed")),
+            (idle > 0 && self.imported_at.is_some()).then(|| {
+                (
+                    ReviewStatus::NotApplicable,
+                    format!("{idle} with nothing to check"),
+                )
+            }),
         ]
         .into_iter()
         .flatten()

@@ -57,19 +57,33 @@ impl Cluster {
         self.native.bash_ok(SPY);
     }
 
-    /// Runs the script at a terminal after `prefix`, and returns what it printed.
-    fn collect(&self, prefix: &str, password_of: impl Fn(&str) -> &'static str) -> String {
+    /// Starts the script at a terminal, after `prefix`.
+    fn start(&self, prefix: &str) -> PtyTerminal {
         let start = format!(
             r#"export HOME=$PWD PATH=$PWD/spy:$PWD/bin:$PATH AWS_EC2_METADATA_DISABLED=true
-            test "$(command -v aws)" = "$PWD/bin/aws" || exit
-            {prefix} check-cluster.sh {}; echo "finished: $?""#,
+            [[ $(command -v aws) == "$PWD"/*/aws ]] || exit
+            trap : INT; {prefix} check-cluster.sh {}; echo "finished: $?""#,
             self.id
         );
-        let mut terminal = PtyTerminal::in_directory(
+        PtyTerminal::in_directory(
             Rc::clone(&self.native),
             "/usr/bin/env",
             &["bash", "-c", &start],
-        );
+        )
+    }
+
+    /// Makes the command that starts with `words` say that it's busy, and wait for the file `go`.
+    fn stall(&self, words: &str) {
+        self.native.bash_ok(&format!(
+            r#"sed s,bin/cloudhsm-cli,bin/aws, spy/cloudhsm-cli > spy/aws; chmod +x spy/aws
+            sed -i '$i [[ $* != "{words}"* || -e go ]] || {{ echo busy > /dev/tty; until [[ -e go ]]; do sleep 0.1; done; }}' \
+              spy/cloudhsm-cli spy/aws"#
+        ));
+    }
+
+    /// Runs the script at a terminal after `prefix`, and returns what it printed.
+    fn collect(&self, prefix: &str, password_of: impl Fn(&str) -> &'static str) -> String {
+        let mut terminal = self.start(prefix);
         let mut output = String::new();
         loop {
             let pattern = r"\w+ \([a-z-]+\) password: |finished: \d+";
@@ -301,7 +315,7 @@ fn another_clusters_client_is_never_used() {
         ),
         (
             r#"del(.cluster_id) | .servers = [{hostname: "10.9.9.9"}]"#,
-            "has neither",
+            "has none of the addresses",
         ),
     ] {
         let cluster = Cluster::healthy();
@@ -350,5 +364,68 @@ fn a_mistyped_cluster_leaves_no_file() {
             .file_names()
             .iter()
             .any(|name| name.starts_with("cluster-"))
+    );
+}
+
+#[test]
+fn nothing_runs_after_ctrl_c_at_any_stage() {
+    for stage in [
+        "sts",
+        "ec2 describe-subnets",
+        "user list",
+        "the prompt",
+        "key list",
+    ] {
+        let cluster = Cluster::healthy();
+        cluster.spy();
+        cluster.stall(stage);
+        let mut terminal = cluster.start("bash");
+        if matches!(stage, "the prompt" | "key list") {
+            terminal.session.exp_string("(admin) password: ").unwrap();
+            terminal.wait_for_no_echo();
+        }
+        if stage == "key list" {
+            terminal.session.send_line("co12345").unwrap();
+        }
+        if stage != "the prompt" {
+            terminal.session.exp_string("busy").unwrap();
+        }
+        let calls = || fs::read_to_string(cluster.native.path("calls")).unwrap();
+        let before = calls();
+        terminal.session.send_control('c').unwrap();
+        terminal.session.exp_string("finished: 130").unwrap();
+
+        assert_eq!(calls(), before, "{stage}");
+        assert!(cluster.file().ends_with("interrupted.\n\nend\n"), "{stage}");
+    }
+}
+
+#[test]
+fn text_that_is_typed_ahead_is_never_tried_as_a_password() {
+    let cluster = Cluster::healthy();
+    cluster.spy();
+    cluster.stall("user list");
+    let mut terminal = cluster.start("bash");
+    terminal.session.exp_string("busy").unwrap();
+    terminal.session.send("exit\nls\npart of a line").unwrap();
+    terminal.session.flush().unwrap();
+    cluster.native.write_file("go", "");
+    terminal.session.exp_string("(admin) password: ").unwrap();
+    terminal.wait_for_no_echo();
+    terminal.session.send_line("co12345").unwrap();
+    terminal
+        .session
+        .exp_string("(crypto-user) password: ")
+        .unwrap();
+    terminal.wait_for_no_echo();
+    terminal.session.send_control('d').unwrap();
+    terminal.session.exp_string("finished: 0").unwrap();
+
+    assert_eq!(
+        cluster.logins(),
+        [
+            "cloudhsm-cli [admin:co12345] cluster mtls get-enforcement",
+            "cloudhsm-cli [admin:co12345] key list --max-items",
+        ]
     );
 }

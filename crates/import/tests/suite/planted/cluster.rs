@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::example::Files;
 
 pub(super) const CLUSTER_GROUP: &str = "sg-0c1000000000000c1";
-const ID: &str = "cluster-k2mdq7xw4ab";
+pub(super) const ID: &str = "cluster-k2mdq7xw4ab";
 const VPC: &str = "vpc-0a1b2c3d4e5f60718";
 
 /// The certificates in `certificates.pem`, in order. They date from January 2027, and the brief ones

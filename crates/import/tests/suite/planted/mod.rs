@@ -1,6 +1,7 @@
 //! Plants problems in files that the simulator didn't produce, and expects the review to report each.
 
 mod cluster;
+mod runs;
 
 use std::collections::BTreeMap;
 
@@ -131,12 +132,12 @@ fn review(files: &Files) -> Findings {
     Review::of(&world).findings.into_iter().collect()
 }
 
-fn planted(seed: usize, plants: &[&Plant]) -> Files {
+fn planted(seed: usize, plants: &[&Plant]) -> Cluster {
     let mut cluster = Cluster::healthy(&Salt::from_seed(seed as u64).random_bytes("cluster"));
     for Plant(.., plant) in plants {
         plant(&mut cluster);
     }
-    cluster.files()
+    cluster
 }
 
 #[track_caller]
@@ -153,7 +154,7 @@ fn assert_reported(findings: &Findings, Plant(check, status, text, ..): &Plant, 
 #[test]
 fn a_healthy_cluster_has_no_problems() {
     for seed in 0..6 {
-        let findings = review(&planted(seed, &[]));
+        let findings = review(&planted(seed, &[]).files());
         for (check, finding) in &findings {
             assert!(!finding.is_problem(), "{check}: {}", finding.title);
         }
@@ -177,7 +178,7 @@ fn a_healthy_cluster_has_no_problems() {
 #[test]
 fn heavy_each_problem_is_reported_without_any_unrelated_file() {
     for (seed, plant) in PLANTS.iter().enumerate() {
-        let files = planted(seed, &[plant]);
+        let files = planted(seed, &[plant]).files();
         let full = review(&files);
         assert_reported(&full, plant, "alone");
         assert_eq!(full[&plant.0].status, plant.1, "{}", plant.2);
@@ -201,7 +202,8 @@ fn heavy_each_problem_is_reported_without_any_unrelated_file() {
 fn heavy_no_problem_hides_another() {
     for (index, first) in PLANTS.iter().enumerate() {
         for (offset, second) in PLANTS[index + 1..].iter().enumerate() {
-            let findings = review(&planted(index * PLANTS.len() + offset, &[first, second]));
+            let findings =
+                review(&planted(index * PLANTS.len() + offset, &[first, second]).files());
             assert_reported(&findings, first, &format!("with {}", second.2));
             assert_reported(&findings, second, &format!("with {}", first.2));
         }

@@ -9,7 +9,7 @@ use super::{Otherwise, active_hsms, health::silence_fix, list_names, nothing_to_
 use crate::{
     probe::{self, Component},
     review::{
-        evidence::{Client, Config, Extent, Failure, Hsm, Inquiry, KeyStore, Program},
+        evidence::{Client, Config, Extent, Failure, Gap, Hsm, Inquiry, KeyStore, Program},
         issue::Issue,
         problems::Problem,
     },
@@ -17,10 +17,48 @@ use crate::{
 
 pub(super) fn connect(inquiry: &Inquiry) -> Option<Otherwise> {
     let otherwise = connect_clients(inquiry);
-    for store in inquiry.key_stores().all().iter().filter(|it| it.has_failed) {
-        inquiry.report(failed_key_store(store));
+    for store in inquiry.key_stores().all() {
+        if store.has_failed {
+            inquiry.report(failed_key_store(store));
+        } else if inquiry.disconnected_stores().all().contains(&store.id) {
+            inquiry.report(disconnected_key_store(store));
+        }
     }
     otherwise
+}
+
+fn disconnected_key_store(store: &KeyStore) -> Issue {
+    Issue::warning("AWS KMS is disconnected from the cluster")
+        .risk(format!(
+            "The key store `{}` is disconnected, so none of its KMS keys can be used.",
+            store.name
+        ))
+        .fix(
+            "Find out why it was disconnected, since someone might be repairing it or blocking its \
+             keys on purpose. If it should be in use, connect it with `aws kms \
+             connect-custom-key-store`.",
+        )
+}
+
+fn cut_off(hosts: &[String]) -> Issue {
+    let problems = Problem::each(
+        ReviewStatus::MustFix,
+        hosts.iter().map(String::as_str),
+        |host| format!("CloudHSM CLI on `{host}` reaches no HSM"),
+    );
+    Issue::of(problems, "A client reaches none of the cluster's HSMs")
+        .risk(format!(
+            "CloudHSM CLI couldn't connect from {}, although AWS reports `ACTIVE` HSMs. An \
+             application that starts there is likely to fail the same way.",
+            list_names(hosts)
+        ))
+        .fix(
+            "From that instance, test port 2223 on each HSM's IP address. If none answers, check the \
+             security groups, routes, and network ACLs. If they do, check the client's CA \
+             certificate, and its mutual TLS certificate if it needs one. Don't delete an HSM until \
+             you know the cause.",
+        )
+        .can_be_tried(false)
 }
 
 fn failed_key_store(store: &KeyStore) -> Issue {
@@ -47,6 +85,9 @@ fn connect_clients(inquiry: &Inquiry) -> Option<Otherwise> {
         return nothing_to_check("There are no active HSMs to connect to");
     }
     let clients = inquiry.clients().all();
+    if let hosts @ [_, ..] = inquiry.cut_off_hosts().all() {
+        inquiry.report(cut_off(hosts));
+    }
     for config in inquiry.malformed_configs().all() {
         inquiry.report(
             Issue::of(vec![cannot_connect(config)], "A client can't start")
@@ -59,7 +100,8 @@ fn connect_clients(inquiry: &Inquiry) -> Option<Otherwise> {
                     "Correct the file, or restore it from a backup. If you create a new one \
                      instead, add back its other settings, such as the mutual TLS certificate and \
                      key.",
-                ),
+                )
+                .can_be_tried(config.is_simulated),
         );
     }
     if clients.is_empty() {
@@ -88,7 +130,7 @@ fn connect_clients(inquiry: &Inquiry) -> Option<Otherwise> {
         let Some(setback) = setback else { continue };
         let issue = if !client.is_for_cluster {
             Issue::warning("A client lists none of the cluster's HSMs").risk(format!(
-                "{} The file names no cluster, so ignore this if it's for another one.",
+                "{} The file doesn't name this cluster, so ignore this if it's for another one.",
                 setback.risk
             ))
         } else if setback.problem().prevents_connecting() {
@@ -144,6 +186,25 @@ pub(super) fn attempt(
         return Some(Setback { failure, risk });
     }
 
+    if client.hosts.is_empty() {
+        let risk = format!(
+            "`{}` has no enabled server, so {} finds no HSM when it next starts.",
+            config.file,
+            config.name()
+        );
+        return Some(Setback {
+            failure: None,
+            risk,
+        });
+    }
+    if client.is_outdated {
+        inquiry.cannot_tell(Gap::new(
+            format!("`{}` can't be compared with the cluster's current HSMs", config.file),
+            "Run the script there again. If it can't reach AWS, also run it on a computer that can, \
+             on the same day.",
+        ));
+        return None;
+    }
     let parse = |text: &String| text.parse::<IpAddr>().ok();
     let working = hsms.iter().filter(|hsm| !offline.contains(hsm));
     let working: Vec<_> = working.flat_map(|it| &it.addresses).map(parse).collect();

@@ -94,7 +94,7 @@ pub(super) fn hsms(inquiry: &Inquiry) -> Option<Otherwise> {
                 .can_be_tried(!silence.addresses.is_empty()),
         );
     }
-    pass("Every HSM responds, and none is degraded")
+    pass("Every `ACTIVE` HSM responds, and none is degraded")
 }
 
 pub(super) fn silence_fix(silence: &Silence) -> String {

@@ -52,6 +52,10 @@ pub(super) fn availability(inquiry: &Inquiry) -> Option<Otherwise> {
         return nothing_to_check("The cluster was deleted");
     }
     for config in inquiry.unprotected_clients().all() {
+        let first = match listed_hsm_count(inquiry) {
+            Some(2..) => "",
+            _ => "Add a second HSM first, or the client won't be able to use any key. ",
+        };
         inquiry.report(
             Issue::must_fix("The key availability check is off")
                 .risk(format!(
@@ -61,11 +65,16 @@ pub(super) fn availability(inquiry: &Inquiry) -> Option<Otherwise> {
                     config.name()
                 ))
                 .fix(format!(
-                    "Run `{} --enable-key-availability-check` as an administrator.",
+                    "{first}Run `{} --enable-key-availability-check` as an administrator.",
                     config.configure_tool()
                 ))
                 .can_be_tried(config.is_simulated),
         );
     }
-    pass("The key availability check is on for every client on this instance")
+    pass(match inquiry.imported_at() {
+        None => "The key availability check is on for every client on this instance",
+        Some(_) => {
+            "The key availability check is on in every configuration file that was collected"
+        }
+    })
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_lesson::ReviewStatus;
 
-use super::{Otherwise, active_hsms, list_names, nothing_to_check, pass};
+use super::{Otherwise, active_hsms, list_names, nothing_to_check, pass, users::fix_users};
 use crate::review::{evidence::Inquiry, issue::Issue, problems::Problem};
 
 pub(super) fn known(inquiry: &Inquiry) -> Option<Otherwise> {
@@ -21,13 +21,14 @@ pub(super) fn known(inquiry: &Inquiry) -> Option<Otherwise> {
         .risk(format!(
             "Default, placeholder, and example passwords are the first ones that an attacker \
              tries. This affects {}.",
-            list_names(names)
+            list_names(names.clone())
         ))
-        .fix(
+        .fix(fix_users(names, |_| {
             "Set a long, random password with `user change-password` (`changePswd` in CMU). Record \
              it before you enter it. Stop any application that logs in as that user until it has \
-             the new password.",
-        );
+             the new password."
+                .to_owned()
+        }));
         inquiry.report(issue);
     }
     if active_hsms(inquiry)?.is_empty() {
@@ -51,12 +52,13 @@ pub(super) fn strength(inquiry: &Inquiry) -> Option<Otherwise> {
         .risk(format!(
             "Attackers try repeated characters, keyboard sequences, and variations of usernames \
              and common words. This affects {}.",
-            list_names(names)
+            list_names(names.clone())
         ))
-        .fix(
+        .fix(fix_users(names, |_| {
             "Set a long, random password with `user change-password` (`changePswd` in CMU). Stop \
-             any application that logs in as that user until it has the new password.",
-        );
+             any application that logs in as that user until it has the new password."
+                .to_owned()
+        }));
         inquiry.report(issue);
     }
     if active_hsms(inquiry)?.is_empty() {

@@ -76,7 +76,10 @@ pub(super) fn second_admin(inquiry: &Inquiry) -> Option<Otherwise> {
         )),
         _ => {}
     }
-    pass(format!("{} admins can log in", fewest.at_least))
+    pass(match inquiry.imported_at() {
+        None => format!("{} admins can log in", fewest.at_least),
+        Some(_) => format!("{} admins aren't locked out", fewest.at_least),
+    })
 }
 
 pub(super) fn admin_quorum(inquiry: &Inquiry) -> Option<Otherwise> {

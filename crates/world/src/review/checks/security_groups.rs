@@ -18,8 +18,14 @@ use crate::review::{
     issue::Issue,
 };
 
-/// The address ranges that are reserved for private networks (RFC 1918 and RFC 4193).
-const PRIVATE_BLOCKS: [&str; 4] = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"];
+/// The address ranges that aren't routed on the internet (RFC 1918, RFC 6598, and RFC 4193).
+const PRIVATE_BLOCKS: [&str; 5] = [
+    "10.0.0.0/8",
+    "100.64.0.0/10",
+    "172.16.0.0/12",
+    "192.168.0.0/16",
+    "fc00::/7",
+];
 
 /// How many rules get a command in one issue.
 const COMMANDS_MAX: usize = 10;
@@ -58,6 +64,13 @@ pub(super) fn check(inquiry: &Inquiry) -> Option<Otherwise> {
         inquiry.report(with_revocations(issue, &rules, &settings.region));
     }
 
+    let admits_members = |port| {
+        (hsm_rules.iter()).any(|it| it.traffic.source == it.group && it.traffic.covers(port))
+    };
+    if let Some(group) = group.filter(|_| !(HSM_PORTS.0..=HSM_PORTS.1).all(admits_members)) {
+        inquiry.report(missing_own_rule(&group.id, &settings.region));
+    }
+
     let mut clients: Vec<_> = inquiry.instances().all().iter().collect();
     clients.retain(|it| it.is_client || hsm_rules.iter().any(|rule| admits(rule, it)));
     check_logins(inquiry, &clients, rules, &settings.region);
@@ -65,10 +78,25 @@ pub(super) fn check(inquiry: &Inquiry) -> Option<Otherwise> {
     pass(match inquiry.imported_at() {
         None => "The HSM ports are open only to specific instances",
         Some(_) => {
-            "The HSM ports are open only to specific instances, and none in this VPC is open to \
-             the internet"
+            "The HSM ports are open only to specific security groups or addresses, and no instance \
+             in this VPC that can use them allows SSH or Remote Desktop (ports 22 and 3389) from a \
+             large public network"
         }
     })
+}
+
+fn missing_own_rule(group: &str, region: &str) -> Issue {
+    let (from, to) = HSM_PORTS;
+    Issue::warning("The cluster's security group is missing the rule that AWS created")
+        .risk(format!(
+            "That rule lets the group's members use ports {from} to {to}. AWS warns that changing it \
+             can cause connection problems."
+        ))
+        .fix("Check which instances are in the group, because the rule admits them. Then restore it.")
+        .commands([format!(
+            "aws ec2 authorize-security-group-ingress --group-id {group} --protocol tcp --port \
+             {from}-{to} --source-group {group} --region {region}"
+        )])
 }
 
 fn range(rule: &Rule) -> Option<IpNet> {

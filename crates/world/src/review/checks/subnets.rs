@@ -1,6 +1,6 @@
 //! Checks where the HSMs run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use dojo_cluster::{aws_cli::NetworkChange, cloud::ClusterState};
 use dojo_lesson::ReviewStatus;
@@ -11,9 +11,23 @@ use crate::review::{
     issue::Issue,
 };
 
-const MAKE_PRIVATE: &str = "On AWS, make the subnet private by giving it a separate route table with \
-    no route to an internet gateway, and turning off `MapPublicIpOnLaunch`. Don't edit its current \
-    table, which other subnets may share. First, check what else in the subnet needs the internet.";
+/// Says how to take away the subnets' route to the internet, and no other.
+fn make_private<'a>(subnets: impl Iterator<Item = &'a Routing>) -> String {
+    let routes: BTreeSet<_> = subnets.flat_map(|it| &it.other_routes).collect();
+    let examples = if routes.is_empty() {
+        String::new()
+    } else {
+        format!(" That includes {}.", list_names(routes))
+    };
+    format!(
+        "First, check what else in the subnet needs the internet. On AWS, create a separate route \
+         table for the subnet, and copy every other route and any route propagation into it, leaving \
+         out only the internet gateway.{examples} A new table has only the local route, so without \
+         them, clients in other networks lose the HSMs. Then associate the subnet with that table, \
+         and turn off `MapPublicIpOnLaunch`. Don't edit its current table, which other subnets may \
+         share."
+    )
+}
 
 fn replace_subnets(state: ClusterState) -> &'static str {
     if state == ClusterState::Active {
@@ -26,11 +40,13 @@ fn replace_subnets(state: ClusterState) -> &'static str {
     }
 }
 
-/// Pairs each of the cluster's subnets with its routing, if that's known.
+/// Pairs each of the cluster's subnets that still exists with its routing, if that's known.
 fn routed<'e>(inquiry: &Inquiry<'e, '_>) -> Vec<(&'e Subnet, Option<&'e Routing>)> {
     let routing = inquiry.routing();
     let subnets = inquiry.subnets().all().iter();
-    (subnets.map(|subnet| (subnet, routing.find(|it| it.subnet == subnet.id)))).collect()
+    (subnets.map(|subnet| (subnet, routing.find(|it| it.subnet == subnet.id))))
+        .filter(|(_, routing)| routing.is_none_or(|it| it.exposure != Exposure::Deleted))
+        .collect()
 }
 
 fn is_public(routing: Option<&Routing>) -> bool {
@@ -66,9 +82,10 @@ pub(super) fn private_subnets(inquiry: &Inquiry) -> Option<Otherwise> {
             continue;
         }
         let zones = list_names(affected.iter().map(|(subnet, _)| &subnet.zone));
+        let make_private = make_private(affected.iter().map(|(_, routing)| *routing));
         let (status, fix) = if has_too_few {
             let fix = format!(
-                "{MAKE_PRIVATE} If it has to stay public, you have to move the cluster. {}",
+                "{make_private} If it has to stay public, you have to move the cluster. {}",
                 replace_subnets(description.state)
             );
             (ReviewStatus::MustFix, fix)
@@ -79,12 +96,12 @@ pub(super) fn private_subnets(inquiry: &Inquiry) -> Option<Otherwise> {
             )
         } else if can_move {
             let fix = format!(
-                "{MAKE_PRIVATE} If it has to stay public, replace each HSM in {zones} with one in a \
+                "{make_private} If it has to stay public, replace each HSM in {zones} with one in a \
                  zone whose subnet is private. Add the new HSM before you delete the old one."
             );
             (ReviewStatus::MustFix, fix)
         } else {
-            (ReviewStatus::MustFix, MAKE_PRIVATE.to_owned())
+            (ReviewStatus::MustFix, make_private)
         };
         let has_routes =
             (affected.iter()).any(|it| it.1.exposure != Exposure::AssignsPublicAddresses);
@@ -105,6 +122,16 @@ pub(super) fn private_subnets(inquiry: &Inquiry) -> Option<Otherwise> {
                 .fix(fix)
                 .can_be_tried(status == ReviewStatus::Warning),
         );
+    }
+    let all = inquiry.subnets().all().iter();
+    let deleted: Vec<_> = all
+        .filter(|it| subnets.iter().all(|(other, _)| other != it))
+        .collect();
+    if !deleted.is_empty() {
+        let zones = list_names(deleted.iter().map(|subnet| &subnet.zone));
+        return pass(format!(
+            "The cluster's remaining subnets are private, but it no longer has one in {zones}"
+        ));
     }
     pass("The cluster uses only private subnets")
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use dojo_cluster::service::KMS_USER;
 use dojo_lesson::ReviewStatus;
 
 use super::{Otherwise, list_names, listed_hsm_count, nothing_to_check, pass};
@@ -10,6 +11,22 @@ use crate::review::{
     issue::Issue,
     problems::Problem,
 };
+
+const KMS_USER_FIX: &str = "Treat `kmsuser` separately, because only AWS KMS knows its password, and \
+    never delete it, because it owns the KMS keys. Disconnect its key store, which makes those keys \
+    unusable until you finish. Give the user one new password on every HSM, creating it wherever it's \
+    missing. Then pass that password to `aws kms update-custom-key-store`, and connect again.";
+
+/// Combines the `usual` fix, which gets the other users' names, with the one for `kmsuser`.
+pub(super) fn fix_users<'a>(
+    names: impl Iterator<Item = &'a str>,
+    usual: impl FnOnce(&[&str]) -> String,
+) -> String {
+    let (kms, others): (Vec<_>, Vec<_>) = names.partition(|it| it.eq_ignore_ascii_case(KMS_USER));
+    let usual = (!others.is_empty()).then(|| usual(&others));
+    let special = (!kms.is_empty()).then(|| KMS_USER_FIX.to_owned());
+    Vec::from_iter(usual.into_iter().chain(special)).join(" ")
+}
 
 pub(super) fn locked(inquiry: &Inquiry) -> Option<Otherwise> {
     if listed_hsm_count(inquiry)? == 0 {
@@ -26,13 +43,14 @@ pub(super) fn locked(inquiry: &Inquiry) -> Option<Otherwise> {
                 .risk(format!(
                     "A lockout on even one HSM can keep a person or an application from logging \
                      in. This affects {}.",
-                    list_names(names)
+                    list_names(names.clone())
                 ))
-                .fix(
+                .fix(fix_users(names, |_| {
                     "Stop whatever is sending the wrong password. Then have an admin reset it with \
                      `user change-password` (`changePswd` in CMU), and update everything that logs \
-                     in as that user.",
-                ),
+                     in as that user."
+                        .to_owned()
+                })),
         );
     }
     pass("No user is locked out")
@@ -63,11 +81,17 @@ pub(super) fn in_sync(inquiry: &Inquiry) -> Option<Otherwise> {
         format!("The user `{name}` differs between HSMs")
     });
     if !problems.is_empty() {
-        let repairs = (by_difference.iter()).map(|(it, names)| repair(*it, &list_names(names)));
+        let repairs = |others: &[&str]| {
+            let repairs = by_difference.iter().filter_map(|(difference, names)| {
+                let names: Vec<_> = names.iter().filter(|it| others.contains(it)).collect();
+                (!names.is_empty()).then(|| repair(*difference, &list_names(names)))
+            });
+            repairs.collect::<Vec<_>>().join(" ")
+        };
         inquiry.report(
             Issue::of(problems, "Users differ between HSMs")
-                .risk(format!("{RISK} This affects {}.", list_names(names)))
-                .fix(repairs.collect::<Vec<_>>().join(" ")),
+                .risk(format!("{RISK} This affects {}.", list_names(&names)))
+                .fix(fix_users(names.into_iter(), repairs)),
         );
     }
     if (quorums.iter()).any(|it| !matches!(it.required, Required::Same(_))) {

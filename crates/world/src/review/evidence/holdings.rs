@@ -35,6 +35,15 @@ pub struct Key {
     pub quorum: Option<KeyQuorum>,
 }
 
+/// The public or private half of a key pair.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Half {
+    /// The key reference.
+    pub reference: u64,
+    /// A value that only the two halves have in common.
+    pub pair: String,
+}
+
 /// How a key can leave the HSMs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Export {
@@ -140,6 +149,12 @@ pub struct Member {
 }
 
 impl Item for Key {
+    fn key(&self) -> String {
+        self.reference.to_string()
+    }
+}
+
+impl Item for Half {
     fn key(&self) -> String {
         self.reference.to_string()
     }

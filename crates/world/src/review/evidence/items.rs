@@ -29,12 +29,17 @@ pub struct Settings {
     pub region: String,
     /// The HSM type as the API spells it.
     pub hsm_type: String,
-    /// `FIPS` or `NON_FIPS`.
+    /// `FIPS`, `NON_FIPS`, or [`Self::UNKNOWN_MODE`].
     pub mode: String,
     /// The ID of the cluster's security group, unless AWS is still creating it.
     pub security_group: Option<String>,
     /// Whether the backup that follows activation is due to exist.
     pub is_backed_up: bool,
+}
+
+impl Settings {
+    /// The mode of a real cluster whose files don't show it.
+    pub const UNKNOWN_MODE: &str = "unknown";
 }
 
 /// An HSM as AWS reports it.
@@ -84,6 +89,9 @@ pub struct Routing {
     pub name: Option<String>,
     /// What its route table says.
     pub exposure: Exposure,
+    /// The table's routes to other networks, each as `DESTINATION to TARGET`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub other_routes: Vec<String>,
 }
 
 /// What a subnet's route table says.
@@ -100,6 +108,8 @@ pub enum Exposure {
     /// The subnet assigns public IP addresses, and came without its route table, through `--subnets`
     /// or from version 0.2.0.
     AssignsPublicAddresses,
+    /// The subnet no longer exists, although the cluster still lists it.
+    Deleted,
 }
 
 /// A security group.
@@ -369,6 +379,9 @@ pub struct Client {
     pub lacks_certificate: bool,
     /// Whether it runs on Windows.
     pub is_on_windows: bool,
+    /// Whether the file is from a time when the cluster may have had other HSMs.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_outdated: bool,
 }
 
 /// A client's private key for mutual TLS.

@@ -19,10 +19,10 @@ use dojo_cluster::{aws_cli::NetworkChange, cloud::Cluster};
 use serde::{Deserialize, Serialize};
 
 pub use self::{
-    holdings::{Export, Key, Member, Role},
+    holdings::{Export, Half, Key, Member, Role},
     items::*,
-    part::{Gap, Part, Source},
-    provenance::{InputFile, Provenance},
+    part::{Gap, Part},
+    provenance::{Command, Dating, InputFile, Provenance, Source},
     simulated::KNOWN_PASSWORDS,
     topics::Topic,
 };
@@ -122,6 +122,8 @@ parts! {
         backups: Backup, Cluster;
         /// The custom key stores.
         key_stores: KeyStore, Cluster;
+        /// The IDs of the custom key stores that are disconnected.
+        disconnected_stores: String, Cluster;
         /// The security groups.
         groups: Group, Account;
         /// The inbound rules of every group in `groups`.
@@ -136,6 +138,8 @@ parts! {
         members: Member, Hsms;
         /// The token keys.
         keys: Key, Hsms;
+        /// The halves of the RSA key pairs.
+        rsa_pairs: Half, Hsms;
         /// The admins' quorums.
         admin_quorums: AdminQuorum, Hsms;
         /// Whether the cluster has any keys.
@@ -174,6 +178,8 @@ parts! {
         hidden_differences: (String, Difference);
         /// The installed clients whose configuration file is invalid.
         malformed_configs: Config;
+        /// The hosts where CloudHSM CLI tried to connect, and reached no HSM.
+        cut_off_hosts: String;
         /// The certificates that the clients need for mutual TLS, including their trust anchors.
         client_certificates: Certificate;
         /// The clients' private keys for mutual TLS.
@@ -208,6 +214,8 @@ impl Record {
         cluster: &Cluster,
     ) -> Part<T> {
         match scope {
+            // An earlier release didn't record this part, so nothing on the copy is known to be real.
+            _ if *shown == Part::default() => shown.clone(),
             Scope::Cluster if cluster.id() != self.cluster_id => current.changed(),
             Scope::Contents | Scope::Hsms if cluster.id() != self.cluster_id => {
                 Part::unknown(Gap::new(
@@ -250,6 +258,22 @@ impl Inquiry<'_, '_> {
     /// Returns when the files were imported, if this is about a copy of a real cluster.
     pub(in crate::review) fn imported_at(&self) -> Option<LabTime> {
         Some(self.evidence.import()?.at)
+    }
+
+    /// Returns the ID of the backup that the cluster was restored from. A copy has the real one.
+    pub(in crate::review) fn source_backup(&self) -> Option<&str> {
+        self.evidence.scene.source_backup()
+    }
+
+    /// Returns when the backups were listed: the lab's time, unless this is a real cluster.
+    pub(in crate::review) fn backups_listed_at(&self) -> LabTime {
+        let sources = self
+            .evidence
+            .record
+            .iter()
+            .flat_map(|it| &it.shown.backups.sources);
+        let saved = sources.filter_map(|source| source.saved).min();
+        (saved.or(self.imported_at())).unwrap_or(self.evidence.scene.world.clock)
     }
 
     /// Returns the time to judge a certificate by. A user's `own` may be dated by the real clock or

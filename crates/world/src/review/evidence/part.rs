@@ -2,28 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_base::clock::LabTime;
-use serde::{Deserialize, Serialize};
+use dojo_base::saved::{self, Value};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-/// A file that a part was read from.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Source {
-    /// The file's name.
-    pub file: String,
-    /// When the command's output was saved, if that's known.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub saved: Option<LabTime>,
-}
-
-impl Source {
-    /// Returns the file's name, with its time if it has one.
-    pub fn label(&self) -> String {
-        match self.saved {
-            Some(time) => format!("{} ({})", self.file, time.format("%F %H:%M UTC")),
-            None => self.file.clone(),
-        }
-    }
-}
+use super::Source;
 
 /// Something that isn't known. Its text marks code with backticks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -144,7 +126,7 @@ impl<T> Part<T> {
 }
 
 /// A fact that can change on a copy.
-pub(super) trait Item: Clone + PartialEq {
+pub(super) trait Item: Clone + PartialEq + Serialize + DeserializeOwned {
     /// Identifies the item in its list. A single setting needs no key.
     fn key(&self) -> String {
         String::new()
@@ -167,16 +149,39 @@ impl<T> Part<T> {
         let shown: BTreeSet<_> = self.items.iter().map(Item::key).collect();
         let kept = self.items.iter().filter_map(|item| {
             let [old, new] = [&before, &after].map(|items| items.get(&item.key()).copied());
-            if old == new { Some(item) } else { new }
+            match (old, new) {
+                _ if old == new => Some(item.clone()),
+                (Some(old), Some(new)) if old != item => {
+                    let [shown, old, changed] = [item, old, new].map(saved::to_value);
+                    let merged = saved::try_from_value(&merge(&shown, &old, &changed));
+                    Some(merged.unwrap_or_else(|| new.clone()))
+                }
+                _ => new.cloned(),
+            }
         });
         let added = (current.iter())
             .filter(|item| !before.contains_key(&item.key()) && !shown.contains(&item.key()));
-        let items: Vec<_> = kept.chain(added).cloned().collect();
+        let items: Vec<_> = kept.chain(added.cloned()).collect();
         Self {
             is_changed: items != self.items,
             items,
             ..self.clone()
         }
+    }
+}
+
+/// Applies the change from `old` to `new` to what the files show, one field at a time. A field that
+/// the files didn't show stays unknown, because the rest of its value is made up.
+fn merge(shown: &Value, old: &Value, new: &Value) -> Value {
+    match (shown, old, new) {
+        _ if old == new || (shown.is_null() && !old.is_null()) => shown.clone(),
+        (Value::Object(fields), Value::Object(_), Value::Object(changed)) => {
+            let names = fields.keys().chain(changed.keys());
+            let merged =
+                names.map(|name| (name.clone(), merge(&shown[name], &old[name], &new[name])));
+            Value::Object(merged.filter(|(_, value)| !value.is_null()).collect())
+        }
+        _ => new.clone(),
     }
 }
 

@@ -93,7 +93,7 @@ fn client_with_an_invalid_configuration_must_be_fixed() {
 }
 
 #[test]
-fn failed_key_store_is_a_warning_until_it_is_disconnected() {
+fn failed_or_disconnected_key_store_is_a_warning() {
     let mut terminal = Terminal::lesson("repair-key-store");
     let failed = finding(&terminal, ReviewCheck::ClientsConnect);
     assert_eq!(failed.status, ReviewStatus::Warning);
@@ -102,5 +102,7 @@ fn failed_key_store_is_a_warning_until_it_is_disconnected() {
     let id = &terminal.lab.world().account().unwrap().key_stores[0].id;
     let disconnect = format!("aws kms disconnect-custom-key-store --custom-key-store-id {id}");
     terminal.play(&["^connect", &disconnect]);
-    assert!(!finding(&terminal, ReviewCheck::ClientsConnect).is_problem());
+    let disconnected = finding(&terminal, ReviewCheck::ClientsConnect);
+    assert_eq!(disconnected.status, ReviewStatus::Warning);
+    assert_contains(&disconnected.risk, "is disconnected");
 }

@@ -47,7 +47,10 @@ fn aging_certificate_is_the_same_problem_until_it_expires() {
     let before = with_days_left(300);
     assert_eq!(
         new_titles(&world, &before),
-        ["The CA certificate expires in 300 days"]
+        [
+            "The CA certificate expires in 300 days",
+            "The cluster has no backup of its own from the last two days"
+        ]
     );
     assert_eq!(new_titles(&before, &with_days_left(30)), [""; 0]);
     assert_eq!(

@@ -78,6 +78,7 @@ impl<'w> Scene<'w> {
             is_for_cluster: true,
             lacks_certificate: client.entry().client_files().is_none(),
             is_on_windows: self.world.instance.flavour == Flavour::Windows,
+            is_outdated: false,
         });
         Part::known(clients).incomplete(self.unreadable(Component::ALL))
     }
@@ -87,6 +88,12 @@ impl<'w> Scene<'w> {
         let malformed =
             components.filter(|it| it.is_installed(self.world) && self.is_malformed(*it));
         Part::known(malformed.map(|it| self.config(it)))
+    }
+
+    /// The review starts a simulated client instead.
+    #[expect(clippy::unused_self, reason = "every part is read through a method")]
+    pub(in super::super) fn cut_off_hosts(&self) -> Part<String> {
+        Part::known([])
     }
 
     pub(in super::super) fn unprotected_clients(&self) -> Part<Config> {

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use dojo_base::crypto::keys::Algorithm;
+use dojo_base::{bytes::to_hex, crypto::keys::Algorithm};
 use dojo_cluster::{
     cloud::group_by_handle,
     hsm::{Class, Hsm, User, UserType},
 };
 
 use super::Scene;
-use crate::review::evidence::{Extent, Key, Member, Part, Role};
+use crate::review::evidence::{Extent, Half, Key, Member, Part, Role};
 
 impl Scene<'_> {
     pub(in super::super) fn keys(&self) -> Part<Key> {
@@ -33,6 +33,19 @@ impl Scene<'_> {
                 owner: key.owner.clone(),
                 shared_with: users.into_iter().cloned().collect(),
                 quorum: Some(key.quorum).filter(|it| copies.iter().all(|key| key.quorum == *it)),
+            })
+        }))
+    }
+
+    pub(in super::super) fn rsa_pairs(&self) -> Part<Half> {
+        let keys = self.active_hsms().flat_map(Hsm::keys);
+        let rsa = keys.filter(|key| key.is_token() && key.material.algorithm == Algorithm::Rsa);
+        Part::known(group_by_handle(rsa).iter().filter_map(|copies| {
+            let key = copies.first()?;
+            let modulus = &key.material.public_value.0;
+            Some(Half {
+                reference: key.handle.into(),
+                pair: to_hex(&modulus[modulus.len().saturating_sub(8)..]),
             })
         }))
     }

@@ -99,8 +99,19 @@ impl<'w> Scene<'w> {
         Part::known(self.record().map(ClusterRecord::retention_days))
     }
 
+    pub(super) fn source_backup(&self) -> Option<&str> {
+        self.record()?.source_backup()
+    }
+
+    pub(super) fn disconnected_stores(&self) -> Part<String> {
+        let stores = self.account().key_stores.iter();
+        let disconnected = stores
+            .filter(|it| it.uses_cluster(self.cluster.id()) && it.state_name() == "DISCONNECTED");
+        Part::known(disconnected.map(|store| store.id.clone()))
+    }
+
     pub(super) fn backups(&self) -> Part<Backup> {
-        let source = self.record().and_then(ClusterRecord::source_backup);
+        let source = self.source_backup();
         let relevant = (self.account().backups.iter())
             .filter(|it| it.cluster_id() == self.cluster.id() || source == Some(&it.id));
         Part::known(relevant.map(|backup| Backup {

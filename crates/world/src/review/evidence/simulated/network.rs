@@ -43,6 +43,7 @@ impl Scene<'_> {
                 subnet: subnet.id.clone(),
                 name: self.account().network.name(&subnet.id).map(str::to_owned),
                 exposure,
+                other_routes: Vec::new(),
             })
         };
         Part::known(self.own_subnets().filter_map(routing)).incomplete(Some(Gap::new(
