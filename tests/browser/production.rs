@@ -171,8 +171,8 @@ async fn runbook_flags_a_check_mark_on_a_step_that_has_changed() {
 async fn runbook_says_that_a_checked_step_or_a_field_has_been_removed() {
     let record = r#"{"format":2,"value":{"values":{"OLD_FIELD":"<b>kept","AWS_REGION":"eu-west-1"},
         "checked":["tools","connect","save-cluster","save-network"]}}"#;
-    let key = "hsm-dojo.1.runbook.check-a-cluster";
-    let page = TestPage::with_record("#/runbook/check-a-cluster", key, record).await;
+    let key = "hsm-dojo.1.runbook.review-cluster";
+    let page = TestPage::with_record("#/runbook/review-cluster", key, record).await;
     assert_contains(&page.text("main"), "no longer has 2 of the items");
     assert_contains(&page.text("main"), "OLD_FIELD, which you set to <b>kept.");
 

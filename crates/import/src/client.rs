@@ -204,7 +204,7 @@ pub(crate) fn write_signing_keys(world: &mut World, keys: &SigningKeys, notes: &
 pub(crate) fn write_note(world: &mut World, notes: &mut Vec<String>) {
     let items: Vec<_> = notes.iter().map(|note| format!("- {note}\n")).collect();
     let text = format!(
-        "This is a simulated copy of {}. Nothing that you do here affects the real cluster.\n\n{}",
+        "This is a simulated copy of {}. Nothing that you do here affects a real cluster.\n\n{}",
         world.cluster.current().id(),
         items.concat()
     );

@@ -88,8 +88,7 @@ impl<'a> Selection<'a> {
             let from_cli = |it: &&Sourced| it.file == *name && it.value.kind().is_from_cli();
             if run.is_foreign && documents.iter().any(from_cli) {
                 documents.retain(|it| !from_cli(it));
-                let notes = files.get_mut(name).map(|file| &mut file.notes);
-                notes.into_iter().for_each(|it| it.push(FOREIGN.to_owned()));
+                (files.entry(name.clone())).and_modify(|it| it.notes.push(FOREIGN.to_owned()));
             }
             runs.insert(name.as_str(), run);
         }

@@ -34,7 +34,7 @@ fn home_page_leads_to_a_report_and_a_copy_that_can_be_removed() {
     page.await_button("See a sample report");
     add_sample(&page);
     page.await_text("The cluster certificate expire");
-    page.await_text("Evidence: clusters.json");
+    page.await_text("clusters.json (last modified");
     page.await_text("Check by hand");
     let id = cluster_id();
     assert!(!page.dump_storage().contains(&id));
@@ -71,7 +71,7 @@ fn bad_file_is_named_as_text_and_loses_nothing() {
     page.await_text("<img src=x>.txt");
     add("clusters.json", r#"{"Clusters": [{"ClusterId": "#);
     page.await_text("Some files weren't added");
-    page.await_text("Evidence: clusters.json");
+    page.await_text("clusters.json (last modified");
 
     page.download_to(directory.path());
     page.click("Download Markdown");
@@ -122,14 +122,49 @@ fn rehearsal_on_the_copy_waits_for_it_after_a_reload() {
 fn sample_report_takes_one_click_and_is_never_mixed_with_real_files() {
     let page = Page::open("#/check");
     page.click("See a sample report");
-    page.await_text("Sample: 5 problems to fix");
+    page.await_text("Sample: 2 problems to fix");
     page.await_text("ca-2024");
 
+    page.click("Open in the sandbox");
+    page.await_text("The sample cluster is ACTIVE");
+    let fix = "sudo /opt/cloudhsm/bin/configure-pkcs11 --enable-key-availability-check";
+    page.run(fix, LINUX.instance_prompt);
+    page.await_text("Fixed");
+    page.click("Check a cluster");
+    page.await_text("Return to the copy of the sample");
+
     page.click("Check your own cluster");
-    page.click("Read it");
+    page.click("View script");
     page.await_text("Usage: bash check-cluster.sh");
     page.click("Close");
     add_sample(&page);
-    assert!(!page.text().contains("ca-2024"));
+    assert!(!page.text().contains("ca-2024") && !page.text().contains("Return to"));
+    page.assert_no_errors();
+}
+
+#[test]
+#[ignore = "runs in `make test-long`"]
+fn removing_everything_reaches_a_second_tab_and_a_restarted_rehearsal() {
+    let page = Page::open("#/check");
+    add_sample(&page);
+    page.click("Rehearse a runbook");
+    page.await_text("The rehearsal will start from");
+    page.choose_file(&sample("remove-admin.md"));
+    page.await_text("Starts from the copy");
+    page.reload();
+    page.click("Start over on an inferred cluster");
+    page.await_button("Run the rest");
+    page.goto("#/check");
+    add_sample(&page);
+    page.click("Open in the sandbox");
+    page.await_text("Copy of cluster-");
+
+    page.in_new_tab("#/check", |page| {
+        page.click("Remove everything");
+        page.click("Remove");
+    });
+    page.await_button("See a sample report");
+    let storage = page.dump_storage();
+    assert!(!storage.contains(&cluster_id()) && !storage.contains("remove-admin"));
     page.assert_no_errors();
 }

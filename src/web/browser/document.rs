@@ -90,6 +90,14 @@ pub(crate) fn focus_terminal_without_scrolling(terminal: TerminalId) {
     }
 }
 
+/// Like [`focus`], and scrolls the element to the top of the window.
+pub(crate) fn focus_at_top(id: &str) {
+    focus(id);
+    if let Some(element) = element(id) {
+        element.scroll_into_view();
+    }
+}
+
 /// Focuses the element with this ID. Does nothing if it doesn't exist or can't be focused.
 pub fn focus(id: &str) {
     if let Some(element) = element_as::<HtmlElement>(id) {

@@ -23,7 +23,7 @@ pub use clipboard::copy;
 pub use dialogs::{close_dialog, print};
 pub(crate) use dialogs::{is_showing_dialog, open_dialog};
 pub(crate) use document::{
-    add_nav_link, element_as, event_value, focus_first, focus_terminal,
+    add_nav_link, element_as, event_value, focus_at_top, focus_first, focus_terminal,
     focus_terminal_without_scrolling, has_selection, has_unsaved_edits, icon_url, input_value,
     is_dialog_open, is_field_focused, is_touch_screen, normalize_newlines, prefers_reduced_motion,
     remove_preview, reveal, reveal_in_terminal, script_url, scroll_into_view, select_all,

@@ -21,7 +21,10 @@ pub(super) fn render(model: &Model) -> Html {
     let items: Vec<_> = (model.files.iter())
         .map(|file| item(&file.name, summary, is_busy))
         .collect();
-    let has_report = model.outcome.checked().is_some_and(|it| !it.is_sample);
+    let has_report = model
+        .outcome
+        .checked()
+        .is_some_and(|it| !it.world.is_sample_copy());
     let is_empty = items.is_empty() && model.errors.is_empty() && !is_busy;
     // The section is always there, so that screen readers announce a message that's added to it.
     html! {

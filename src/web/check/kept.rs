@@ -1,27 +1,51 @@
-//! The one control that removes everything about a real cluster from this browser.
+//! The one control that removes everything about a real cluster from this browser, in every tab.
+
+use std::cell::{Cell, OnceCell};
 
 use dojo_runbook::CHECK_RUNBOOK;
+use gloo::events::EventListener;
 use yew::prelude::*;
 
-use super::{
-    model::{self, Model},
-    next_steps::COPY_NAME_PREFIX,
-};
+use super::model::{self, Model};
 use crate::web::{
-    rehearse,
+    addresses::{self, LabAddress, Route},
+    browser, rehearse,
     storage::{ClusterCopy, RehearsalRecord, RunbookRecord},
     ui::ConfirmButton,
 };
 
-fn has_rehearsal() -> bool {
-    let start = RehearsalRecord::read().and_then(|record| record.state);
-    start.is_some_and(|name| name.starts_with(COPY_NAME_PREFIX))
+thread_local! {
+    static LISTENER: OnceCell<Option<EventListener>> = const { OnceCell::new() };
+    /// Whether to remove everything again once this tab has left the copy or the rehearsal.
+    static IS_LEAVING: Cell<bool> = const { Cell::new(false) };
 }
 
-fn remove_everything() {
-    if has_rehearsal() {
-        RehearsalRecord::erase();
+/// From now on, makes this tab let go of the cluster when another tab removes everything.
+pub(crate) fn follow_other_tabs() {
+    LISTENER.with(|listener| {
+        listener.get_or_init(|| {
+            ClusterCopy::on_removal(|| match Route::parse(&browser::hash()) {
+                // Closing either page can save it again.
+                Route::Lab(LabAddress::ClusterCopy { .. }) | Route::Rehearse => {
+                    IS_LEAVING.set(true);
+                    browser::replace(addresses::CHECK);
+                }
+                _ => remove_here(),
+            })
+        });
+    });
+}
+
+/// Call this when the Check page opens.
+pub(super) fn finish_leaving() {
+    if IS_LEAVING.take() {
+        remove_here();
     }
+}
+
+/// A rehearsal doesn't record whether it ever ran on the copy, so it's always removed.
+fn remove_here() {
+    RehearsalRecord::erase();
     rehearse::forget_start();
     RunbookRecord::remove(CHECK_RUNBOOK);
     ClusterCopy::remove();
@@ -31,34 +55,31 @@ fn remove_everything() {
 pub(super) fn render(model: &Model) -> Html {
     let has_runbook = RunbookRecord::read(CHECK_RUNBOOK) != RunbookRecord::default();
     let kept: Vec<_> = [
-        (!model.files.is_empty(), "your files and their report"),
-        (
-            ClusterCopy::existing().is_some(),
-            "the copy and your work in it",
-        ),
-        (
-            has_rehearsal(),
-            "the rehearsal on the copy, including your edits",
-        ),
-        (
-            has_runbook,
-            "the values and check marks in the Check a cluster runbook",
-        ),
+        (!model.files.is_empty()).then(|| "your files and their report".to_owned()),
+        ClusterCopy::existing().map(|_| "the copy and your work in it".to_owned()),
+        RehearsalRecord::read().map(|it| format!("your rehearsal of {}, with your edits", it.name)),
+        has_runbook
+            .then(|| "your values and check marks in the Check a cluster runbook".to_owned()),
     ]
     .into_iter()
-    .filter_map(|(is_kept, what)| is_kept.then_some(what))
+    .flatten()
     .collect();
+    let on_confirm = |()| {
+        remove_here();
+        ClusterCopy::announce_removal();
+    };
     html! {
         if !kept.is_empty() && model.progress.is_none() {
-            <p class="no-print">
-                <ConfirmButton
-                    label="Remove everything"
-                    question="Remove everything about your cluster from this browser?"
-                    consequence={format!("This removes {}.", kept.join("; "))}
-                    confirm_label="Remove"
-                    on_confirm={|()| remove_everything()}
-                />
-            </p>
+            <ConfirmButton
+                label="Remove everything"
+                question="Remove everything about your cluster from this browser?"
+                consequence={format!(
+                    "This removes {}. Any other runbook keeps the values that you typed until you clear it.",
+                    kept.join("; "),
+                )}
+                confirm_label="Remove"
+                {on_confirm}
+            />
         }
     }
 }

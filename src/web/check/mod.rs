@@ -7,14 +7,18 @@ mod model;
 mod next_steps;
 mod report;
 mod start;
+mod summary;
 mod table;
 
 use yew::prelude::*;
 
+pub(super) use self::kept::follow_other_tabs;
+use self::next_steps::Earlier;
 use super::{
     addresses, browser,
     effects::after_render,
     elements::{self, back_link},
+    storage::ClusterCopy,
 };
 
 pub(super) fn page() -> Html {
@@ -29,15 +33,24 @@ fn CheckPage() -> Html {
         move |_| after_render(move || target.into_iter().for_each(browser::focus))
     });
 
+    use_effect_with((), |()| {
+        follow_other_tabs();
+        kept::finish_leaving();
+    });
+    let earlier = use_memo(ClusterCopy::existing(), |it| it.map(Earlier::read));
+
     let checked = model.outcome.checked();
+    let remove = kept::render(&model);
     elements::page(
         "check page-wide",
         vec![
             back_link(addresses::RUNBOOKS, "Runbooks"),
-            checked.map_or_else(start::render, report::render),
+            match checked {
+                Some(checked) => report::render(checked, remove),
+                None => start::render(remove),
+            },
             files::render(&model),
-            next_steps::render(checked),
-            kept::render(&model),
+            next_steps::render(checked, earlier.as_ref().as_ref()),
         ],
     )
 }

@@ -8,14 +8,17 @@ use dojo_import::{
     is_unrelated,
 };
 use dojo_view::report::Report;
-use dojo_world::review::Review;
+use dojo_world::{
+    World,
+    review::{Review, evidence::SAMPLE_FILE},
+};
 use yew::{
     platform::{spawn_local, time::sleep},
     prelude::*,
 };
 
 use super::{files, report};
-use crate::web::{browser, storage::ClusterCopy};
+use crate::web::browser;
 
 /// The seed is fixed so that the same files always give the same copy.
 const SEED: u64 = 1;
@@ -85,24 +88,18 @@ impl AddedFile {
 
 /// A cluster that the files describe.
 pub(super) struct Checked {
-    pub copy: ClusterCopy,
+    /// The working copy.
+    pub world: World,
     pub summary: Summary,
     pub report: Report,
-    /// Whether it's the built-in sample, not the user's own files.
-    pub is_sample: bool,
 }
 
 impl Checked {
-    fn outcome(Imported { world, summary }: Imported, is_sample: bool) -> Outcome {
-        let mut report = Report::of(&world, world.cluster.current(), &Review::of(&world));
-        if is_sample {
-            report.title.insert_str(0, "Sample: ");
-        }
+    fn outcome(Imported { world, summary }: Imported) -> Outcome {
         Outcome::Checked(Rc::new(Self {
-            report,
-            copy: ClusterCopy::new(world),
+            report: Report::of(&world, world.cluster.current(), &Review::of(&world)),
+            world,
             summary,
-            is_sample,
         }))
     }
 }
@@ -202,10 +199,10 @@ pub(super) fn remove_all() {
 /// Shows the sample's report instead of any files.
 pub(super) fn show_sample() {
     let mut importer = Importer::default();
-    let imported = (importer.add("sample-collection.txt", SAMPLE.as_bytes(), None))
+    let imported = (importer.add(SAMPLE_FILE, SAMPLE.as_bytes(), None))
         .and_then(|()| importer.build(None, SEED, SAMPLE_TIME));
     let imported = imported.expect("the sample should be valid");
-    replace(Checked::outcome(imported, true), report::ID);
+    replace(Checked::outcome(imported), report::ID);
 }
 
 fn replace(outcome: Outcome, focus: &'static str) {
@@ -251,7 +248,8 @@ fn start(old: Vec<AddedFile>, new: Vec<web_sys::File>, chosen: Option<String>) {
         if !next.files.is_empty() {
             meter.show("Checking the cluster…");
             sleep(FRAME).await;
-            build(&mut next, &importer, chosen);
+            build(&mut next, &importer, chosen).await;
+            sleep(FRAME).await;
         }
         next.focus = Some(match next.outcome {
             Outcome::Checked(_) if next.errors.is_empty() && !is_removal => report::ID,
@@ -307,7 +305,7 @@ async fn read(
     importer
 }
 
-fn build(model: &mut Model, importer: &Importer, chosen: Option<String>) {
+async fn build(model: &mut Model, importer: &Importer, chosen: Option<String>) {
     let now = browser::now_millis() / 1_000;
     let mut result = importer.build(None, SEED, now);
     if let Err(ImportError::SeveralClusters(ids)) = &result {
@@ -318,7 +316,10 @@ fn build(model: &mut Model, importer: &Importer, chosen: Option<String>) {
         result = importer.build(Some(id), SEED, now);
     }
     model.outcome = match result {
-        Ok(imported) => Checked::outcome(imported, false),
+        Ok(imported) => {
+            sleep(FRAME).await;
+            Checked::outcome(imported)
+        }
         Err(ImportError::SeveralClusters(_)) => Outcome::NeedsChoice,
         Err(ImportError::Other(message)) => Outcome::Failed(message),
     };

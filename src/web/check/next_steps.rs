@@ -2,53 +2,75 @@
 
 use std::rc::Rc;
 
+use dojo_world::World;
 use yew::prelude::*;
 
 use super::model::Checked;
 use crate::web::{
-    addresses, browser,
+    addresses::{self, LabAddress},
+    browser,
     elements::{link_button, marked_up},
     rehearse,
     storage::ClusterCopy,
-    ui::{Button, Callout, ConfirmButton, Tone, Variant},
+    ui::{Button, ConfirmButton, Variant},
 };
 
 pub(super) const ID: &str = "check-copy";
 
-/// Starts the name that a saved rehearsal has for the copy that it started from.
-pub(super) const COPY_NAME_PREFIX: &str = "the copy of ";
-
 const OPEN: &str = "Open in the sandbox";
-const SAVED: &str = "Opening the copy saves it in this browser, apart from your other sandboxes.";
-const TOO_LARGE: &str = "This copy is too large to save. You can use it until you reload or close \
-    this tab.";
+const SAVED: &str = "Opening the copy saves it in this browser, apart from your other sandboxes, \
+    unless it's too large.";
 
-pub(super) fn render(checked: Option<&Rc<Checked>>) -> Html {
-    let earlier = ClusterCopy::existing();
+/// The copy that this browser already has.
+pub(super) struct Earlier {
+    address: LabAddress,
+    name: String,
+}
+
+impl Earlier {
+    pub(super) fn read(address: LabAddress) -> Self {
+        let world = ClusterCopy::read_world(address);
+        let name = world.as_ref().map_or("the earlier copy".to_owned(), name);
+        Self { address, name }
+    }
+}
+
+/// Returns a phrase that says what `world` is a copy of.
+fn name(world: &World) -> String {
+    if world.is_sample_copy() {
+        "the copy of the sample".to_owned()
+    } else {
+        format!("the copy of {}", world.cluster.current().id())
+    }
+}
+
+pub(super) fn render(checked: Option<&Rc<Checked>>, earlier: Option<&Earlier>) -> Html {
+    // Another cluster's copy mustn't pass for this report's.
+    let same = earlier.filter(|it| checked.is_none_or(|checked| name(&checked.world) == it.name));
     html! {
-        if checked.is_some() || earlier.is_some() {
+        if checked.is_some() || same.is_some() {
             <section id={ID} class="card no-print" tabindex="-1" aria-labelledby="check-copy-title">
                 <h2 id="check-copy-title" class="card-title">{ "Try a fix on a copy" }</h2>
-                { checked.map(|checked| offer(checked, earlier.is_some())) }
-                if let Some(address) = earlier {
-                    <p>{ "This browser has the copy that you opened earlier." }</p>
-                    <p>{ link_button(Variant::Secondary, &address.hash(), "Return to the copy") }</p>
+                { checked.map(|checked| offer(checked, earlier)) }
+                if let Some(Earlier { address, name }) = same {
+                    <p>{ link_button(Variant::Secondary, &address.hash(), &format!("Return to {name}")) }</p>
                 }
             </section>
         }
     }
 }
 
-fn offer(checked: &Rc<Checked>, replaces_earlier: bool) -> Html {
+fn offer(checked: &Rc<Checked>, earlier: Option<&Earlier>) -> Html {
     let on_open = {
         let checked = Rc::clone(checked);
-        Callback::from(move |()| browser::navigate(&checked.copy.store().hash()))
+        Callback::from(move |()| {
+            browser::navigate(&ClusterCopy::store(checked.world.clone()).hash())
+        })
     };
     let on_rehearse = {
         let checked = Rc::clone(checked);
         move |_| {
-            let name = format!("{COPY_NAME_PREFIX}{}", checked.copy.cluster_id());
-            rehearse::set_start(name, checked.copy.world().clone());
+            rehearse::set_start(name(&checked.world), checked.world.clone());
             browser::navigate(addresses::REHEARSE);
         }
     };
@@ -56,13 +78,13 @@ fn offer(checked: &Rc<Checked>, replaces_earlier: bool) -> Html {
         (checked.summary.stand_ins.iter()).map(|it| html! { <li>{ marked_up(it) }</li> });
     html! {
         <>
-            <p>{ "The copy is simulated, so nothing that you do there affects your cluster." }</p>
+            <p>{ "The copy is simulated, so nothing that you do there affects a real cluster." }</p>
             <p class="row">
-                if replaces_earlier {
+                if let Some(Earlier { name, .. }) = earlier {
                     <ConfirmButton
                         label={OPEN}
                         question="Replace the earlier copy?"
-                        consequence="This removes the copy that you opened earlier, and your work in it."
+                        consequence={format!("This removes {name}, and your work in it.")}
                         confirm_label="Replace the copy"
                         on_confirm={on_open}
                     />
@@ -71,11 +93,7 @@ fn offer(checked: &Rc<Checked>, replaces_earlier: bool) -> Html {
                 }
                 <Button label="Rehearse a runbook" onclick={on_rehearse} />
             </p>
-            if checked.copy.is_storable() {
-                <p class="help">{ SAVED }</p>
-            } else {
-                <Callout tone={Tone::Warning}><p>{ TOO_LARGE }</p></Callout>
-            }
+            <p class="help">{ SAVED }</p>
             <details>
                 <summary>{ "What's made up in the copy" }</summary>
                 <ul class="bullet-list">{ for stand_ins }</ul>

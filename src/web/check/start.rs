@@ -17,37 +17,39 @@ const POLICY_DIALOG: &str = "check-policy";
 const LEAD: &str = "Find what could lock you out, expose a key, or cause an outage. Your files stay \
     in this browser, and HSM Dojo never contacts AWS.";
 
-pub(super) fn render() -> Html {
+/// `remove` is the control that removes everything.
+pub(super) fn render(remove: Html) -> Html {
     let download = |_| browser::download_with_exact_name(CHECK_SCRIPT_NAME, CHECK_SCRIPT);
     let policy = Runbook::find(CHECK_RUNBOOK).and_then(|it| it.iam_policy);
     html! {
         <>
             <header class="page-header">
-                <div class="section-header">
-                    <h1>{ "Check a cluster" }</h1>
-                    <Button label="See a sample report" onclick={|_| model::show_sample()} />
-                </div>
+                <h1>{ "Check a cluster" }</h1>
                 <p class="lead">{ LEAD }</p>
+                <div class="row">
+                    <Button label="See a sample report" onclick={|_| model::show_sample()} />
+                    { remove }
+                </div>
             </header>
             <ol class="card-grid check-steps" role="list">
                 <li class="card">
                     <h2 class="card-title">{ "1. Get the script" }</h2>
                     <p>{ "It only reads, and it saves no passwords or key material." }</p>
-                    <p>
+                    <p class="row">
                         <Button
                             label={format!("Download {CHECK_SCRIPT_NAME}")}
                             variant={Variant::Primary}
                             onclick={download}
                         />
-                    </p>
-                    <p class="row">
-                        <Button label="Read it" variant={Variant::Quiet} onclick={|_| open_dialog(SCRIPT_DIALOG)} />
                         <CopyButton
                             text={CHECK_SCRIPT}
                             subject="the script"
                             on_blocked={|()| open_dialog(SCRIPT_DIALOG)}
                         />
-                        <Button label="IAM policy" variant={Variant::Quiet} onclick={|_| open_dialog(POLICY_DIALOG)} />
+                    </p>
+                    <p class="row">
+                        <Button label="View script" onclick={|_| open_dialog(SCRIPT_DIALOG)} />
+                        <Button label="View IAM policy" onclick={|_| open_dialog(POLICY_DIALOG)} />
                     </p>
                 </li>
                 <li class="card">

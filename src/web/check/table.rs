@@ -19,9 +19,6 @@ pub(super) struct ReportTableProps {
     pub checked: Rc<Checked>,
     /// An index into the report's other tables, or `None` for the keys.
     pub index: Option<usize>,
-    /// Controls for the heading's row.
-    #[prop_or_default]
-    pub children: Html,
 }
 
 impl PartialEq for ReportTableProps {
@@ -49,10 +46,7 @@ pub(super) fn ReportTable(props: &ReportTableProps) -> Html {
     };
     html! {
         <section class="card">
-            <div class="section-header">
-                { text_element("h2", "card-title", title) }
-                { props.children.clone() }
-            </div>
+            { text_element("h2", "card-title", title) }
             <p class="muted">{ marked_up(caption) }</p>
             if !rows.is_empty() {
                 <div class="check-table" role="region" aria-label={*title} tabindex="0">
@@ -72,8 +66,9 @@ pub(super) fn ReportTable(props: &ReportTableProps) -> Html {
 fn cell(Cell { style, text }: &Cell) -> Html {
     let contents = match style {
         Style::Plain => text_node(text),
-        Style::Name => literal("code", "", text),
+        Style::Name => literal("code", "check-name", text),
         Style::MarkedUp => marked_up(text),
+        Style::Link => html! { <span class="check-url">{ elements::link(text, text) }</span> },
         Style::Alert => html! { <Badge label={text.clone()} tone={Tone::Warning} /> },
     };
     html! { <td>{ contents }</td> }

@@ -13,11 +13,17 @@ use crate::web::{
 
 /// Takes the place of the preset's description.
 pub(crate) fn copy_section(handle: &LabHandle) -> Html {
+    crate::web::check::follow_other_tabs();
     let world = handle.model().lab().world();
     html! {
         <section class="section preset">
-            <h2>{ "Copy of " }{ literal("span", "", world.cluster.current().id()) }</h2>
-            <p>{ "Nothing that you do here affects your cluster. Try a fix, and the Review tab updates." }</p>
+            if world.is_sample_copy() {
+                <h2>{ "Copy of the sample" }</h2>
+                <p>{ "This is the sample report's cluster, not yours. Try a fix, and the Review tab updates." }</p>
+            } else {
+                <h2>{ "Copy of " }{ literal("span", "", world.cluster.current().id()) }</h2>
+                <p>{ "Nothing that you do here affects your cluster. Try a fix, and the Review tab updates." }</p>
+            }
             <p>{ marked_up(&format!("Every password is `{COPY_PASSWORD}`. Each approver's made-up key is `USER.key` in the home directory.")) }</p>
             if !handle.address().is_storable() {
                 <Callout tone={Tone::Warning}>

@@ -25,6 +25,7 @@ mod diagram;
 mod editor;
 mod faults;
 mod files;
+mod finding;
 mod hsm_card;
 mod keys;
 mod pane;
@@ -37,11 +38,10 @@ mod trust;
 mod users;
 
 pub(crate) use editor::EDITOR_ID;
+pub(super) use finding::FindingRow;
 pub use pane::cluster_panel;
 pub(super) use pane::state_badge;
 pub(super) use program_editor::program_editor;
 pub(super) use regions::account_diagram;
-pub(super) use review::{
-    finding_row, report as review_report, summary as review_summary, tone as status_tone,
-};
+pub(super) use review::{report as review_report, summary as review_summary, tone as status_tone};
 pub(super) use tabs::deferred_tab;

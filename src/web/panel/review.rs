@@ -2,17 +2,17 @@
 //! lesson.
 
 use dojo_cluster::cloud::ClusterState;
-use dojo_lab::course::Exercise;
-use dojo_lesson::{ReviewCheck, ReviewStatus};
-use dojo_world::review::{Finding, Review, check_label, evidence::Source};
+use dojo_lesson::ReviewStatus;
+use dojo_view::report::evidence_lines;
+use dojo_world::review::{Finding, Review, check_label};
 use yew::prelude::*;
 
+use super::FindingRow;
 use crate::web::{
-    addresses::lesson_hash,
     browser,
-    elements::{button, link, list, literal, marked_up, quiet_button, text_element},
+    elements::{button, list, literal, quiet_button, text_element},
     state::LabHandle,
-    ui::{Badge, Callout, Dialog, Icon, Tone, open_dialog},
+    ui::{Badge, Callout, Dialog, Tone, open_dialog},
 };
 
 const DIALOG_ID: &str = "review-dialog";
@@ -31,7 +31,9 @@ fn scope_note(review: &Review) -> &'static str {
 fn import_note(review: &Review) -> Option<String> {
     let date = review.imported_at()?.format("%F at %H:%M UTC");
     let is_changed = review.findings.iter().any(|(_, it)| it.is_changed);
-    Some(if is_changed {
+    Some(if review.is_sample() {
+        "This is a copy of the sample, not of your cluster.".to_owned()
+    } else if is_changed {
         format!(
             "This isn't your real cluster. It's a copy from {date}, with the changes made here."
         )
@@ -102,13 +104,25 @@ pub(crate) fn report(review: &Review) -> Html {
             .findings
             .iter()
             .filter(|(_, finding)| is_wanted(finding))
-            .map(|(check, finding)| finding_row(*check, finding, is_copy, Html::default()))
+            .map(|(check, finding)| {
+                FindingRow {
+                    check: *check,
+                    finding,
+                    id: None,
+                    heading: is_copy.then(|| check_label(*check).to_owned()),
+                    risk: finding.full_risk(),
+                    keys: String::new(),
+                    evidence: evidence_lines(&finding.evidence, finding.evidence.len() == 1),
+                }
+                .render()
+            })
             .collect()
     };
+    let fixed = rows(|finding| finding.is_fixed);
     let problems = rows(Finding::is_problem);
     let mut others = rows(|finding| !finding.is_problem() && !finding.fix.is_empty());
     others.extend(rows(|finding| {
-        !finding.is_problem() && finding.fix.is_empty()
+        !finding.is_problem() && finding.fix.is_empty() && !finding.is_fixed
     }));
     let is_clean = problems.is_empty();
 
@@ -120,6 +134,9 @@ pub(crate) fn report(review: &Review) -> Html {
             </div>
             { review.subject().map(|subject| literal("p", note_class, &subject)) }
             { import_note(review).map(|note| text_element("p", note_class, &note)) }
+            if !fixed.is_empty() {
+                { list("ul", "findings", "Fixed on the copy", fixed) }
+            }
             if !is_clean {
                 { list("ul", "findings", "Problems", problems) }
             }
@@ -129,60 +146,5 @@ pub(crate) fn report(review: &Review) -> Html {
             </details>
             { text_element("p", note_class, scope_note(review)) }
         </div>
-    }
-}
-
-/// Renders one check's result. `extra` follows the risk.
-pub(crate) fn finding_row(
-    check: ReviewCheck,
-    finding: &Finding,
-    is_copy: bool,
-    extra: Html,
-) -> Html {
-    let lesson = check
-        .lesson()
-        .and_then(Exercise::find)
-        .filter(|_| finding.is_problem());
-    let evidence: Vec<_> = finding.evidence.iter().map(Source::label).collect();
-    html! {
-        <li class={classes!("finding", finding.is_problem().then_some("problem"))}>
-            <Badge label={finding.label()} tone={tone(finding.status)} />
-            <div class="finding-text">
-                if is_copy {
-                    <p class="finding-check">{ check_label(check) }</p>
-                }
-                <p class="finding-title">{ marked_up(&finding.title) }</p>
-                if finding.is_problem() {
-                    <p class="muted">{ marked_up(&finding.risk) }</p>
-                }
-                { extra }
-                if !finding.fix.is_empty() {
-                    <p>
-                        if finding.needs_new_cluster {
-                            <Badge label="Needs a new cluster" icon={Icon::Server} />{ " " }
-                        } else {
-                            <strong>{ finding.advice_label() }{ ": " }</strong>
-                        }
-                        { marked_up(&finding.fix) }
-                    </p>
-                }
-                if !finding.evidence.is_empty() {
-                    <p class="muted">{ "Evidence: " }{ literal("span", "", &evidence.join(", ")) }</p>
-                }
-                if let Some(lesson) = lesson {
-                    <p class="no-print">{ "Lesson: " }{ link(&lesson_hash(&lesson.id()), &lesson.title()) }</p>
-                }
-                if let Some(command) = &finding.command {
-                    if is_copy {
-                        { text_element("pre", "command", command) }
-                    } else {
-                        <details>
-                            <summary>{ "Show the command" }</summary>
-                            { text_element("pre", "command", command) }
-                        </details>
-                    }
-                }
-            </div>
-        </li>
     }
 }

@@ -40,7 +40,10 @@ pub(super) fn page(certificates: Option<Rc<Certificates>>) -> Html {
 fn RehearsePage() -> Html {
     let handle = Handle::new(use_mut_ref(Model::load), use_force_update());
     let on_mount = handle.clone();
-    use_effect_with((), move |()| on_mount.resume());
+    use_effect_with((), move |()| {
+        super::check::follow_other_tabs();
+        on_mount.resume();
+    });
     let after_render = handle.clone();
     use_effect(move || after_render.move_focus());
 

@@ -46,7 +46,7 @@ impl PanelTab {
     /// Returns the tab that's most useful at the start of `lab`.
     pub fn initial(lab: &Lab) -> Self {
         let Some(lesson) = lab.lesson() else {
-            return Self::Diagram;
+            return (lab.world().import.as_ref()).map_or(Self::Diagram, |_| Self::Review);
         };
         let tab = match lesson.featured_view.as_deref() {
             Some("audit") => Self::Audit,

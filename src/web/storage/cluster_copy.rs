@@ -2,14 +2,18 @@
 
 use dojo_lab::{Lab, save::chunks::ChunkWriter};
 use dojo_world::World;
+use gloo::events::EventListener;
+use wasm_bindgen::JsCast;
+use web_sys::StorageEvent;
 
 use super::{
+    BrowserStorage,
     dates::Dates,
     has_saved_state,
     keys::lab_key,
-    lab_record::{remove_lab, save_lab},
+    lab_record::{read_lab, remove_lab, save_lab},
     recovery::remove_recovery_copies,
-    unsaved::{UnsavedLab, keep_unsaved},
+    unsaved::{UnsavedLab, keep_unsaved, unsaved_lab},
 };
 use crate::web::addresses::LabAddress;
 
@@ -22,50 +26,61 @@ const ADDRESSES: [LabAddress; 2] = [
     LabAddress::ClusterCopy { is_storable: false },
 ];
 
-/// A new lab that holds a copy of a real cluster.
-pub(crate) struct ClusterCopy {
-    lab: Lab,
-    address: LabAddress,
-}
+/// A key that's written only for the event that it causes in other tabs.
+const REMOVAL_KEY: &str = "hsm-dojo.removing-cluster";
+
+/// This browser's one copy of a real cluster.
+pub(crate) struct ClusterCopy;
 
 impl ClusterCopy {
-    pub(crate) fn new(world: World) -> Self {
+    /// Replaces any earlier copy with a lab that holds `world`, and returns its address. If it can't
+    /// be stored, it stays in memory like any other unsaved lab.
+    pub(crate) fn store(world: World) -> LabAddress {
         let mut lab = Lab::new(ADDRESSES[0].start(0), None);
         lab.set_world(world);
         lab.clear_undo_history();
         let is_storable = lab.save().len() <= BYTES_MAX;
         let address = LabAddress::ClusterCopy { is_storable };
-        Self { lab, address }
-    }
-
-    pub(crate) fn world(&self) -> &World {
-        self.lab.world()
-    }
-
-    pub(crate) fn cluster_id(&self) -> &str {
-        self.world().cluster.current().id()
-    }
-
-    pub(crate) fn is_storable(&self) -> bool {
-        self.address.is_storable()
-    }
-
-    /// Replaces any earlier copy with this one, and returns its address. If it can't be stored, it
-    /// stays in memory like any other unsaved lab.
-    pub(crate) fn store(&self) -> LabAddress {
-        let Self { lab, address } = self;
         Self::remove_labs();
-        if self.is_storable() && save_lab(*address, lab, &mut ChunkWriter::default()).is_ok() {
-            Dates::touch(&lab_key(*address));
+        if is_storable && save_lab(address, &lab, &mut ChunkWriter::default()).is_ok() {
+            Dates::touch(&lab_key(address));
         } else {
             keep_unsaved(UnsavedLab {
-                address: *address,
-                lab: lab.clone(),
+                address,
+                lab,
                 screens: Vec::new(),
                 last_seen_head: None,
             });
         }
-        *address
+        address
+    }
+
+    /// Returns `None` if the copy at `address` can't be read.
+    pub(crate) fn read_world(address: LabAddress) -> Option<World> {
+        match unsaved_lab(address) {
+            Some(unsaved) => Some(unsaved.lab.world().clone()),
+            None => Some(read_lab(address)?.world().clone()),
+        }
+    }
+
+    /// Tells other tabs that the user has removed everything about their cluster.
+    pub(crate) fn announce_removal() {
+        // If storage is blocked, so is the only way to reach them.
+        if let Ok(storage) = BrowserStorage::open() {
+            _ = storage.write(REMOVAL_KEY, "");
+            _ = storage.remove(REMOVAL_KEY);
+        }
+    }
+
+    /// Calls `handler` whenever another tab announces a removal, until the listener is dropped.
+    pub(crate) fn on_removal(handler: impl Fn() + 'static) -> Option<EventListener> {
+        let window = web_sys::window()?;
+        Some(EventListener::new(&window, "storage", move |event| {
+            let write = (event.dyn_ref::<StorageEvent>()).filter(|it| it.new_value().is_some());
+            if write.and_then(StorageEvent::key).as_deref() == Some(REMOVAL_KEY) {
+                handler();
+            }
+        }))
     }
 
     /// Returns the address of the copy that's in storage or in memory, if there is one.

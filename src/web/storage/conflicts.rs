@@ -104,7 +104,7 @@ pub(super) fn describe_record(key: &str, stored_at: &str) -> String {
 fn describe_lab(name: &str) -> String {
     match LabAddress::from_name(name) {
         Some(LabAddress::Sandbox { preset, .. }) => format!("Sandbox: {}", preset.title()),
-        Some(LabAddress::ClusterCopy { .. }) => "Sandbox: Copy of your cluster".to_owned(),
+        Some(LabAddress::ClusterCopy { .. }) => "Sandbox: Copy of a cluster".to_owned(),
         Some(address) => {
             let title = custom_lesson(address)
                 .map_or_else(|| address.title(), |custom| custom.lesson().title.clone());

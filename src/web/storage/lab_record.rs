@@ -32,6 +32,14 @@ pub(crate) fn stored_head(address: LabAddress) -> Result<Option<String>, Storage
     BrowserStorage::open()?.read(&lab_key(address))
 }
 
+/// Returns the stored lab without opening it, or `None` if there's no readable one.
+pub(super) fn read_lab(address: LabAddress) -> Option<SavedLab> {
+    let storage = BrowserStorage::open().ok()?;
+    let chunk_store = ChunkStore::for_lab(&storage, &address.name());
+    let head = stored_head(address).ok()??;
+    SavedLab::read_chunked(&head, &mut ChunkReader::new(|key| chunk_store.read(key))).ok()
+}
+
 /// Writes any of the lab's chunks that aren't stored yet, followed by its main record (the head).
 /// Returns the head's JSON.
 ///

@@ -111,7 +111,7 @@ fn review_reports_the_certificate_with_its_evidence_and_the_skipped_checks() {
         "of the 28 checks",
         "Its newest file is dated 20",
         "Must fix The cluster certificate",
-        "Evidence: clusters.json",
+        "Evidence: `clusters.json`",
         "By hand Password strength: ",
         &format!("To check: {}", passwords["fix"].as_str().unwrap()),
     ] {

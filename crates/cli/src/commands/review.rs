@@ -9,13 +9,10 @@ use dojo_base::{
 use dojo_cluster::cloud::Cluster;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_store::settings::WorldOptions;
-use dojo_view::report::{Report, collection_failures};
+use dojo_view::report::{Report, collection_failures, evidence_lines, questions};
 use dojo_world::{
     World,
-    review::{
-        Finding, Need, Review, check_label,
-        evidence::{Dating, Source},
-    },
+    review::{COULD_BE_WORSE, Finding, Guidance, Need, Review, evidence::Dating},
 };
 use serde::Serialize;
 
@@ -36,11 +33,11 @@ const EXIT_FAILED: i32 = 1;
 /// Exit status if nothing failed, but the review is inconclusive.
 const EXIT_INCONCLUSIVE: i32 = 3;
 
-/// How many file names the text lists for a finding before it only counts the rest.
-const LISTED_FILES_MAX: usize = 8;
-
 /// The width of the column that holds each finding's status.
 const STATUS_WIDTH: usize = 11;
+
+/// Starts a line that's a command, which is never wrapped.
+const COMMAND_INDENT: &str = "  ";
 
 /// The text is wrapped to this many columns, or to the terminal's width if that's less.
 const WIDTH_MAX: usize = 100;
@@ -51,7 +48,7 @@ pub(super) struct Row<'a> {
     check: ReviewCheck,
     status: ReviewStatus,
     title: &'a str,
-    risk: Option<&'a str>,
+    risk: Option<String>,
     fix: Option<&'a str>,
     command: Option<&'a str>,
     needs_new_cluster: bool,
@@ -106,10 +103,7 @@ impl Format {
             Self::Markdown => (report().markdown(), String::new()),
             Self::Csv => {
                 let report = report();
-                (
-                    report.keys_csv(),
-                    after_failures(format!("Keys: {}", report.keys.caption)),
-                )
+                (report.keys_csv(), after_failures(report.keys_notice()))
             }
             Self::Json => {
                 let rows = rows(review).map(|row| saved::write(&row)).collect();
@@ -214,6 +208,7 @@ fn describe_source(review: &Review) -> Option<String> {
         ""
     };
     Some(match review.dating() {
+        _ if review.is_sample() => format!("This is the sample, not a real cluster.{changes}"),
         Some(Dating::Collected) => format!("This is a real cluster as of {date}.{changes}"),
         Some(_) => format!(
             "This is a real cluster. Its newest file is dated {date}, but may show an earlier \
@@ -234,7 +229,7 @@ fn row<'a>(review: &'a Review, check: ReviewCheck, finding: &'a Finding) -> Row<
         check,
         status: finding.status,
         title: &finding.title,
-        risk: is_problem.then_some(&finding.risk),
+        risk: is_problem.then(|| finding.full_risk()),
         fix: (is_problem || is_unmade(finding)).then_some(&finding.fix),
         command: finding.command.as_deref(),
         needs_new_cluster: finding.needs_new_cluster,
@@ -265,60 +260,75 @@ pub(crate) fn text_lines(review: &Review, width: usize) -> Vec<String> {
     }
     lines.push(String::new());
 
-    let indent = " ".repeat(STATUS_WIDTH);
-    for (check, finding) in &review.findings {
-        let status = format!("{:STATUS_WIDTH$}", finding.label());
-        // Several checks can be skipped for the same reason.
-        let title = if is_unmade(finding) {
-            format!("{}: {}", check_label(*check), finding.title)
-        } else {
-            finding.title.clone()
-        };
-        lines.extend(prose::wrap(&escape(&title), &status, width));
-        let detail = |text: &str| prose::wrap(&escape(text), &indent, width);
-        if !finding.evidence.is_empty() {
-            lines.extend(detail(&format!(
-                "Evidence: {}",
-                list_files(&finding.evidence)
-            )));
+    let mut add = |label: &str, text: &str| {
+        let prefix = format!("{label:STATUS_WIDTH$}");
+        match text.strip_prefix(COMMAND_INDENT) {
+            Some(_) => lines.push(prefix + &escape(text)),
+            None if text.is_empty() => lines.push(String::new()),
+            None => lines.extend(prose::wrap(&escape(text), &prefix, width)),
         }
+    };
+    let findings = || review.findings.iter();
+    for (check, finding) in findings().filter(|(_, it)| it.is_problem()) {
+        add(finding.label(), &finding.title);
+        details(review, *check, finding)
+            .iter()
+            .for_each(|it| add("", it));
+        add("", "");
+    }
+    for need in [Need::Data, Need::ManualCheck] {
+        for question in questions(review, need, &[]) {
+            add(
+                need.label(),
+                &format!("{}: {}", question.checks.join(", "), question.reason),
+            );
+            add("", &format!("To check: {}", question.advice));
+            add("", "");
+        }
+    }
+    for (_, finding) in findings().filter(|(_, it)| !it.is_problem() && it.need.is_none()) {
+        add(finding.label(), &finding.title);
         if is_unmade(finding) {
-            lines.extend(detail(&format!("To check: {}", finding.fix)));
-        } else if !finding.is_problem() {
-            continue;
+            add("", &format!("To check: {}", finding.fix));
         }
-        if finding.is_problem() {
-            let fix_label = if finding.needs_new_cluster {
-                "Fix (requires a new cluster)"
-            } else {
-                "Fix"
-            };
-            lines.extend(detail(&format!("Risk: {}", finding.risk)));
-            lines.extend(detail(&format!("{fix_label}: {}", finding.fix)));
-        }
-        let commands = finding.command.iter().flat_map(|command| command.lines());
-        lines.extend(commands.map(|command| format!("{indent}  {}", escape(command))));
-        lines.extend(
-            check
-                .lesson()
-                .filter(|_| finding.is_problem())
-                .map(|id| format!("{indent}Practice: hsm-dojo --lesson {id}")),
-        );
-        lines.push(String::new());
     }
     lines
 }
 
-fn escape(text: &str) -> String {
-    escape_bidi(&escape_control(text)).to_string()
+/// Returns the paragraphs and commands that follow a problem's title.
+fn details(review: &Review, check: ReviewCheck, finding: &Finding) -> Vec<String> {
+    let mut risk = format!("Risk: {}", finding.risk);
+    if finding.could_be_worse() {
+        risk = format!("{risk} {COULD_BE_WORSE}");
+    }
+    let fix_label = if finding.needs_new_cluster {
+        "Fix (requires a new cluster)"
+    } else {
+        "Fix"
+    };
+    let mut details = vec![risk, format!("{fix_label}: {}", finding.fix)];
+    for group in finding.command_groups() {
+        details.extend((!group.caution.is_empty()).then(|| group.caution.to_owned()));
+        details.extend(
+            group
+                .commands
+                .lines()
+                .map(|it| format!("{COMMAND_INDENT}{it}")),
+        );
+    }
+    if review.imported_at().is_some() {
+        let evidence = evidence_lines(&finding.evidence, false).into_iter();
+        details.extend(evidence.map(|line| format!("Evidence: {line}")));
+        details.push(format!("Guidance: {}", Guidance::of(check).name));
+    }
+    details.extend(
+        check
+            .lesson()
+            .map(|id| format!("Practice: hsm-dojo --lesson {id}")),
+    );
+    details
 }
 
-fn list_files(sources: &[Source]) -> String {
-    let names: Vec<_> = sources.iter().map(Source::label).collect();
-    match names.split_at_checked(LISTED_FILES_MAX) {
-        Some((listed, rest)) if !rest.is_empty() => {
-            format!("{}, and {} more", listed.join(", "), rest.len())
-        }
-        _ => names.join(", "),
-    }
+fn escape(text: &str) -> String {
+    escape_bidi(&escape_control(text)).to_string()
 }

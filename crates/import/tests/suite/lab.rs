@@ -3,12 +3,15 @@
 use dojo_lab::save::SavedLab;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_machine::Flavour;
-use dojo_world::{COPY_PASSWORD, Preset, review::Review};
+use dojo_world::{
+    COPY_PASSWORD, Preset,
+    review::{Need, Review, evidence::SAMPLE_FILE},
+};
 
 use crate::{
     collection::{only, sample},
     example::Files,
-    support::{assert_contains, aws_shell::Shell, review_check},
+    support::{assert_contains, aws_shell::Shell, review_check, root},
 };
 
 fn open(files: &Files) -> Shell {
@@ -82,4 +85,46 @@ fn a_change_to_a_key_does_not_bring_its_made_up_attributes_into_the_report() {
     assert_contains(&output, "Attribute set successfully");
     let finding = review_check(ReviewCheck::KeyExport, shell.0.lab.world());
     assert_eq!(finding.status, ReviewStatus::NotApplicable, "{finding:?}");
+}
+
+fn built_in_sample() -> Files {
+    let text = std::fs::read(root().join("examples/own-cluster").join(SAMPLE_FILE)).unwrap();
+    Files([(SAMPLE_FILE.to_owned(), text)].into())
+}
+
+#[test]
+fn every_fix_command_in_the_samples_report_fixes_its_finding_on_the_copy() {
+    let mut shell = open(&built_in_sample());
+    let review = Review::of(shell.0.lab.world());
+    let mut fixed = Vec::new();
+    for (check, finding) in review.findings {
+        for command in finding.command.iter().flat_map(|it| it.lines()) {
+            let output = shell.run(&format!("{command} > /dev/null; echo status $?"));
+            assert_eq!(output.trim(), "status 0", "{command}");
+            fixed.push(check);
+        }
+    }
+    let review = Review::of(shell.0.lab.world());
+    let marked = review.findings.iter().filter(|(_, it)| it.is_fixed);
+    assert_eq!(Vec::from_iter(marked.map(|(check, _)| *check)), fixed);
+    assert_eq!(fixed.len(), 3);
+    assert!(review.is_ready());
+}
+
+#[test]
+fn only_the_sample_is_labeled_as_the_sample_and_it_needs_no_more_data() {
+    let sample = built_in_sample();
+    let review = Review::of(&sample.import().unwrap().world);
+    assert_contains(&review.headline(), "The sample cluster");
+    assert!(
+        review
+            .findings
+            .iter()
+            .all(|(_, it)| it.need != Some(Need::Data))
+    );
+
+    let text =
+        String::from_utf8_lossy(&sample.0[SAMPLE_FILE]).replace("111122223333", "123456789012");
+    let real = sample.with(SAMPLE_FILE, text);
+    assert!(!real.import().unwrap().world.is_sample_copy());
 }

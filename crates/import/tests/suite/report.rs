@@ -1,7 +1,7 @@
 //! Tests for the report about a real cluster.
 
 use dojo_view::report::Report;
-use dojo_world::review::Review;
+use dojo_world::review::{Review, check_label};
 use pulldown_cmark::{Event, Options, Parser, Tag};
 use serde_json::json;
 
@@ -24,18 +24,23 @@ fn every_planted_risk_can_be_read_from_the_report() {
         "- **Collected:** 2026-09-14 14:28 UTC",
         "non-FIPS mode, so the HSMs' FIPS 140 validation doesn't apply",
         "| `ca-2024` | EC P-384, private | sign | `issuing_ca` | `old_batch, reports` | **Any wrapping key** | None |",
-        "### Warning: A key can both wrap and decrypt",
+        "**Warning:** A key can both wrap and decrypt",
         "allows traffic from `10.0.0.0/8`",
-        "### Warning: Mutual TLS isn't enforced",
+        "**Warning:** Mutual TLS isn't enforced",
         "requires 2 approvals, and only 2 users can approve",
         "| `departed` | Admin | No | Yes |",
-        "### Must fix: An HSM isn't responding",
+        "**Must fix:** An HSM isn't responding",
         "Some HSMs lack `tokenizer`",
         "This affects `old_batch`",
         "cloudhsm-pkcs11.cfg` | `10.0.1.12` | **Off** |",
         "Backups are kept for only 14 days",
         "The CA certificate expires in 3 years",
         "| `batch` | **Not examined** |",
+        "7 listed, including 1 that couldn't be examined.",
+        "| CA | Example HSM CA | 2030-01-08 |",
+        "- `aws ec2 describe-security-groups` at 2026-09-14 14:28:",
+        "**Guidance:** AWS CloudHSM User Guide, the cluster's security group (https://",
+        "or it will cut them off.**\n\n    aws ec2 revoke-security-group-ingress",
         "There's no full key list from `old_batch` and `tokenizer`",
     ] {
         assert_contains(&markdown, text);
@@ -43,19 +48,70 @@ fn every_planted_risk_can_be_read_from_the_report() {
 }
 
 #[test]
-fn every_check_appears_exactly_once() {
+fn every_check_appears_and_the_counts_add_up() {
     for files in [only(sample()), Files::example()] {
         let report = report(&files);
+        let problems = report.problems.iter().map(|it| check_label(it.check));
         let questions = report.needs_data.iter().chain(&report.by_hand);
         let others = report.tables.iter().find(|it| it.title == "Other checks");
-        let count = report.problems.len()
-            + questions.map(|it| it.checks.len()).sum::<usize>()
-            + others.unwrap().rows.len();
-        assert_eq!(
-            count,
-            Review::of(&files.import().unwrap().world).findings.len()
-        );
+        let named: Vec<_> = (problems.chain(questions.flat_map(|it| it.checks.clone())))
+            .chain(others.unwrap().rows.iter().map(|row| &*row[0].text))
+            .collect();
+        let review = Review::of(&files.import().unwrap().world);
+        for (check, _) in &review.findings {
+            assert!(named.contains(&check_label(*check)), "{check}");
+        }
+        let counts = report
+            .totals
+            .iter()
+            .map(|it| it.1.split(' ').next().unwrap());
+        let total: usize = counts.map(|it| it.parse::<usize>().unwrap()).sum();
+        assert_eq!(total, review.findings.len());
     }
+}
+
+#[test]
+fn a_missing_input_is_explained_once() {
+    let markdown = report(&only(sample())).markdown();
+    assert_eq!(markdown.matches("didn't reach every HSM").count(), 1);
+    assert_eq!(markdown.matches("no full key list").count(), 1);
+}
+
+#[test]
+fn the_summary_links_to_every_finding_and_each_piece_of_evidence_is_in_the_file() {
+    let report = report(&only(sample()));
+    let markdown = report.markdown();
+    let summary = markdown.split("## Findings").next().unwrap();
+    for (number, problem) in (1..).zip(&report.problems) {
+        assert_contains(summary, &format!("](#{number}-"));
+        assert_contains(&markdown, &format!("### {number}. "));
+        assert!(!problem.evidence.is_empty(), "{}", problem.check);
+        for line in &problem.evidence {
+            assert_contains(&sample(), line.split('`').nth(1).unwrap());
+        }
+    }
+}
+
+#[test]
+fn a_key_that_is_not_on_every_hsm_is_marked_in_the_table_and_the_csv() {
+    let text = sample();
+    let label = text.find("\"label\": \"kek\"").unwrap();
+    let label = label + 1 + text[label + 1..].find("\"label\": \"kek\"").unwrap();
+    let coverage = "\"cluster-coverage\": \"full\"";
+    let start = text[..label].rfind(coverage).unwrap();
+    let rest = text[start..].replacen("full", "inconsistent", 1);
+    let report = report(&only(text[..start].to_owned() + &rest));
+
+    let marked = report
+        .keys
+        .rows
+        .iter()
+        .filter(|row| !row[8].text.is_empty());
+    assert_eq!(Vec::from_iter(marked.map(|row| &*row[0].text)), ["kek"]);
+    assert_contains(
+        &report.keys_csv(),
+        r#""keys-in-sync key-export key-purpose""#,
+    );
 }
 
 #[test]
@@ -71,6 +127,7 @@ fn labels_stay_text_in_the_markdown_and_the_csv() {
         let mut labels = Vec::new();
         for event in Parser::new_ext(&markdown, Options::ENABLE_TABLES) {
             match event {
+                Event::Start(Tag::Link { dest_url, .. }) if dest_url.starts_with('#') => {}
                 Event::Html(_)
                 | Event::InlineHtml(_)
                 | Event::Start(Tag::Image { .. } | Tag::Link { .. }) => {

@@ -11,11 +11,12 @@ use dojo_world::review::{
 
 use super::{
     Report,
-    tables::{Cell, Style, Table, completeness},
+    tables::{Cell, Style, Table, reliability},
 };
 use crate::spreadsheet;
 
-const COLUMNS: [&str; 8] = [
+/// The last column appears only if a key isn't the same on every HSM.
+const COLUMNS: [&str; 9] = [
     "Label",
     "Type",
     "Can",
@@ -24,6 +25,7 @@ const COLUMNS: [&str; 8] = [
     "Export",
     "Approvals",
     "Reference",
+    "Coverage",
 ];
 
 /// Scripts depend on these names, and on the values in `class`, `export`, and `warnings`.
@@ -137,25 +139,46 @@ fn by_label(inventory: &Inventory) -> Vec<&Key> {
 }
 
 pub(super) fn table(inventory: &Inventory) -> Table {
+    let described = by_label(inventory).into_iter();
     let unexamined = inventory.unexamined_keys.iter().map(|(number, name)| {
         let mut row = vec![label(name), Style::Alert.cell("Not examined")];
-        row.resize(COLUMNS.len() - 1, Style::Plain.cell("Unknown"));
+        row.resize(COLUMNS.len() - 2, Style::Plain.cell("Unknown"));
         row.push(Style::Name.cell(reference(*number)));
+        (*number, row)
+    });
+    let uneven = inventory.uneven_keys.iter();
+    let uneven: BTreeMap<_, _> = uneven.map(|it| (it.reference, it.is_missing)).collect();
+    let rows = (described.map(|key| (key.reference, row(key)))).chain(unexamined);
+    let rows = rows.map(|(number, mut row)| {
+        row.extend(match uneven.get(&number) {
+            Some(true) => Some(Style::Alert.cell("Not on every HSM")),
+            Some(false) => Some(Style::Alert.cell("Differs between HSMs")),
+            None => (!uneven.is_empty()).then(|| Style::Plain.cell("")),
+        });
         row
     });
+    let rows: Vec<_> = rows.collect();
     let others = match inventory.unexamined_keys.len() {
         0 => String::new(),
-        count => format!(" The table also has {count} that couldn't be examined."),
+        count => format!(", including {count} that couldn't be examined"),
     };
+    let reliability = reliability(&inventory.keys, "");
     Table {
         title: "Keys",
-        caption: completeness(&inventory.keys, "") + &others,
-        columns: &COLUMNS,
-        rows: (by_label(inventory).into_iter().map(row).chain(unexamined)).collect(),
+        caption: format!("{} listed{others}. {reliability}", rows.len()),
+        columns: &COLUMNS[..COLUMNS.len() - usize::from(uneven.is_empty())],
+        rows,
     }
 }
 
 impl Report {
+    /// Says how complete [`Self::keys_csv`] is, and why, for a reader who has only that.
+    pub fn keys_notice(&self) -> String {
+        let doubts = self.inventory.keys.doubts.iter();
+        let reasons: String = doubts.map(|gap| format!(" {}.", gap.reason)).collect();
+        format!("Keys: {}{reasons}", self.keys.caption)
+    }
+
     /// Returns the keys as CSV, with one row for each. A value that isn't known is empty.
     pub fn keys_csv(&self) -> String {
         let yes_or_no = |is_true: bool| if is_true { "yes" } else { "no" }.to_owned();
@@ -163,7 +186,9 @@ impl Report {
         let mut warnings = BTreeMap::<_, Vec<_>>::new();
         for problem in &self.problems {
             for key in &problem.finding.keys {
-                (warnings.entry(key).or_default()).push(problem.check.to_string());
+                let checks = warnings.entry(key).or_default();
+                checks.push(problem.check.to_string());
+                checks.dedup();
             }
         }
         let described = by_label(&self.inventory).into_iter().map(|key| {
@@ -192,7 +217,12 @@ impl Report {
         });
         let unexamined = self.inventory.unexamined_keys.iter().map(|(number, name)| {
             let mut row = vec![reference(*number), name.clone()];
-            row.resize(HEADERS.len() - 1, String::new());
+            row.resize(HEADERS.len() - 2, String::new());
+            row.push(
+                warnings
+                    .get(number)
+                    .map_or_default(|checks| checks.join(" ")),
+            );
             row.push(is_complete.clone());
             row
         });

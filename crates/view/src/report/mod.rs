@@ -1,8 +1,10 @@
 //! The readiness review as a document that can be handed to someone else. The page, the Markdown,
 //! and the CSV all come from one [`Report`].
 
+mod evidence;
 mod keys;
 mod markdown;
+mod questions;
 mod tables;
 
 use std::collections::BTreeMap;
@@ -13,20 +15,33 @@ use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_world::{
     World,
     review::{
-        Finding, Inventory, Need, Review, check_label,
+        COULD_BE_WORSE, Finding, Inventory, Need, Review,
         evidence::{Dating, InputFile, Provenance},
     },
 };
 
-pub use self::tables::{Cell, Style, Table};
+pub use self::{
+    evidence::evidence_lines,
+    questions::{Question, questions},
+    tables::{Cell, Style, Table},
+};
 
 /// Ends every report.
 pub const SCOPE: &str = "The checks follow the best practices in the AWS CloudHSM User Guide and \
-    NIST's advice on keys. They don't cover IAM, monitoring, capacity, or other clusters, and this \
+    NIST's advice on keys. The thresholds and the ranking are HSM Dojo's. The checks don't cover IAM, monitoring, capacity, or other clusters, and this \
     report isn't a compliance assessment. HSM Dojo isn't affiliated with AWS or any other vendor.";
 
 /// The heading for [`Report::script_notes`].
 pub const SCRIPT_NOTES_TITLE: &str = "What failed or was left out";
+
+/// The heading for [`Report::needs_data`].
+pub const NEEDS_DATA_TITLE: &str = "What's missing";
+
+/// The heading for [`Report::by_hand`].
+pub const BY_HAND_TITLE: &str = "Check by hand";
+
+/// What a report with no findings says instead.
+pub const NO_FINDINGS: &str = "The checks that could be made found no problems.";
 
 /// How many of the things that the script skipped a report shows.
 const SCRIPT_NOTES_MAX: usize = 30;
@@ -39,6 +54,8 @@ const MENTIONED_KEYS_MAX: usize = 6;
 pub struct Report {
     /// The conclusion, which names the cluster.
     pub title: String,
+    /// How many checks there are.
+    pub check_count: usize,
     /// How many checks had each result, as in `2 warnings`.
     pub totals: Vec<(ReviewStatus, String)>,
     /// What the report is about, as labels and values.
@@ -47,15 +64,15 @@ pub struct Report {
     pub remarks: Vec<&'static str>,
     /// The findings, worst first.
     pub problems: Vec<Problem>,
-    /// The checks that more files could decide.
+    /// What more files could show.
     pub needs_data: Vec<Question>,
     /// Every command that failed, each file that was set aside, and then what the script skipped.
     pub script_notes: Vec<String>,
-    /// The checks that no file can decide.
+    /// What no file can show.
     pub by_hand: Vec<Question>,
     /// The keys.
     pub keys: Table,
-    /// The users, HSMs, backups, and clients, then the remaining checks, and then the files.
+    /// The other inventories, then the remaining checks, and then the sources.
     pub tables: Vec<Table>,
     /// A name for downloads, without an extension.
     pub file_stem: String,
@@ -69,19 +86,12 @@ pub struct Problem {
     pub check: ReviewCheck,
     /// What it found.
     pub finding: Finding,
+    /// What can go wrong, which leaves the reason for any doubt to the report's questions.
+    pub risk: String,
+    /// The commands or files that the check read, and when they're from.
+    pub evidence: Vec<String>,
     /// Every key that it's about, if there are too many for the finding's text.
     pub keys: Vec<String>,
-}
-
-/// Something that one or more checks couldn't tell.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Question {
-    /// The checks' names.
-    pub checks: Vec<&'static str>,
-    /// What isn't known, with no final period.
-    pub reason: String,
-    /// How to find out.
-    pub advice: String,
 }
 
 impl Report {
@@ -90,29 +100,52 @@ impl Report {
         let inventory = Inventory::of(world, cluster);
         let provenance = world.import.as_ref().and_then(|it| it.provenance());
         let id = review.settings().map_or("the account", |it| &it.id);
-        let needs_data = questions(review, Need::Data);
+        let lists = [
+            ("Key list", &*inventory.keys.doubts),
+            ("User list", &inventory.users.doubts),
+            ("HSM list", &inventory.hsms.doubts),
+            ("Certificate list", &inventory.certificates.doubts),
+            ("Backup list", &inventory.backups.doubts),
+            ("Client list", &inventory.clients.doubts),
+        ];
+        let has_one_file = provenance.is_some_and(|it| it.files.len() == 1);
         let mut tables = vec![
             tables::users(&inventory.users),
             tables::hsms(&inventory.hsms),
+            tables::certificates(&inventory.certificates),
             tables::backups(&inventory.backups, review),
             tables::clients(&inventory.clients),
             tables::other_checks(review),
+            tables::guidance(review),
         ];
+        tables.extend(tables::commands(review));
         tables.extend(provenance.map(tables::files));
         Self {
             title: title(review, id),
+            check_count: review.findings.len(),
             totals: totals(review),
             identity: identity(review, provenance),
             remarks: remarks(review, &inventory),
-            problems: problems(review, &inventory),
+            problems: problems(review, &inventory, has_one_file),
             script_notes: provenance.map_or_default(script_notes),
-            needs_data,
-            by_hand: questions(review, Need::ManualCheck),
+            needs_data: questions(review, Need::Data, &lists),
+            by_hand: questions(review, Need::ManualCheck, &lists),
             keys: keys::table(&inventory),
             tables,
             file_stem: format!("{}-{}", cluster.id(), review.as_of().format("%F")),
             inventory,
         }
+    }
+
+    /// Returns the headings of the sections after the findings that still need someone's attention.
+    pub fn open_sections(&self) -> impl Iterator<Item = &'static str> {
+        [
+            (NEEDS_DATA_TITLE, self.needs_data.is_empty()),
+            (SCRIPT_NOTES_TITLE, self.script_notes.is_empty()),
+            (BY_HAND_TITLE, self.by_hand.is_empty()),
+        ]
+        .into_iter()
+        .filter_map(|(title, is_empty)| (!is_empty).then_some(title))
     }
 }
 
@@ -122,11 +155,13 @@ fn count_needing(review: &Review, need: Need) -> usize {
 }
 
 fn title(review: &Review, id: &str) -> String {
-    match review.count(ReviewStatus::MustFix) {
+    let title = match review.count(ReviewStatus::MustFix) {
         0 if count_needing(review, Need::Data) > 0 => format!("The review of {id} needs more data"),
         0 => format!("No must-fix problems found in {id}"),
         count => format!("{} to fix in {id}", pluralize(count, "problem")),
-    }
+    };
+    let prefix = if review.is_sample() { "Sample: " } else { "" };
+    format!("{prefix}{title}")
 }
 
 fn totals(review: &Review) -> Vec<(ReviewStatus, String)> {
@@ -180,10 +215,10 @@ fn identity(review: &Review, provenance: Option<&Provenance>) -> Vec<(&'static s
             (label, times)
         }));
     }
-    if review.dating().is_none() {
-        let label = review.imported_at().map_or("Lab time", |_| "Imported");
-        identity.push((label, format_time(review.as_of())));
-    }
+    identity.push(match review.imported_at() {
+        Some(time) => ("Reviewed", format_time(time)),
+        None => ("Lab time", format_time(review.as_of())),
+    });
     identity.push((
         "Reviewed by",
         concat!("HSM Dojo ", env!("CARGO_PKG_VERSION")).to_owned(),
@@ -201,7 +236,11 @@ fn remarks(review: &Review, inventory: &Inventory) -> Vec<&'static str> {
             "This is a simulated cluster, not a real one.",
         ),
         (
-            is_changed,
+            review.is_sample(),
+            "This is a sample. It describes a simulated cluster that was given problems on purpose.",
+        ),
+        (
+            is_changed && !review.is_sample(),
             "This report includes changes that were made on a simulated copy, so it no longer \
              describes the real cluster.",
         ),
@@ -223,7 +262,7 @@ fn remarks(review: &Review, inventory: &Inventory) -> Vec<&'static str> {
     .collect()
 }
 
-fn problems(review: &Review, inventory: &Inventory) -> Vec<Problem> {
+fn problems(review: &Review, inventory: &Inventory, has_one_file: bool) -> Vec<Problem> {
     let keys = inventory.keys.items.iter();
     let by_reference: BTreeMap<_, _> = keys.map(|key| (key.reference, key)).collect();
     let problems = review.findings.iter().filter(|(_, it)| it.is_problem());
@@ -232,30 +271,22 @@ fn problems(review: &Review, inventory: &Inventory) -> Vec<Problem> {
         Problem {
             check: *check,
             finding: finding.clone(),
+            risk: if finding.could_be_worse() {
+                format!("{} {COULD_BE_WORSE}", finding.risk)
+            } else {
+                finding.risk.clone()
+            },
+            evidence: evidence_lines(&finding.evidence, has_one_file),
             keys: match finding.keys.len() {
                 ..=MENTIONED_KEYS_MAX => Vec::new(),
                 _ => keys.map(|key| key.mention()).collect(),
             },
         }
     };
-    problems.map(problem).collect()
-}
-
-/// Gives the checks that wait for the same thing one entry.
-fn questions(review: &Review, need: Need) -> Vec<Question> {
-    let mut questions = Vec::<Question>::new();
-    for (check, finding) in review.findings.iter().filter(|it| it.1.need == Some(need)) {
-        let is_same = |it: &&mut Question| it.reason == finding.title && it.advice == finding.fix;
-        match questions.iter_mut().find(is_same) {
-            Some(question) => question.checks.push(check_label(*check)),
-            None => questions.push(Question {
-                checks: vec![check_label(*check)],
-                reason: finding.title.clone(),
-                advice: finding.fix.clone(),
-            }),
-        }
-    }
-    questions
+    let mut problems: Vec<_> = problems.map(problem).collect();
+    // Any other change would miss an HSM that isn't responding.
+    problems.sort_by_key(|it| (it.finding.status, it.check != ReviewCheck::HsmHealth));
+    problems
 }
 
 /// Lists the script's failed commands, and the files that were too old to use.

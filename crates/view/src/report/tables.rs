@@ -1,11 +1,17 @@
-//! The report's tables of users, HSMs, backups, clients, checks, and files.
+//! The report's tables, apart from the keys.
 
+use std::collections::BTreeMap;
+
+use dojo_base::clock::LabTime;
 use dojo_world::review::{
-    List, Review, check_label,
-    evidence::{Backup, Client, Extent, Hsm, Member, Provenance, Role},
+    Guidance, List, Review, check_label,
+    evidence::{Backup, Certificate, Client, Extent, Hsm, Member, Provenance, Role},
 };
 
-use super::format_time;
+use super::{
+    evidence::{self, Runs},
+    format_time,
+};
 
 /// A list of things of one kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,6 +46,8 @@ pub enum Style {
     MarkedUp,
     /// So that it stands out.
     Alert,
+    /// As a link. The text is a URL that HSM Dojo wrote.
+    Link,
 }
 
 impl Style {
@@ -50,18 +58,21 @@ impl Style {
 }
 
 /// Says whether `list` is complete. `scope` qualifies a complete one.
-pub(super) fn completeness<T>(list: &List<T>, scope: &str) -> String {
-    let count = list.items.len();
+fn completeness<T>(list: &List<T>, scope: &str) -> String {
+    format!("{} listed. {}", list.items.len(), reliability(list, scope))
+}
+
+/// Like [`completeness`], without the count. The report's questions give the reason for a doubt.
+pub(super) fn reliability<T>(list: &List<T>, scope: &str) -> String {
     let changes = if list.is_changed {
         " It includes changes on the copy."
     } else {
         ""
     };
     if list.doubts.is_empty() {
-        return format!("{count} listed. The list is complete{scope}.{changes}");
+        return format!("The list is complete{scope}.{changes}");
     }
-    let doubts = list.doubts.join(". ");
-    format!("{count} listed. The list may be incomplete. {doubts}.{changes}")
+    format!("The list may be incomplete.{changes}")
 }
 
 fn yes_or_no(extent: Extent, style_if_yes: Style) -> Cell {
@@ -134,6 +145,23 @@ pub(super) fn hsms(hsms: &List<Hsm>) -> Table {
     }
 }
 
+pub(super) fn certificates(certificates: &List<(&'static str, Certificate)>) -> Table {
+    let row = |(role, certificate): &(&str, Certificate)| {
+        let expires = certificate.expires.map(LabTime::from_unix_seconds);
+        vec![
+            Style::Plain.cell(*role),
+            Style::Plain.cell(&certificate.name),
+            Style::Plain.cell(expires.map_or("Unknown".to_owned(), |it| it.format("%F"))),
+        ]
+    };
+    Table {
+        title: "Certificates",
+        caption: completeness(certificates, ", apart from the clients' own certificates"),
+        columns: &["Purpose", "Name", "Expires"],
+        rows: certificates.items.iter().map(row).collect(),
+    }
+}
+
 pub(super) fn backups(backups: &List<Backup>, review: &Review) -> Table {
     let mut newest_first: Vec<_> = backups.items.iter().collect();
     newest_first.sort_by_key(|backup| std::cmp::Reverse(backup.created));
@@ -186,21 +214,73 @@ pub(super) fn clients(clients: &List<(Client, bool)>) -> Table {
 }
 
 pub(super) fn other_checks(review: &Review) -> Table {
+    const COLUMNS: [&str; 4] = ["Check", "Result", "Detail", "Evidence"];
+
     let others = (review.findings.iter()).filter(|(_, it)| !it.is_problem() && it.need.is_none());
+    let columns = &COLUMNS[..review.imported_at().map_or(3, |_| 4)];
+    let rows = others.map(|(check, finding)| {
+        let cells = [
+            Style::Plain.cell(check_label(*check)),
+            Style::Plain.cell(finding.label()),
+            Style::MarkedUp.cell(&finding.title),
+            Style::MarkedUp.cell(evidence::brief(&finding.evidence)),
+        ];
+        cells[..columns.len()].to_vec()
+    });
     Table {
         title: "Other checks",
         caption: "These checks passed, or had nothing to check.".to_owned(),
-        columns: &["Check", "Result", "Detail"],
-        rows: others
-            .map(|(check, finding)| {
+        columns,
+        rows: rows.collect(),
+    }
+}
+
+pub(super) fn guidance(review: &Review) -> Table {
+    let mut checks = BTreeMap::<_, Vec<_>>::new();
+    for (check, _) in &review.findings {
+        (checks.entry(Guidance::of(*check)).or_default()).push(check_label(*check));
+    }
+    let rows = checks.into_iter().map(|(Guidance { name, url }, checks)| {
+        vec![
+            Style::Plain.cell(checks.join(", ")),
+            Style::Plain.cell(name),
+            url.map_or(Style::Plain.cell("None"), |url| Style::Link.cell(url)),
+        ]
+    });
+    Table {
+        title: "Guidance",
+        caption: "This is the advice that each check is based on.".to_owned(),
+        columns: &["Checks", "Source", "Link"],
+        rows: rows.collect(),
+    }
+}
+
+/// Lists the script's commands that the checks read, or returns `None` if there aren't any.
+pub(super) fn commands(review: &Review) -> Option<Table> {
+    let mut files = BTreeMap::<_, BTreeMap<_, _>>::new();
+    for source in review.findings.iter().flat_map(|(_, it)| &it.evidence) {
+        let commands = source.commands.iter().map(|it| ((it.time, &it.text), it));
+        files.entry(&source.file).or_default().extend(commands);
+    }
+    let rows = files.into_iter().flat_map(|(file, commands)| {
+        Runs::group(commands.into_values())
+            .into_iter()
+            .map(move |runs| {
                 vec![
-                    Style::Plain.cell(check_label(*check)),
-                    Style::Plain.cell(finding.label()),
-                    Style::MarkedUp.cell(&finding.title),
+                    Style::MarkedUp.cell(runs.label()),
+                    Style::Plain.cell(runs.period().unwrap_or_else(|| "Unknown".to_owned())),
+                    Style::Name.cell(file),
                 ]
             })
-            .collect(),
-    }
+    });
+    let table = Table {
+        title: "Commands",
+        caption: "To see a command's output, search its file for the words in code font."
+            .to_owned(),
+        columns: &["Command", "Time", "File"],
+        rows: rows.collect(),
+    };
+    (!table.rows.is_empty()).then_some(table)
 }
 
 pub(super) fn files(provenance: &Provenance) -> Table {

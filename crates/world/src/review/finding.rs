@@ -11,7 +11,19 @@ use super::{
     issue::Issue,
 };
 
-const CANNOT_BE_TRIED: &str = "You can't try this on the copy.";
+const CANNOT_BE_TRIED: &str = "You can't try this on HSM Dojo's simulated copy.";
+
+/// Follows the risk of a finding that [could be worse](Finding::could_be_worse).
+pub const COULD_BE_WORSE: &str = "There could be more to find.";
+
+/// Shell commands that fix a problem, or start to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CommandGroup {
+    /// What has to happen before they're safe to run, as a sentence. It can be empty.
+    pub caution: &'static str,
+    /// The commands, one on each line.
+    pub commands: String,
+}
 
 /// What it would take to decide a check that was skipped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -23,6 +35,16 @@ pub enum Need {
     ManualCheck,
 }
 
+impl Need {
+    /// Returns the label that stands in for a check's status.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Data => "Needs data",
+            Self::ManualCheck => "By hand",
+        }
+    }
+}
+
 /// The result of one check. Its text marks code with backticks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
@@ -30,7 +52,7 @@ pub struct Finding {
     pub status: ReviewStatus,
     /// What the check found, with no final period.
     pub title: String,
-    /// What can go wrong. Empty unless there's a problem.
+    /// What can go wrong. Empty unless there's a problem. See also [`Self::full_risk`].
     pub risk: String,
     /// How to fix the problems. In a copy of a real cluster, a skipped finding says how to make the
     /// check instead. Otherwise, this is empty.
@@ -47,6 +69,10 @@ pub struct Finding {
     pub evidence: Vec<Source>,
     /// Whether it's also based on changes that have been made to that copy.
     pub is_changed: bool,
+    /// Whether the files showed a problem, and changes to the copy have fixed it.
+    pub is_fixed: bool,
+    /// Whether a problem's gaps could be hiding more problems.
+    could_be_worse: bool,
     /// What the check needed and didn't know.
     pub(super) gaps: Vec<Gap>,
     pub(super) issues: Vec<Issue>,
@@ -61,10 +87,41 @@ impl Finding {
     /// Returns the label for the finding's status, which for a skipped one says what it needs.
     pub const fn label(&self) -> &'static str {
         match self.need {
-            Some(Need::Data) => "Needs data",
-            Some(Need::ManualCheck) => "By hand",
+            Some(need) => need.label(),
+            None if self.is_fixed => "Fixed",
             None => super::status_label(self.status),
         }
+    }
+
+    /// Returns what the check needed and didn't know.
+    pub fn gaps(&self) -> &[Gap] {
+        &self.gaps
+    }
+
+    /// Returns `true` for a problem whose [`Self::gaps`] could be hiding more.
+    pub const fn could_be_worse(&self) -> bool {
+        self.could_be_worse
+    }
+
+    /// Returns the risk and why there could be more, for a reader who sees only this finding.
+    pub fn full_risk(&self) -> String {
+        match self.gaps.first().filter(|_| self.could_be_worse) {
+            Some(gap) => format!("{} {COULD_BE_WORSE} {}.", self.risk, gap.reason),
+            None => self.risk.clone(),
+        }
+    }
+
+    /// Returns the lines of [`Self::command`], in groups that have the same caution.
+    pub fn command_groups(&self) -> Vec<CommandGroup> {
+        let issues: Vec<_> = (self.issues.iter().filter(|it| !it.commands.is_empty())).collect();
+        let group = |issues: &[&Issue]| CommandGroup {
+            caution: issues[0].caution,
+            commands: join(issues.iter().flat_map(|it| &it.commands), "\n"),
+        };
+        issues
+            .chunk_by(|a, b| a.caution == b.caution)
+            .map(group)
+            .collect()
     }
 
     /// Names what [`Self::fix`] has to say.
@@ -101,9 +158,7 @@ impl Finding {
         if finding.is_problem() {
             debug_assert!(!check.only_warns() || finding.status != ReviewStatus::MustFix);
             let could_grow = !check.only_warns() || !finding.keys.is_empty();
-            if let Some(gap) = gaps.first().filter(|_| could_grow) {
-                finding.risk += &format!(" There could be more to find. {}.", gap.reason);
-            }
+            finding.could_be_worse = could_grow && !gaps.is_empty();
         } else if let Some(gap) = gaps.first() {
             finding.title.clone_from(&gap.reason);
             let alike = gaps.iter().filter(|it| it.is_manual == gap.is_manual);
@@ -147,6 +202,8 @@ impl Finding {
             need: None,
             evidence: Vec::new(),
             is_changed: false,
+            is_fixed: false,
+            could_be_worse: false,
             gaps: Vec::new(),
             issues,
         }

@@ -1,8 +1,10 @@
-//! Lists a cluster's keys, users, HSMs, backups, and clients from the same evidence as its review.
+//! Lists a cluster's keys, users, and other contents from the same evidence as its review.
 
 use dojo_cluster::cloud::Cluster;
 
-use super::evidence::{Backup, Client, Evidence, Gap, Hsm, Inquiry, Key, Member};
+use super::evidence::{
+    Backup, Certificate, Client, Evidence, Gap, Hsm, Inquiry, Key, Member, UnevenKey,
+};
 use crate::World;
 
 /// The known items of one kind.
@@ -10,8 +12,8 @@ use crate::World;
 pub struct List<T> {
     /// The items.
     pub items: Vec<T>,
-    /// Each reason that the list might be incomplete or out of date, with no final period.
-    pub doubts: Vec<String>,
+    /// Why the list might be incomplete or out of date.
+    pub doubts: Vec<Gap>,
     /// Whether it includes changes that have been made to a real cluster's copy.
     pub is_changed: bool,
 }
@@ -23,6 +25,10 @@ pub struct Inventory {
     pub keys: List<Key>,
     /// The reference and label of each key that's listed, but not described.
     pub unexamined_keys: Vec<(u64, String)>,
+    /// The keys that aren't the same on every HSM.
+    pub uneven_keys: Vec<UnevenKey>,
+    /// The cluster's certificate, its CAs, and the trust anchors, each after what it's for.
+    pub certificates: List<(&'static str, Certificate)>,
     /// The users.
     pub users: List<Member>,
     /// The HSMs.
@@ -40,6 +46,8 @@ impl Inventory {
         Self {
             keys: list(&evidence, |it| it.keys().all().to_vec()),
             unexamined_keys: list(&evidence, |it| it.unexamined_keys().all().to_vec()).items,
+            uneven_keys: list(&evidence, |it| it.uneven_keys().all().to_vec()).items,
+            certificates: list(&evidence, certificates),
             users: list(&evidence, |it| it.members().all().to_vec()),
             hsms: list(&evidence, |it| it.hsms().all().to_vec()),
             backups: list(&evidence, |it| it.backups().all().to_vec()),
@@ -52,17 +60,26 @@ impl Inventory {
     }
 }
 
+fn certificates(inquiry: &Inquiry) -> Vec<(&'static str, Certificate)> {
+    let own = inquiry.certificate().all().iter().map(|it| ("Cluster", it));
+    let chain = inquiry.ca_chain().all().iter().map(|it| ("CA", it));
+    let anchors = inquiry.anchors().all().iter();
+    let anchors = anchors.map(|it| ("Mutual TLS trust anchor", &it.certificate));
+    let all = own.chain(chain).chain(anchors);
+    all.map(|(role, it)| (role, it.clone())).collect()
+}
+
 fn list<T>(evidence: &Evidence, read: impl FnOnce(&Inquiry) -> Vec<T>) -> List<T> {
     // A copy from version 0.2.0 doesn't say which of its parts are made up.
     if evidence.import().is_some_and(|it| it.record().is_none()) {
         return List {
             items: Vec::new(),
-            doubts: vec![Gap::imported_too_early().reason],
+            doubts: vec![Gap::imported_too_early()],
             is_changed: false,
         };
     }
     let (items, notes) = evidence.inquire(read);
-    let mut doubts: Vec<_> = notes.gaps.into_iter().map(|gap| gap.reason).collect();
+    let mut doubts = notes.gaps;
     doubts.dedup();
     List {
         items,

@@ -13,6 +13,8 @@ pub(crate) struct Issue {
     pub risk: String,
     pub fix: String,
     pub commands: Vec<String>,
+    /// What has to happen before the commands are safe to run, as a sentence. It can be empty.
+    pub caution: &'static str,
     pub needs_new_cluster: bool,
     /// Whether a copy of a real cluster has what it takes to try the fix.
     pub can_be_tried: bool,
@@ -32,6 +34,7 @@ impl Issue {
             risk: String::new(),
             fix: String::new(),
             commands: Vec::new(),
+            caution: "",
             needs_new_cluster: false,
             can_be_tried: true,
             problems,
@@ -90,6 +93,11 @@ impl Issue {
 
     pub(super) fn commands(mut self, commands: impl IntoIterator<Item = String>) -> Self {
         self.commands.extend(commands);
+        self
+    }
+
+    pub(super) const fn caution(mut self, caution: &'static str) -> Self {
+        self.caution = caution;
         self
     }
 

@@ -6,7 +6,7 @@
 //!
 //! # Adding a check
 //!
-//! 1. Record the check's source and thresholds in that reference page.
+//! 1. Record the check's source and thresholds in that reference page, and cite it in `guidance.rs`.
 //! 2. Add a `ReviewCheck` variant, unless an existing check is about the same thing. The released
 //!    IDs can't change.
 //! 3. Write the check in `checks/`. Give each `Issue` a risk, a fix, and one `Problem` for each user,
@@ -24,6 +24,7 @@
 mod checks;
 pub mod evidence;
 mod finding;
+mod guidance;
 mod inventory;
 mod issue;
 pub(crate) mod problems;
@@ -37,7 +38,8 @@ use self::evidence::{Dating, Description, Evidence, Provenance, Settings};
 pub use self::{
     checks::list_names,
     evidence::KNOWN_PASSWORDS,
-    finding::{Finding, Need},
+    finding::{COULD_BE_WORSE, CommandGroup, Finding, Need},
+    guidance::Guidance,
     inventory::{Inventory, List},
     problems::new_findings,
 };
@@ -54,6 +56,7 @@ pub struct Review {
     imported_at: Option<LabTime>,
     as_of: LabTime,
     dating: Option<Dating>,
+    is_sample: bool,
 }
 
 impl Review {
@@ -69,6 +72,12 @@ impl Review {
             .iter()
             .map(|&check| (check, Finding::of(check, &evidence)))
             .collect();
+        let original = Evidence::as_imported(world, cluster);
+        for (check, finding) in &mut findings {
+            finding.is_fixed = finding.is_changed
+                && finding.status == ReviewStatus::Passed
+                && Finding::of(*check, &original).is_problem();
+        }
         findings.sort_by_key(|(_, it)| (it.status, it.need.map_or(u8::MAX, |need| need as u8)));
         let (description, _) = evidence.inquire(|it| it.description().one().cloned());
         let (state, settings) =
@@ -83,6 +92,7 @@ impl Review {
                 latest.map_or(import.at, |(time, _)| time)
             }),
             dating: latest.map(|(_, dating)| dating),
+            is_sample: world.is_sample_copy(),
             imported_at: world.import.as_ref().map(|import| import.at),
         }
     }
@@ -117,6 +127,11 @@ impl Review {
     /// Returns when the files were imported, if this is a review of a real cluster's copy.
     pub fn imported_at(&self) -> Option<LabTime> {
         self.imported_at
+    }
+
+    /// Returns `true` if the files are the built-in sample, which describes no real cluster.
+    pub const fn is_sample(&self) -> bool {
+        self.is_sample
     }
 
     /// Returns how many checks have `status`.
@@ -161,6 +176,9 @@ impl Review {
                 format!("AWS reported the cluster as {state}, and it isn't ready for production")
             }
         };
+        if self.is_sample {
+            return verdict.replace("Your cluster", "The sample cluster");
+        }
         format!("{verdict}. Your files were enough for {made} of the {total} checks")
     }
 

@@ -187,17 +187,26 @@ fn every_login_leaves_only_what_no_file_can_decide() {
 fn a_troubled_cluster_gets_one_try_for_each_user_who_is_safe_to_try() {
     real_programs::require("openssl");
     let script = root().join("examples/own-cluster/build-sample.sh");
-    let cluster = Cluster::built_by(&format!("bash '{}'", script.display()));
+    let cluster = Cluster::built_by(&format!(
+        "bash '{}'
+        export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=reports:Wrong-Passw0rd
+        for _ in 1 2 3 4 5 6; do bin/cloudhsm-cli key list || true; done
+        hsm-dojo fault cluster.json 10.0.1.12 unreachable",
+        script.display()
+    ));
+    let built = cluster
+        .native
+        .bash("hsm-dojo review --from sample-collection.txt");
+    assert_contains(&built.stdout, "(2 to fix, 4 warnings");
     cluster.spy();
     let output = cluster.collect("bash", |name| match name {
         "payments" => "Wrong-Passw0rd",
-        "tokenizer" => "",
         _ => "Sample-Passw0rd",
     });
 
     assert_contains(
         &output,
-        "Skipped old_batch, because the user might be locked out",
+        "Skipped reports, because the user might be locked out",
     );
     assert_eq!(
         cluster.logins(),
@@ -206,7 +215,6 @@ fn a_troubled_cluster_gets_one_try_for_each_user_who_is_safe_to_try() {
             "cloudhsm-cli [admin:Sample-Passw0rd] key list --max-items",
             "cloudhsm-cli [issuing_ca:Sample-Passw0rd] key list --verbose",
             "cloudhsm-cli [payments:Wrong-Passw0rd] key list --verbose",
-            "cloudhsm-cli [reports:Sample-Passw0rd] key list --verbose",
         ]
     );
     assert_not_contains(&(cluster.file() + output.as_str()), "Passw0rd");

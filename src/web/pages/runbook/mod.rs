@@ -16,7 +16,7 @@ use yew::prelude::*;
 
 pub(crate) use self::surprise::{SurpriseButton, SurpriseOffer};
 use dojo_lab::course::{Exercise, practice::has_surprises};
-use dojo_runbook::{IAM_POLICY_NOTICE, RESUME_TITLE, Runbook, SIGN_OFF};
+use dojo_runbook::{CHECK_RUNBOOK, IAM_POLICY_NOTICE, RESUME_TITLE, Runbook, SIGN_OFF};
 
 use self::{draft::Draft, sheet::Sheet};
 use super::not_found;
@@ -24,7 +24,7 @@ use crate::web::{
     addresses, browser,
     elements::{button, group, link_button, marked_up, page, page_header},
     lesson::CopyableCode,
-    storage::RunbookRecord,
+    storage::{ClusterCopy, RunbookRecord},
     ui::{Button, Callout, Dialog, Tone, Variant, open_dialog},
 };
 
@@ -51,6 +51,18 @@ fn RunbookPage(RunbookPageProps { runbook }: &RunbookPageProps) -> Html {
     let draft = use_mut_ref(|| Draft::open(Rc::clone(runbook)));
     let rerender = use_force_update();
     let sheet = Sheet::new(Rc::clone(runbook), draft, rerender.clone());
+    use_effect_with((), {
+        let sheet = sheet.clone();
+        move |()| {
+            let listener = ClusterCopy::on_removal(move || {
+                if sheet.runbook.id == CHECK_RUNBOOK {
+                    RunbookRecord::remove(CHECK_RUNBOOK);
+                    sheet.update(|draft| *draft = Draft::open(Rc::clone(&sheet.runbook)));
+                }
+            });
+            move || drop(listener)
+        }
+    });
     use_effect_with((), move |()| {
         let listener = web_sys::window()
             .map(|window| EventListener::new(&window, "storage", move |_| rerender.force_update()));

@@ -291,11 +291,7 @@ fn certificate_fix(config: &Config) -> String {
 
 fn fix_addresses(issue: Issue, client: &Client, hsms: &[&Hsm]) -> Issue {
     let configure = client.config.configure_tool();
-    let program = if client.is_on_windows {
-        format!(r#""C:\Program Files\Amazon\CloudHSM\bin\{configure}.exe""#)
-    } else {
-        format!("sudo /opt/cloudhsm/bin/{configure}")
-    };
+    let program = client.config.configure_command(client.is_on_windows);
     let addresses: Vec<_> = hsms.iter().map(|hsm| hsm.address()).collect();
     let first = addresses.first().copied().unwrap_or_default();
     let (fix, arguments) = match client.config.program {
@@ -317,5 +313,9 @@ fn fix_addresses(issue: Issue, client: &Client, hsms: &[&Hsm]) -> Issue {
     };
     // Pointing another cluster's client at this one would break it.
     let command = (client.is_for_cluster).then(|| format!("{program} {arguments}"));
-    (issue.fix(fix).commands(command)).can_be_tried(client.config.is_simulated)
+    let caution = match client.config.program {
+        Program::Simulated(Component::Daemon) => "Stop the daemon first.",
+        _ => "",
+    };
+    (issue.fix(fix).commands(command).caution(caution)).can_be_tried(client.config.is_simulated)
 }

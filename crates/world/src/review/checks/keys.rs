@@ -24,7 +24,11 @@ pub(super) fn in_sync(inquiry: &Inquiry) -> Option<Otherwise> {
         });
         if !problems.is_empty() {
             let risk = format!("{risk} This affects {}.", list_names(labels));
-            inquiry.report(Issue::of(problems, title).risk(risk).fix(fix));
+            let affected = keys.iter().filter(|key| is_affected(key));
+            inquiry.report(Issue {
+                keys: affected.map(|key| key.reference).collect(),
+                ..Issue::of(problems, title).risk(risk).fix(fix)
+            });
         }
     };
     report(
@@ -52,10 +56,16 @@ pub(super) fn availability(inquiry: &Inquiry) -> Option<Otherwise> {
         return nothing_to_check("The cluster was deleted");
     }
     for config in inquiry.unprotected_clients().all() {
-        let first = match listed_hsm_count(inquiry) {
+        let caution = match listed_hsm_count(inquiry) {
             Some(2..) => "",
-            _ => "Add a second HSM first, or the client won't be able to use any key. ",
+            _ => "Add a second HSM first, or the client won't be able to use any key.",
         };
+        let client = inquiry.clients().find(|it| it.config == *config);
+        let is_on_windows = client.map_or(config.file.contains('\\'), |it| it.is_on_windows);
+        let fix = format!(
+            "{caution} Turn the check back on, and then restart each application that uses {}.",
+            config.name()
+        );
         inquiry.report(
             Issue::must_fix("The key availability check is off")
                 .risk(format!(
@@ -64,10 +74,12 @@ pub(super) fn availability(inquiry: &Inquiry) -> Option<Otherwise> {
                     config.file,
                     config.name()
                 ))
-                .fix(format!(
-                    "{first}Run `{} --enable-key-availability-check` as an administrator.",
-                    config.configure_tool()
-                ))
+                .fix(fix.trim_start())
+                .commands([format!(
+                    "{} --enable-key-availability-check",
+                    config.configure_command(is_on_windows)
+                )])
+                .caution(caution)
                 .can_be_tried(config.is_simulated),
         );
     }

@@ -67,7 +67,8 @@ pub(super) fn second_admin(inquiry: &Inquiry) -> Option<Otherwise> {
                 )
                 .fix(
                     "Create a second admin on every HSM with `user create --role admin` \
-                     (`createUser CO` in CMU), and have a different person hold its password.",
+                     (`createUser CO` in CMU), and have a different person hold its password. If \
+                     there's already one who's locked out, reset their password instead.",
                 ),
         ),
         _ if fewest.at_least < 2 => inquiry.cannot_tell(Gap::new(

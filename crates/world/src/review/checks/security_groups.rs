@@ -60,6 +60,9 @@ pub(super) fn check(inquiry: &Inquiry) -> Option<Otherwise> {
                 "Attach the cluster's security group to every client that relies on that rule, and \
                  then remove the rule. A client that can't join the group needs a rule for its own \
                  IP address.",
+            )
+            .caution(
+                "Run this only after those clients have another way in, or it will cut them off.",
             );
         inquiry.report(with_revocations(issue, &rules, &settings.region));
     }
@@ -93,6 +96,7 @@ fn missing_own_rule(group: &str, region: &str) -> Issue {
              can cause connection problems."
         ))
         .fix("Check which instances are in the group, because the rule admits them. Then restore it.")
+        .caution("Run this only after you've checked the group's members.")
         .commands([format!(
             "aws ec2 authorize-security-group-ingress --group-id {group} --protocol tcp --port \
              {from}-{to} --source-group {group} --region {region}"
@@ -218,6 +222,9 @@ fn check_logins(inquiry: &Inquiry, clients: &[&Instance], rules: &[Rule], region
                 "Allow SSH or Remote Desktop from your own network first, and then remove the \
                  rule. Check who else connects through it, because it applies to every instance in \
                  the security group.",
+            )
+            .caution(
+                "Run this only after you've allowed your own network, or it will lock you out.",
             );
         inquiry.report(with_revocations(issue, &rules, region));
     }

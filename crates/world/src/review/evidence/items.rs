@@ -361,6 +361,16 @@ impl Config {
         }
     }
 
+    /// Returns how to start the client's configuration tool, with its path and any `sudo`.
+    pub(crate) fn configure_command(&self, is_on_windows: bool) -> String {
+        let tool = self.configure_tool();
+        if is_on_windows {
+            format!(r#""C:\Program Files\Amazon\CloudHSM\bin\{tool}.exe""#)
+        } else {
+            format!("sudo /opt/cloudhsm/bin/{tool}")
+        }
+    }
+
     pub(crate) fn is_sdk_5(&self) -> bool {
         !matches!(self.program, Program::Simulated(it) if !it.is_sdk_5())
     }

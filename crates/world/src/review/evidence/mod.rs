@@ -22,7 +22,7 @@ pub use self::{
     holdings::{Export, Half, Key, Member, Role},
     items::*,
     part::{Gap, Part},
-    provenance::{Command, Dating, InputFile, Provenance, Source},
+    provenance::{Command, Dating, InputFile, Provenance, SAMPLE_FILE, Source},
     simulated::KNOWN_PASSWORDS,
     topics::Topic,
 };
@@ -83,9 +83,10 @@ macro_rules! parts {
 
         impl<'e> Inquiry<'e, '_> {
             $(pub(in crate::review) fn $name(&self) -> Reading<'_, 'e, $item> {
-                let Evidence { scene, record, parts } = self.evidence;
+                let Evidence { scene, record, parts, ignores_changes } = self.evidence;
                 self.read(parts.$name.get_or_init(|| match record {
                     None => scene.$name(),
+                    Some(record) if *ignores_changes => record.shown.$name.clone(),
                     Some(record) => record.part(
                         (&record.shown.$name, record.copied.$name.as_deref()),
                         scene.$name(),
@@ -96,7 +97,7 @@ macro_rules! parts {
             })*
 
             $(pub(in crate::review) fn $fixed(&self) -> Reading<'_, 'e, $fixed_item> {
-                let Evidence { scene, record, parts } = self.evidence;
+                let Evidence { scene, record, parts, .. } = self.evidence;
                 self.read(match record {
                     None => parts.$fixed.get_or_init(|| scene.$fixed()),
                     Some(record) => &record.shown.$fixed,
@@ -236,6 +237,7 @@ pub(crate) struct Evidence<'w> {
     scene: Scene<'w>,
     record: Option<&'w Record>,
     parts: Parts,
+    ignores_changes: bool,
 }
 
 impl<'w> Evidence<'w> {
@@ -246,6 +248,15 @@ impl<'w> Evidence<'w> {
             scene: Scene::new(world, cluster, record.is_some()),
             record,
             parts: Parts::default(),
+            ignores_changes: false,
+        }
+    }
+
+    /// Like [`Self::of`], but a copy has only what its files showed.
+    pub(super) fn as_imported(world: &'w World, cluster: &'w Cluster) -> Self {
+        Self {
+            ignores_changes: true,
+            ..Self::of(world, cluster)
         }
     }
 

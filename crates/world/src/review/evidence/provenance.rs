@@ -3,7 +3,7 @@
 use dojo_base::clock::LabTime;
 use serde::{Deserialize, Serialize};
 
-use crate::Import;
+use crate::{Import, World};
 
 /// The files that describe a real cluster.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -17,6 +17,12 @@ pub struct Provenance {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub set_aside: Vec<String>,
 }
+
+/// The name of the built-in sample's only file.
+pub const SAMPLE_FILE: &str = "sample-collection.txt";
+
+/// The account in AWS's examples and in the sample, which no customer has.
+const EXAMPLE_ACCOUNT: &str = "111122223333";
 
 /// What a file's time is the time of.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -120,5 +126,16 @@ impl Import {
     /// Returns `None` if version 0.2.0 made the copy.
     pub fn provenance(&self) -> Option<&Provenance> {
         Some(&self.record()?.shown.provenance)
+    }
+}
+
+impl World {
+    /// Returns `true` if this is a copy of the built-in sample instead of a real cluster.
+    pub fn is_sample_copy(&self) -> bool {
+        let provenance = self.import.as_deref().and_then(Import::provenance);
+        provenance.is_some_and(|it| {
+            it.account.as_deref() == Some(EXAMPLE_ACCOUNT)
+                && matches!(&it.files[..], [file] if file.name == SAMPLE_FILE)
+        })
     }
 }

@@ -58,7 +58,11 @@ fn key_availability_check_must_be_on() {
 fn key_availability_check_must_be_on_for_applications_too() {
     let mut terminal = Terminal::before("connect-an-application", "generate");
     terminal.play(&["sudo /opt/cloudhsm/bin/configure-pkcs11 --disable-key-availability-check"]);
-    let finding = finding(&terminal, ReviewCheck::KeyAvailability);
-    assert_eq!(finding.status, ReviewStatus::MustFix);
-    assert!(finding.fix.contains("configure-pkcs11"));
+    let before = finding(&terminal, ReviewCheck::KeyAvailability);
+    assert_eq!(before.status, ReviewStatus::MustFix);
+    terminal.play(&[&before.command.unwrap()]);
+    assert_eq!(
+        finding(&terminal, ReviewCheck::KeyAvailability).status,
+        ReviewStatus::Passed
+    );
 }
