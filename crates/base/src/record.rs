@@ -4,11 +4,7 @@
 //! is the parent of the commands that it runs. A [`Console`](crate::console::Console) that holds a
 //! record adds each effect and event to the command that caused it. A record is never saved.
 
-use std::{
-    any::Any,
-    collections::{BTreeMap, BTreeSet},
-    rc::Rc,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{console::Effect, event::ToolEvent};
 
@@ -18,6 +14,7 @@ pub const ROOT: usize = 0;
 /// Roughly how much memory a record can use before it's [full](Record::is_full).
 const BYTES_MAX: usize = 32 << 20;
 const OUTPUT_BYTES_MAX: usize = 64 << 10;
+const VALUE_CHARS_MAX: usize = 8;
 
 /// What sort of thing a [`Command`] is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -66,8 +63,6 @@ pub struct Command {
     pub words: Vec<String>,
     /// The variables that were assigned before the words, with their expanded values.
     pub assignments: Vec<(String, String)>,
-    /// The names of all the variables that the command set, as `read` does.
-    pub variables: Vec<String>,
     /// The files after `<`.
     pub inputs: Vec<String>,
     /// The files after `>` or `>>`.
@@ -85,14 +80,15 @@ pub struct Command {
     pub check: Check,
     /// With [`Check::And`], the name of the command after the `&&`, if it has one.
     pub guarded: String,
-    /// The compiled script that this is part of, which only the shell can read, and its index there.
-    pub step: Option<(Rc<dyn Any>, usize)>,
+    /// The variables that the command read although they weren't set and had no default value, each
+    /// with whether the command allows for that, as `${NAME:-}` does.
+    pub unset: BTreeMap<String, bool>,
+    /// The first few characters of a command substitution's value.
+    pub value: Option<String>,
     /// Whether `set -e` was on.
     pub exits_on_error: bool,
     /// The exit status. It's `None` for a tool's line, or for a command that hasn't ended.
     pub status: Option<i32>,
-    /// Whether the shell's status was 0 afterward. Unlike `status`, this is set for a header.
-    pub is_true: bool,
     /// The events that the command reported.
     pub events: Vec<ToolEvent>,
     /// The start of what the command printed on the terminal. It's dropped after a success.
@@ -259,7 +255,6 @@ impl Record {
         };
         while let Some((_, index)) = process.open.pop_if(|(own, _)| *own >= depth) {
             let command = &mut self.commands[index];
-            command.is_true = status == 0;
             if !matches!(command.kind, Kind::Header | Kind::ToolLine) {
                 command.status = Some(status);
             }
@@ -267,6 +262,15 @@ impl Record {
                 command.output = String::new();
             }
             self.bytes += command.size();
+        }
+    }
+
+    /// Gives the running command's latest substitution its value.
+    pub fn finish_substitution(&mut self, value: &str) {
+        let parent = self.process.map_or(ROOT, |id| self.command_of(id));
+        let is_own = |it: &&mut Command| it.kind == Kind::Substitution && it.parent == parent;
+        if let Some(command) = self.commands[parent..].iter_mut().rfind(is_own) {
+            command.value = Some(value.trim().chars().take(VALUE_CHARS_MAX).collect());
         }
     }
 

@@ -54,7 +54,7 @@ pub use kernel::{
     },
 };
 pub use programs::registry::{LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
-pub use shell::{Fork, Route, function_body, last_word, statement_lines};
+pub use shell::{last_word, statement_lines};
 pub use support::{options, wording::linux_error};
 pub use system::{
     archive::archive,

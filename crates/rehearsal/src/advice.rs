@@ -1,6 +1,8 @@
 //! Tells the user how to supply something, by naming the command's option or the page's control.
 //! Each method returns the end of a sentence in the imperative.
 
+use dojo_lesson::ReviewCheck;
+
 use crate::Interface;
 
 impl Interface {
@@ -44,6 +46,14 @@ impl Interface {
                 let (name, value) = assumption.rsplit_once('=').unwrap_or_default();
                 format!("choose Assumptions, and set `{name}` to `{value}`")
             }
+        }
+    }
+
+    pub(crate) fn accept(self, checks: &[ReviewCheck]) -> String {
+        let options: Vec<_> = checks.iter().map(|it| format!("--accept {it}")).collect();
+        match self {
+            Self::Command => format!("add `{}`", options.join(" ")),
+            Self::Page => "choose Accept".to_owned(),
         }
     }
 

@@ -6,7 +6,7 @@ use dojo_cluster::cloudhsm_cli::{Affects, CliCommand};
 use dojo_machine::Extension;
 use dojo_world::{Tool, option_values, probe::Component};
 
-use crate::{run::needs, spelling::is_near};
+use crate::spelling::is_near;
 
 /// The SDK 3 commands that take a user type, a username, and possibly a password, in that order.
 const USER_COMMANDS: [&str; 4] = ["loginHSM", "createUser", "changePswd", "deleteUser"];
@@ -284,6 +284,34 @@ impl Invocation {
             .collect()
     }
 
+    /// Returns the words that could be paths. A subcommand or an option's value often isn't one, so
+    /// with the programs that have them, a path needs a period or a slash.
+    pub(crate) fn paths(&self) -> impl Iterator<Item = &str> {
+        let is_plain = !self.is_cloudhsm() && !["aws", "openssl"].contains(&self.program());
+        let arguments = self.words.iter().zip(self.arguments());
+        arguments
+            .filter(move |(previous, word)| {
+                is_plain
+                    || word.contains(['.', '/'])
+                    || ["-in", "-out", "-key"].contains(&previous.as_str())
+                    || previous.ends_with("path")
+            })
+            .map(|(_, word)| word)
+            .chain(&self.inputs)
+            .filter_map(|word| word.rsplit('=').next())
+            .map(|word| {
+                word.trim_start_matches("file://")
+                    .trim_start_matches("fileb://")
+            })
+            .filter(|word| !word.is_empty() && !word.starts_with('-'))
+    }
+
+    /// Returns `true` for a command that creates a user or gives one a new password.
+    pub(crate) fn sets_password(&self) -> bool {
+        ["createUser", "changePswd"].contains(&self.program())
+            || self.affects(&[Affects::Activation, Affects::Password])
+    }
+
     /// Returns the names and IDs of the users, keys, and AWS resources that this is about.
     pub(crate) fn targets(&self) -> BTreeSet<String> {
         let is_name =
@@ -293,13 +321,19 @@ impl Invocation {
         names.chain(labels).map(str::to_owned).collect()
     }
 
-    /// Returns `false` for a CloudHSM command that only logs in, looks something up, or uses a key.
+    /// Returns `true` for a CloudHSM command that changes the cluster, its users, or its keys.
     pub(crate) fn is_change(&self) -> bool {
-        let is_lookup = regex!(r"^(describe|list|get)(-|[A-Z]|$)");
-        let is_tagging = self.has_any(&["tag-resource", "untag-resource"]);
-        is_tagging
-            || !(self.keywords().any(|it| is_lookup.is_match(it))
-                || needs::of_cloudhsm_command(self).is_empty())
+        let is_lookup = regex!(r"^(describe|list|get|(--)?help)(-|[A-Z]|$)");
+        let is_for_sdk_3 = regex!(r"^(delete|set|share|register)[A-Z]");
+        !self.keywords().any(|it| is_lookup.is_match(it))
+            && (self.program() == "aws"
+                || self
+                    .cli_commands(|it| it.affects.is_some())
+                    .next()
+                    .is_some()
+                || self.sets_password()
+                || self.creates_key()
+                || self.keywords().any(|it| is_for_sdk_3.is_match(it)))
     }
 
     /// Returns `true` for a program whose status 1 means "no".

@@ -15,8 +15,8 @@
 //!   commands that never ran.
 //! - A Bash script goes to a non-interactive shell one top-level command at a time
 //!   (`crates/machine/src/shell/bash/recording.rs`), so that its steps can be skipped or edited.
-//! - A command that isn't completed leaves `Need`s in a ledger, and only those or a `Guess` can put
-//!   a later failure in doubt.
+//! - Whatever the lab can't do goes on one list of gaps (`run/gaps.rs`). A failure is certain only if
+//!   the command is wrong as written, or if no gap comes before it and nothing handles it.
 
 /// Compiles a constant regular expression on first use.
 macro_rules! regex {

@@ -555,7 +555,7 @@ impl Rehearsal {
         };
         let mut state = self.state().clone();
         let (flavour, is_skipped) = (state.lab.world().instance.flavour, action == Action::Skip);
-        state.ledger.start_step(step, flavour, is_skipped);
+        state.start_step(step, flavour, is_skipped);
         state.read_wait(step);
         let (placeholders, values) = (&self.placeholders, &self.plan.values);
         let mut outcome = if is_skipped || step.commands.is_empty() {

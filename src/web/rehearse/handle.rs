@@ -6,8 +6,11 @@ use std::{
 };
 
 use dojo_lab::{Lab, Start};
+use dojo_lesson::ReviewCheck;
 use dojo_machine::Flavour;
-use dojo_rehearsal::{Action, Choices, Input, Interface, Launch, Rehearsal, Source, Status, Stop};
+use dojo_rehearsal::{
+    Action, Choices, Input, Interface, Launch, Rehearsal, Report, Source, Status, Stop,
+};
 use dojo_world::Preset;
 use yew::{platform::spawn_local, prelude::*};
 
@@ -42,6 +45,8 @@ pub(super) struct Session {
     /// The name of the given world that the rehearsal starts from, if any.
     pub state: Option<String>,
     pub rehearsal: Rehearsal,
+    /// The review checks whose new problems the user has accepted. These aren't saved.
+    pub accepted: Vec<ReviewCheck>,
 }
 
 /// The seed is fixed so that the lab's IDs are the same after a reload.
@@ -85,7 +90,12 @@ impl Session {
             flavour,
             state,
             rehearsal,
+            accepted: Vec::new(),
         })
+    }
+
+    pub(super) fn report(&self) -> Report<'_> {
+        Report::of(&self.rehearsal).accepting(self.accepted.clone())
     }
 
     pub(super) fn choices(&self) -> Choices {

@@ -16,7 +16,6 @@ mod values;
 use std::rc::Rc;
 
 use dojo_cluster::assets::Certificates;
-use dojo_rehearsal::Report;
 use yew::prelude::*;
 
 use self::handle::{Handle, Model, Run, Session};
@@ -54,7 +53,7 @@ fn RehearsePage() -> Html {
             None => opening::render(&handle),
         };
     };
-    let report = Report::of(&session.rehearsal);
+    let report = session.report();
     let on_close = handle.clone();
     let runbook = html! {
         <div class="rehearse-runbook">
@@ -80,7 +79,7 @@ fn RehearsePage() -> Html {
                 { resume::render(&handle, session) }
             }
             { steps::render(&handle, session, &report) }
-            { report::conclusion(&report, model.selected) }
+            { report::conclusion(&handle, &report, model.selected) }
         </div>
     };
     let lab = html! { <lab_view::LabView session={Rc::clone(session)} /> };

@@ -7,7 +7,7 @@ use dojo_rehearsal::{Finding, Report, Section, Source, Status, Verdict};
 use dojo_world::Preset;
 use yew::prelude::*;
 
-use super::{NEXT_ACTION, Session};
+use super::{Handle, NEXT_ACTION, Run, Session};
 use crate::web::{
     browser,
     elements::{marked_up, text_element},
@@ -63,7 +63,18 @@ fn verdict_callout(report: &Report) -> Html {
 }
 
 /// Renders the verdict once every step is finished.
-pub(super) fn conclusion(report: &Report, selected: usize) -> Html {
+pub(super) fn conclusion(handle: &Handle, report: &Report, selected: usize) -> Html {
+    let checks = report.unaccepted_checks();
+    let accept = (!checks.is_empty()).then(|| {
+        let handle = handle.clone();
+        let onclick = move |_| {
+            handle.change(Run::Nothing, |session| {
+                session.accepted.extend(&checks);
+                Ok(())
+            });
+        };
+        html! { <Button label="Accept" name="Accept these problems" {onclick} /> }
+    });
     let id = (selected >= report.steps.len()).then_some(AttrValue::from(NEXT_ACTION));
     let variant = if id.is_some() {
         Variant::Primary
@@ -74,7 +85,10 @@ pub(super) fn conclusion(report: &Report, selected: usize) -> Html {
         if !report.totals.contains_key(&Status::ToDo) {
             <div class="form rehearse-conclusion">
                 { verdict_callout(report) }
-                <p><Button {id} {variant} label="Open the report" onclick={|_| open_dialog(DIALOG_ID)} /></p>
+                <p class="row">
+                    <Button {id} {variant} label="Open the report" onclick={|_| open_dialog(DIALOG_ID)} />
+                    { accept }
+                </p>
             </div>
         }
     }
@@ -122,7 +136,7 @@ fn download_report(session: &Session) {
         .map_or("Inferred from the commands", Preset::title);
     let system = system_name(session.rehearsal.starting_world().instance.flavour);
     let start = format!("{} ({system})", session.state.as_deref().unwrap_or(preset));
-    let text = Report::of(&session.rehearsal).to_markdown(&session.name, &start);
+    let text = session.report().to_markdown(&session.name, &start);
     browser::download(&markdown_name(session, "report"), &text);
 }
 

@@ -152,7 +152,8 @@ fn removing_an_approver_leaves_no_spare_and_needs_approval() {
             "hsm-dojo rehearse {runbook} --state copy --dry-run --set 'password={COPY_PASSWORD}'"
         ))
     };
-    let approved = rehearse("remove-admin.md");
+    assert_status(&rehearse("remove-admin.md"), 3);
+    let approved = rehearse("remove-admin.md --accept approvers");
     assert_status(&approved, 0);
     assert_contains(&approved.stdout, "no spare approver");
 
@@ -391,7 +392,7 @@ fn a_runbook_is_not_blamed_for_the_copys_made_up_passwords() {
         "remove-admin.md",
         "--state",
         "copy",
-        "--dry-run",
+        "--accept=approvers",
     ];
     assert_status(&run_dojo(&native, &rehearse), 0);
     let other = ["--set", "password=Another-1"];
@@ -465,7 +466,14 @@ fn the_web_apps_reader_opens_a_copy_before_and_after_a_change() {
 
     let output = run_dojo(
         &native,
-        &["rehearse", "remove-admin.md", "--state", "copy", "--save"],
+        &[
+            "rehearse",
+            "remove-admin.md",
+            "--state",
+            "copy",
+            "--save",
+            "--accept=approvers",
+        ],
     );
     assert_status(&output, 0);
     let conclusion = output

@@ -33,6 +33,7 @@ mod pipelines;
 mod pty;
 mod real_time;
 mod rehearse;
+mod rehearse_advice;
 mod review;
 mod run;
 mod shared_state;

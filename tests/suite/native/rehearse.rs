@@ -14,7 +14,7 @@ use crate::support::{
 #[test]
 fn exit_status_tells_the_results_apart() {
     let output = NativeEnv::new().bash(
-        r#"for code in pwd 'cat nothing' 'echo <a>' 'terraform apply' 'Just text'; do
+        r#"for code in pwd 'cat /tmp' 'echo <a>' 'terraform apply' 'Just text'; do
             echo "    $code" > r.md; hsm-dojo rehearse r.md > /dev/null; echo -n $?
         done"#,
     );
@@ -78,7 +78,7 @@ fn by_default_it_reports_its_changes_without_saving_them() {
 #[test]
 fn options_decide_what_is_assumed_and_what_counts() {
     let output = NativeEnv::new().bash(
-        r"printf '    %s\n' 'kubectl get pods' 'loginHSM CU app Own-Passw0rd' > r.md
+        r"printf '    %s\n' 'loginHSM CU app Own-Passw0rd' 'quit' 'kubectl get pods' > r.md
         hsm-dojo init lab --preset single
         for options in '' --cloudhsm-only '--assume user:app=absent' '--assume colour=red' \
             '--preset single --cloudhsm-only' '--preset single --state lab'; do
@@ -173,14 +173,17 @@ fn heavy_the_verdict_on_a_script_agrees_with_real_bash() {
             hsm-dojo install tools --state lab > /dev/null
             hsm-dojo rehearse rehearsed.sh --state lab --dry-run >&2; echo -n $?
             PATH=$PWD/tools:$PATH bash -x real.sh > real.out 2>&1 && echo -n 0 || echo -n 1
-            grep -q 'error_code": 1' real.out && echo -n ' after an error'
-            grep -q 'username nobody' real.out && echo -n ' and a typo'"#
+            tr -d '\n' < real.out | grep -o 'error_code": 1,[^}}]*' | grep -qv 'already exists' &&
+              echo -n ' after an unexcused error'
+            grep -q 'error_code": 1' real.out && echo -n '.'
+            grep -q '^+* cloudhsm-cli user [cd]' real.out || echo -n ' with no change'"#
         ));
         let verdict = output.stdout[..2].to_owned();
-        // Bash goes on after an error that's handled or lost, but a rehearsal needs a reason to.
+        // The script never creates a user that it deletes, so only creating one twice is excused.
         let allowed: &[&str] = match &output.stdout[2..] {
             "" => &["00", "11"],
-            " after an error" => &["00", "10", "11"],
+            " with no change" => &["00", "30", "11"],
+            "." => &["00", "30", "11"],
             _ => &["10", "30", "11"],
         };
         assert!(

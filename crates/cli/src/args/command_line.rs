@@ -332,6 +332,9 @@ fn parse_subcommand(
                 .collect(),
             files: raw_values(matches, "file").map(Into::into).collect(),
             cloudhsm_only: is_set(matches, "cloudhsm-only"),
+            accepted: raw_values(matches, "accept")
+                .map(|it| lookup::review_check(&it.to_string_lossy()))
+                .collect::<Result<_, _>>()?,
             root: is_set(matches, "root"),
             dry_run: is_set(matches, "dry-run"),
             save: is_set(matches, "save"),

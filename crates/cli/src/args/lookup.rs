@@ -8,9 +8,10 @@ use dojo_cluster::{
     service::ClusterIndex,
 };
 use dojo_lab::course::{self, COURSES, Course, Exercise, drill::Level};
-use dojo_lesson::ReviewStatus;
+use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_machine::Flavour;
 use dojo_world::{Preset, World};
+use strum::VariantNames;
 
 use crate::failure::Failure;
 
@@ -76,6 +77,16 @@ pub(crate) fn kmu_wording(id: &str) -> Result<Wording, Failure> {
 
 pub(crate) fn kmu_wording_ids() -> Vec<&'static str> {
     Wording::ALL.map(Wording::id).to_vec()
+}
+
+/// Parses an `--accept` value.
+pub(crate) fn review_check(name: &str) -> Result<ReviewCheck, Failure> {
+    name.parse()
+        .map_err(|_| unknown_error("check", name, check_ids()))
+}
+
+pub(crate) fn check_ids() -> Vec<&'static str> {
+    ReviewCheck::VARIANTS.to_vec()
 }
 
 /// Parses a `--fail-on` value.

@@ -12,7 +12,7 @@ use clap_complete::Shell;
 use dojo_classroom::results::LessonVersion;
 use dojo_cluster::{aws_cli, cloudhsm_cli, cmu, kmu};
 use dojo_lab::course::{Exercise, drill::Level};
-use dojo_lesson::ReviewStatus;
+use dojo_lesson::{ReviewCheck, ReviewStatus};
 use dojo_store::settings::WorldOptions;
 use dojo_world::Tool;
 
@@ -246,7 +246,7 @@ const JSON_COMMANDS: Scope = Scope::Only(&[
 ]);
 
 /// All command-line options, in the order they appear in the help.
-pub(crate) const FLAGS: [Flag; 47] = [
+pub(crate) const FLAGS: [Flag; 48] = [
     flag(
         "lesson",
         Value::Choice("ID", lookup::lesson_ids),
@@ -440,7 +440,13 @@ pub(crate) const FLAGS: [Flag; 47] = [
         "cloudhsm-only",
         Value::None,
         REHEARSE,
-        "Succeed even if unrelated programs can't be simulated",
+        "Succeed even if the lab lacks programs that aren't CloudHSM's",
+    ),
+    repeatable(
+        "accept",
+        Value::Choice("CHECK", lookup::check_ids),
+        REHEARSE,
+        "Succeed even if the runbook causes a problem that this review check says must be fixed",
     ),
     flag("root", Value::None, REHEARSE, "Run a shell script as root"),
     flag(
@@ -600,6 +606,7 @@ pub(crate) struct RehearseOptions {
     pub files: Vec<PathBuf>,
     pub cleanup: bool,
     pub cloudhsm_only: bool,
+    pub accepted: Vec<ReviewCheck>,
     pub root: bool,
     pub dry_run: bool,
     pub save: bool,

@@ -210,9 +210,9 @@ pub(crate) fn evaluate(target: &Target, mut allow_unsimulated: bool) -> Result<i
         } else {
             &world
         };
-        let gap = world.import.as_ref().and_then(|import| {
+        let gap = world.import.as_ref().and_then(|_| {
             let is_found = condition.is_met(world, cluster) != condition.is_negated;
-            unknown::gap(&condition, is_found, import, cluster)
+            unknown::gap(&condition, is_found, world, cluster)
         });
         // Finding nothing to fix doesn't show that a real cluster has nothing.
         let is_open = is_review && condition.is_negated && world.import.is_some();

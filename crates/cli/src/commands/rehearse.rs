@@ -123,7 +123,7 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     };
 
     report_unused_assumptions(&rehearsal, &assumptions);
-    let mut report = Report::of(&rehearsal);
+    let mut report = Report::of(&rehearsal).accepting(options.accepted.clone());
     if options.cloudhsm_only {
         report = report.cloudhsm_only();
     }

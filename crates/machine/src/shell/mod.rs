@@ -26,8 +26,8 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-pub use self::bash::{Fork, Route, function_body, last_word, statement_lines};
 pub(crate) use self::bash::{Version as BashVersion, quoting};
+pub use self::bash::{last_word, statement_lines};
 pub(crate) use self::pattern::Pattern;
 use self::{bash::Bash, cmd::Cmd};
 use crate::{

@@ -42,12 +42,6 @@ impl Command {
         syntax::invocations(&self.text)
     }
 
-    /// Returns `true` if the command is for an HSM tool, or runs one or the CloudHSM API.
-    pub(crate) fn is_cloudhsm(&self) -> bool {
-        matches!(self.target, Target::Tool(_))
-            || self.invocations().iter().any(Invocation::is_cloudhsm)
-    }
-
     /// Returns `true` if the command starts by saving or testing the previous one's exit status.
     pub(crate) fn tests_status(&self) -> bool {
         let line = self.text.lines().next().unwrap_or_default();
@@ -132,7 +126,7 @@ pub(super) fn is_declared_inert(info: &str) -> bool {
 
 /// Returns `true` if `line` opens a group of shell commands, as opposed to a JSON object.
 fn opens_group(line: &str, next: Option<&str>) -> bool {
-    line.trim() == "{"
+    ["{", "("].contains(&line.trim())
         && next.map(str::trim).is_some_and(|next| {
             next.starts_with('#')
                 || !next.starts_with(['"', '{', '[']) && vocabulary::known_command(next).is_some()

@@ -163,6 +163,10 @@ impl<'a> Finder<'a> {
             .map_or(0, |found| found.end());
         let text = &text[time..];
         let start = start + time;
+        let names_tool =
+            regex!(r"(?i)` \([^`]*\b(cmu|kmu|cloudhsm.cli|\w+_mgmt_util)\b[^`]*\)\.?$")
+                .is_match(text);
+        let may_be_name = may_be_name && !names_tool;
         let (text, code, form) = match regex!(r"^(`+([^`]+)`+)( \([^`]*\))?\.?$").captures(text) {
             Some(found) => (
                 &text[..found[1].len()],
@@ -190,14 +194,17 @@ impl<'a> Finder<'a> {
             && vocabulary::known_command(&code).is_some()
             && !shape::is_sentence(&code);
         let leaves_tool = ["quit", "exit", "logout"].contains(&&*code);
-        let kind = if is_command(&code)
+        let kind = if names_tool && shape::is_synopsis(&code, "") {
+            Kind::Manual
+        } else if is_command(&code)
             || leaves_tool
             || is_marked_as_code
             || unread::has_arguments(&code)
         {
             Kind::Commands
-        } else if unread::is_capitalized(&code)
-            && (shape::has_option(&code) || !regex!(r"^(User|Key|Cluster) ").is_match(&code))
+        } else if names_tool
+            || unread::is_capitalized(&code)
+                && (shape::has_option(&code) || !regex!(r"^(User|Key|Cluster) ").is_match(&code))
             || unread::has_embedded_command(&code)
             || code.contains(" --")
                 && vocabulary::known_command(&code).is_some()
@@ -213,7 +220,11 @@ impl<'a> Finder<'a> {
             code,
             kind,
             is_guess: kind == Kind::Manual,
-            form,
+            form: if kind == Kind::Manual {
+                Form::Unfenced
+            } else {
+                form
+            },
             range: start..start + text.len(),
             ..Step::default()
         });

@@ -69,7 +69,9 @@ pub(super) fn lines(step: &Step) -> Vec<UnreadLine> {
         follows_command &= shape::is_option(text.trim_start_matches(['>', ' ']));
         let reason = if follows_command {
             STRAY_OPTION
-        } else if shape::is_synopsis(bare, &step.title) {
+        } else if shape::is_synopsis(bare, &step.title)
+            && (step.kind, step.form) != (Kind::Manual, Form::Unfenced)
+        {
             continue;
         } else if is_capitalized(text) {
             CAPITAL

@@ -107,7 +107,7 @@ pub(super) fn known_command(line: &str) -> Option<Target> {
         r"java|keytool|python3?|pip3?|pkcs11-tool|cloudhsm-cli|cloudhsm_mgmt_util|key_mgmt_util|",
         r"npm|mvn|gpg|dpkg|jarsigner|",
         r"pwd|id|whoami|hostname|date|head|tail|less|find|which|tee|ln|shred|history|ping|",
-        r"configure(-\w+)?|mstsc|msiexec|copy|dir|del|type)( |$))",
+        r"configure(-\w+)?|mstsc|msiexec|copy|dir|del|type|findstr)( |$))",
     );
     [
         (

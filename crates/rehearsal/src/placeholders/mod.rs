@@ -285,6 +285,10 @@ impl Placeholders {
         Offer::of(placeholder).or_else(|| is_fetched.then(|| Offer::stand_in(placeholder)))
     }
 
+    pub(crate) fn is_near_miss(&self, name: &str) -> bool {
+        self.near_misses.contains(&key(name))
+    }
+
     pub(crate) fn is_secret(&self, key: &str) -> bool {
         self.by_key.get(key).is_some_and(|it| it.is_secret)
     }

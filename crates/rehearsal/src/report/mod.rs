@@ -1,13 +1,18 @@
 //! Summarizes a rehearsal.
 
 pub(crate) mod changes;
+mod harm;
 mod sections;
 mod verdict;
 
 use std::{cell::OnceCell, collections::BTreeMap};
 
 use dojo_base::text::{MASK, escape_bidi, escape_control};
-use dojo_world::review::{self, Review};
+use dojo_lesson::ReviewCheck;
+use dojo_world::{
+    damage::Damage,
+    review::{self, Review},
+};
 use serde::Serialize;
 
 pub use self::{
@@ -20,11 +25,11 @@ use crate::{Finding, Kind, Rehearsal, Status, document::fenced, run::Problem};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Verdict {
-    /// At least one command ran, and every selected command succeeded.
+    /// The document's work was done, and it did no harm.
     Succeeded,
-    /// A command failed.
+    /// The document is certainly wrong.
     Failed,
-    /// Something wasn't simulated or didn't finish, or nothing ran.
+    /// The rehearsal can't prove either one.
     Inconclusive,
 }
 
@@ -56,7 +61,9 @@ pub struct StepReport<'a> {
 pub struct Report<'a> {
     rehearsal: &'a Rehearsal,
     is_cloudhsm_only: bool,
-    new_findings: OnceCell<Vec<review::Finding>>,
+    accepted: Vec<ReviewCheck>,
+    new_findings: OnceCell<Vec<(ReviewCheck, review::Finding)>>,
+    damage: OnceCell<Vec<Damage>>,
     /// Every step, in order.
     pub steps: Vec<StepReport<'a>>,
     /// The number of steps with each status that occurs.
@@ -69,7 +76,9 @@ impl<'a> Report<'a> {
         let mut report = Self {
             rehearsal,
             is_cloudhsm_only: false,
+            accepted: Vec::new(),
             new_findings: OnceCell::new(),
+            damage: OnceCell::new(),
             steps: Vec::new(),
             totals: BTreeMap::new(),
         };
@@ -106,19 +115,13 @@ impl<'a> Report<'a> {
         report
     }
 
-    /// Lets the rehearsal succeed even if programs that no CloudHSM command needs weren't tested.
+    /// Lets the rehearsal succeed even if the lab lacks programs that aren't CloudHSM's.
     #[must_use]
     pub fn cloudhsm_only(self) -> Self {
         Self {
             is_cloudhsm_only: true,
             ..self
         }
-    }
-
-    fn new_findings(&self) -> &[review::Finding] {
-        let before = self.rehearsal.starting_world();
-        (self.new_findings)
-            .get_or_init(|| review::new_findings(before, &self.rehearsal.final_world()))
     }
 
     fn problems(&self) -> impl Iterator<Item = &Problem> {

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use dojo_world::{damage::Comparison, review::status_label};
+use dojo_world::review::status_label;
 use serde::Serialize;
 
 use super::{Report, changes};
 use crate::{
-    Interface, Source, Status,
+    Status,
     run::{Problem, Subject},
     secrets,
 };
@@ -59,50 +59,12 @@ fn line_list(lines: &[usize]) -> String {
     }
 }
 
-/// A problem, with the later lines that repeat it or depend on it.
-struct RootCause<'a> {
-    problem: &'a Problem,
-    repeats: Vec<usize>,
-    dependents: Vec<usize>,
-    affects_cloudhsm: bool,
-}
-
-impl RootCause<'_> {
-    fn section(&self) -> &'static str {
-        match (self.problem.finding.status, self.problem.subject) {
-            (Status::Failed, _) => "failed",
-            (_, Subject::UnreadLine) => "unread",
-            _ if self.affects_cloudhsm => "untested",
-            _ => "unrelated",
-        }
-    }
-
-    fn has_line(&self, line: usize) -> bool {
-        [
-            Some(&self.problem.finding.line),
-            self.repeats.last(),
-            self.dependents.last(),
-        ]
-        .contains(&Some(&line))
-    }
-
-    fn item(&self) -> Item {
-        let finding = &self.problem.finding;
-        let mut item = item(format!("Line {}", finding.line), &finding.explanation);
-        if !self.repeats.is_empty() {
-            item.text += &format!(" The same goes for {}.", line_list(&self.repeats));
-        }
-        if !self.dependents.is_empty() {
-            item.text += &format!(
-                " As a result, {} couldn't be tested.",
-                line_list(&self.dependents)
-            );
-        }
-        if self.section() != "unrelated" {
-            item.command.clone_from(&self.problem.command);
-            item.output.clone_from(&finding.output);
-        }
-        item
+fn section_of(problem: &Problem) -> &'static str {
+    match (problem.finding.status, problem.subject) {
+        (Status::Failed, _) => "failed",
+        (_, Subject::UnreadLine) => "unread",
+        (_, Subject::MissingProgram) => "unrelated",
+        _ => "untested",
     }
 }
 
@@ -110,27 +72,16 @@ impl Report<'_> {
     /// Returns everything that follows the verdict, most important first. This starts the clients in
     /// a copy of the lab, so it's slower than the other methods.
     pub fn sections(&self) -> Vec<Section> {
-        let causes = self.root_causes();
-        let problems = |id, title| {
-            let causes = causes.iter().filter(|cause| cause.section() == id);
-            // A later step can show that something in an earlier one is a password.
-            let items = causes.map(RootCause::item).map(|item| Item {
-                command: self.rehearsal.mask(&item.command),
-                output: self.rehearsal.mask(&item.output),
-                ..item
-            });
-            (id, title, items.collect())
-        };
+        let problems = |id, title| (id, title, self.problem_items(id));
         let before = self.rehearsal.starting_world();
         let after = &self.rehearsal.final_world();
         let masked = |label, text: &str| item(label, self.rehearsal.mask(text));
         let changes = changes::between(before, after);
         let changes = changes.iter().map(|(sign, text)| masked(*sign, text));
-        let damage = Comparison::new(before, after).full();
-        let damage = damage.iter().map(|it| masked("!", it.description()));
+        let damage = self.damage().iter().map(|it| masked("!", it.description()));
         let records = self.rehearsal.records();
         let irreversible = records.flat_map(|record| record.irreversible.iter().copied());
-        let findings = self.new_findings().iter().map(|it| {
+        let findings = self.new_findings().iter().map(|(_, it)| {
             let text = format!("{}. {}", it.title, it.fix);
             masked(status_label(it.status), &text)
         });
@@ -157,61 +108,48 @@ impl Report<'_> {
         .collect()
     }
 
-    /// Says what would make an inconclusive result definite.
-    pub(super) fn way_to_settle(&self) -> Option<String> {
-        let causes = self.root_causes();
-        let first = causes.iter().min_by_key(|it| it.section() == "unrelated")?;
-        let (line, status) = (first.problem.finding.line, first.problem.finding.status);
-        let is_command = self.rehearsal.launch().interface == Interface::Command;
-        let advice = match first.section() {
-            _ if status != Status::NotSimulated => format!("follow the advice for line {line}"),
-            "unrelated" if is_command && !self.is_cloudhsm_only => {
-                "add `--cloudhsm-only`".to_owned()
-            }
-            _ if self.rehearsal.source() != Source::Runbook => {
-                "run the script with your own programs, under `hsm-dojo run`".to_owned()
-            }
-            _ => format!("remove line {line}, or replace it with a command that the lab has"),
-        };
-        Some(format!("To settle it, {advice}."))
-    }
-
-    fn root_causes(&self) -> Vec<RootCause<'_>> {
-        let mut causes: Vec<RootCause> = Vec::new();
-        let mut by_line = BTreeMap::new();
+    /// Lists a section's problems by line. Two share an item only if neither has an error to show.
+    fn problem_items(&self, section: &str) -> Vec<Item> {
+        let mut problems: Vec<_> = self
+            .problems()
+            .filter(|it| section_of(it) == section)
+            .collect();
+        problems.sort_by_key(|it| it.finding.line);
+        let mut groups = Vec::<(&Problem, Vec<usize>)>::new();
         let mut by_error = BTreeMap::new();
-        for problem in self.problems() {
+        for problem in problems {
             let finding = &problem.finding;
-            // Two commands can be wrong in different ways and get the same error.
-            let is_specific =
-                finding.status == Status::Failed || problem.subject == Subject::UnreadLine;
-            let error = (
-                &finding.explanation,
-                is_specific.then_some(&problem.command),
-            );
-            let root: Option<usize> = problem.cause.and_then(|line| by_line.get(&line).copied());
-            let index = root.unwrap_or_else(|| *by_error.entry(error).or_insert(causes.len()));
-            match causes.get_mut(index) {
-                Some(cause) if cause.has_line(finding.line) => {}
-                Some(cause) if root.is_some() => cause.dependents.push(finding.line),
-                Some(cause) => cause.repeats.push(finding.line),
-                None => causes.push(RootCause {
-                    problem,
-                    repeats: Vec::new(),
-                    dependents: Vec::new(),
-                    affects_cloudhsm: false,
-                }),
+            let is_specific = !finding.output.is_empty() || ["failed", "unread"].contains(&section);
+            let details = is_specific.then_some((&problem.command, &finding.output));
+            let index = *(by_error.entry((&finding.explanation, details))).or_insert(groups.len());
+            match groups.get_mut(index) {
+                Some((_, lines)) if lines.last() == Some(&finding.line) => {}
+                Some((_, lines)) => lines.push(finding.line),
+                None => groups.push((problem, vec![finding.line])),
             }
-            causes[index].affects_cloudhsm |= problem.subject == Subject::CloudHsm;
-            by_line.insert(finding.line, index);
         }
-        causes
+        let describe = |(problem, lines): (&Problem, Vec<usize>)| {
+            let mut item = item(format!("Line {}", lines[0]), &problem.finding.explanation);
+            if lines.len() > 1 {
+                item.text += &format!(" The same goes for {}.", line_list(&lines[1..]));
+            }
+            // A later step can show that something in an earlier one is a password.
+            if section != "unrelated" {
+                item.command = self.rehearsal.mask(&problem.command);
+                item.output = self.rehearsal.mask(&problem.finding.output);
+            }
+            item
+        };
+        groups.into_iter().map(describe).collect()
     }
 
     pub(super) fn unrun_commands(&self) -> Vec<Item> {
         let all = self.rehearsal.records().flat_map(|record| &record.unrun);
         // Each call to a function lists the same commands.
-        let distinct: BTreeMap<_, _> = all.collect();
+        let mut distinct: BTreeMap<_, _> = all.collect();
+        for problem in self.problems() {
+            distinct.remove(&(problem.finding.line, problem.command.clone()));
+        }
         let items = distinct.into_iter().map(|((line, command), reason)| Item {
             command: self.rehearsal.mask(command),
             ..item(format!("Line {line}"), *reason)

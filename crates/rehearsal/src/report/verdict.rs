@@ -1,12 +1,12 @@
 //! Counts a rehearsal's CloudHSM commands and states its result.
 
 use dojo_base::text::pluralize;
-use dojo_lesson::ReviewStatus;
-use dojo_world::review::Finding;
 use serde::Serialize;
 
 use super::{Report, Verdict};
-use crate::{Status, run::Subject};
+use crate::{Interface, Status, run::Subject};
+
+const USE_RUN: &str = "To test it on your own machine instead, use `hsm-dojo run`.";
 
 /// How many of the CloudHSM commands that the rehearsal reached had each result. The field names
 /// are JSON keys.
@@ -59,12 +59,6 @@ impl Report<'_> {
         tally
     }
 
-    /// Returns the must-fix review findings that the runbook has caused.
-    pub fn new_harm(&self) -> &[Finding] {
-        let findings = self.new_findings();
-        &findings[..findings.partition_point(|it| it.status == ReviewStatus::MustFix)]
-    }
-
     /// Returns the overall result, and a few sentences that state it.
     pub fn verdict(&self) -> (Verdict, String) {
         let has = |status| self.totals.contains_key(&status);
@@ -76,12 +70,8 @@ impl Report<'_> {
                 .count()
         };
         let unread = count(Subject::UnreadLine, false);
-        let untested = count(Subject::OtherProgram, false);
+        let untested = count(Subject::OtherProgram, false) + count(Subject::MissingProgram, false);
         let has_run = tally.ran > 0 || (has(Status::Ran) && !self.is_cloudhsm_only);
-        let has_doubt = tally.untested > 0
-            || unread > 0
-            || self.rehearsal.records().any(|it| it.cannot_pass)
-            || (untested > 0 && !self.is_cloudhsm_only);
 
         let mut sentences: Vec<_> = tally.sentence().into_iter().collect();
         let others = if sentences.is_empty() {
@@ -103,37 +93,31 @@ impl Report<'_> {
         ] {
             sentences.extend((count > 0).then(|| format!("{}{ending}.", pluralize(count, noun))));
         }
-        let verdict = if has(Status::Failed) {
-            Verdict::Failed
-        } else if has(Status::ToDo) || has_doubt || !has_run {
-            Verdict::Inconclusive
+        let (verdict, conclusion) = if has(Status::Failed) {
+            let is_unreadable = count(Subject::File, true) > 0;
+            (
+                Verdict::Failed,
+                is_unreadable.then(|| "Bash can't run this file.".to_owned()),
+            )
+        } else if has(Status::ToDo) {
+            (
+                Verdict::Inconclusive,
+                Some("The rehearsal isn't finished.".to_owned()),
+            )
+        } else if self.has_doubt() {
+            let text = format!("The result is inconclusive. {}", self.first_obstacle());
+            (Verdict::Inconclusive, Some(text))
+        } else if has_run {
+            sentences
+                .extend((untested == 0).then(|| "Every selected command succeeded.".to_owned()));
+            self.judge_harm()
         } else {
-            Verdict::Succeeded
+            let text = "Inconclusive: no CloudHSM commands were found to run.";
+            (Verdict::Inconclusive, Some(text.to_owned()))
         };
-        let conclusion = match verdict {
-            Verdict::Failed => {
-                (count(Subject::File, true) > 0).then_some("Bash can't run this file.")
-            }
-            Verdict::Succeeded => (untested == 0).then_some("Every selected command succeeded."),
-            _ if has(Status::ToDo) => Some("The rehearsal isn't finished."),
-            _ if has_doubt => Some("The result is inconclusive."),
-            _ => Some("Inconclusive: no CloudHSM commands were found to run."),
-        };
-        sentences.extend(conclusion.map(str::to_owned));
-        if verdict == Verdict::Succeeded {
-            let harm: Vec<_> = self.new_harm().iter().map(|it| &*it.title).collect();
-            if !harm.is_empty() {
-                let count = pluralize(harm.len(), "problem");
-                let titles = self.rehearsal.mask(&harm.join(". "));
-                sentences.push(format!(
-                    "But the runbook causes {count} that must be fixed: {titles}."
-                ));
-            }
-            if has(Status::Manual) || has(Status::Skipped) {
-                sentences.push("Manual and skipped steps weren't tested.".to_owned());
-            }
-        } else if verdict == Verdict::Inconclusive && !has(Status::ToDo) {
-            sentences.extend(self.way_to_settle());
+        sentences.extend(conclusion);
+        if verdict == Verdict::Succeeded && (has(Status::Manual) || has(Status::Skipped)) {
+            sentences.push("Manual and skipped steps weren't tested.".to_owned());
         }
         if self.rehearsal.records().any(|it| it.needs_retired_type) {
             sentences.push(
@@ -142,5 +126,51 @@ impl Report<'_> {
             );
         }
         (verdict, sentences.join(" "))
+    }
+
+    /// Returns `true` if there's a problem that the user hasn't asked to overlook.
+    pub(super) fn has_doubt(&self) -> bool {
+        (self.problems()).any(|it| it.subject != Subject::MissingProgram || !self.is_cloudhsm_only)
+    }
+
+    /// Judges a document whose commands all succeeded.
+    fn judge_harm(&self) -> (Verdict, Option<String>) {
+        let titles: Vec<_> = self.new_harm().into_iter().map(|it| it.1).collect();
+        if titles.is_empty() {
+            return (Verdict::Succeeded, None);
+        }
+        let text = format!(
+            "But the runbook causes {} that must be fixed: {}.",
+            pluralize(titles.len(), "problem"),
+            self.rehearsal.mask(&titles.join(". "))
+        );
+        let checks = self.unaccepted_checks();
+        if checks.is_empty() {
+            return (Verdict::Succeeded, Some(text));
+        }
+        let advice = self.rehearsal.launch().interface.accept(&checks);
+        let text = format!("{text} The result is inconclusive. If you intend that, {advice}.");
+        (Verdict::Inconclusive, Some(text))
+    }
+
+    /// Names the first gap that stands in the way of a pass, and what can be done about it.
+    fn first_obstacle(&self) -> String {
+        let obstacle = (self.problems()).min_by_key(|it| it.subject == Subject::MissingProgram);
+        let Some(problem) = obstacle else {
+            return String::new();
+        };
+        let Some(gap) = &problem.gap else {
+            return format!("See line {} in the report. {USE_RUN}", problem.finding.line);
+        };
+        let is_command = self.rehearsal.launch().interface == Interface::Command;
+        let advice = match problem.subject {
+            Subject::MissingProgram if is_command && self.tally().ran > 0 => {
+                " To judge only the CloudHSM commands, add `--cloudhsm-only`.".to_owned()
+            }
+            _ if gap.has_remedy => String::new(),
+            _ => format!(" {USE_RUN}"),
+        };
+        let text = self.rehearsal.mask(&gap.text);
+        format!("The first gap is on line {}: {text}{advice}", gap.line)
     }
 }

@@ -7,7 +7,7 @@ use dojo_base::{
 use dojo_cluster::secret::Secret;
 use dojo_lab::ReplayRunner;
 
-use super::{StepRun, needs};
+use super::StepRun;
 use crate::{
     Stop, contents,
     document::Answer,
@@ -145,7 +145,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return known.unwrap_or("Rehearsal-passphrase").to_owned();
         }
         let named = call.username();
-        if !needs::sets_password(call) {
+        if !call.sets_password() {
             let current = self.current_password(named.unwrap_or("admin"));
             // A wrong guess mustn't count against the runbook, but a missing user does.
             if named.is_none_or(|name| current.is_none() && self.state.cluster().has_user(name)) {

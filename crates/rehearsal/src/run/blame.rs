@@ -1,23 +1,49 @@
-//! Records each command's result, and traces a failure to an earlier line that could explain it.
+//! Records each command's result.
 
 use std::rc::Rc;
 
 use dojo_base::{
     clock::Era,
-    event::Rejection,
     record::{Kind, ROOT},
 };
 use dojo_lab::ReplayRunner;
 use dojo_world::Tool;
 
 use super::{
-    StepRun, coach, excerpt,
+    StepRun, excerpt,
+    gaps::{Gap, GapKind},
     ledger::{Problem, Subject},
-    needs::{self, Need},
-    site::Site,
+    site::{Site, opens_tool},
     tree::Tree,
 };
-use crate::{Finding, Source, Status, invocation::Invocation, irreversible};
+use crate::{Finding, Source, Status, irreversible};
+
+/// What to say about a command that didn't succeed.
+#[derive(Clone, Debug)]
+pub(super) struct Diagnosis {
+    pub status: Status,
+    pub explanation: String,
+    /// The gap that the command ran into, or else the first one before it.
+    pub gap: Option<Gap>,
+}
+
+impl Diagnosis {
+    pub(super) fn certain(explanation: impl Into<String>) -> Self {
+        Self {
+            status: Status::Failed,
+            explanation: explanation.into(),
+            gap: None,
+        }
+    }
+
+    pub(super) fn of_gap(status: Status, gap: Gap) -> Self {
+        Self {
+            status,
+            explanation: gap.text.clone(),
+            gap: Some(gap),
+        }
+    }
+}
 
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Takes note of what a command does, whatever its result.
@@ -40,14 +66,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             _ => {}
         }
         match call.program() {
-            "set" if call.has("+e") || call.has("-e") => {
-                self.state.tolerates_errors = call.has("+e");
-            }
-            "trap" => {
-                self.state.tolerates_errors |= call.has("ERR");
-                if self.state.read_as == Source::BashScript && !self.trace.is_ending {
-                    self.state.trap = Some(self.trace.source.clone());
-                }
+            "trap" if self.state.read_as == Source::BashScript && !self.trace.is_ending => {
+                self.state.trap = Some(self.trace.source.clone());
             }
             "" | "export" if let Some(user) = call.login() => {
                 self.state.login = Some(user.to_owned());
@@ -72,170 +92,119 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if (is_sdk_3 || creates_old_type) && index != ROOT && !tree.has_failed(index) {
             self.state.ledger.current.needs_retired_type = true;
             if creates_old_type && self.state.guesses.contains_key("era") {
-                let explanation = format!(
-                    "AWS no longer creates `hsm1.medium` clusters. This ran only because the \
-                     rehearsal guessed that it's 2023. If that's what you want to test, {}.",
-                    self.state.launch.interface.assume("era=2023")
-                );
-                self.add_problem(site, Status::Inconclusive, &explanation, None);
+                let text = "AWS no longer creates `hsm1.medium` clusters. This ran only because the \
+                            rehearsal guessed that it's 2023.";
+                self.report_assumption(site, text, "era=2023");
             }
         }
+        if call.is_api("delete-cluster") && self.state.guesses.contains_key("cluster") {
+            let text = "The rehearsal guessed that the cluster has no HSMs, because AWS won't delete \
+                        one that does, and nothing here deletes them.";
+            self.report_assumption(site, text, "cluster=no-hsm");
+        }
+        self.state.has_missed_tool &= !opens_tool(call);
     }
 
-    /// Lists what could explain the failure of `index`, most specific first.
-    pub(super) fn needs(&self, tree: &Tree, index: usize, site: &Site) -> Vec<Need> {
-        let (call, rejection) = (&tree.calls[index], tree.rejection(index));
-        let mut found: Vec<_> = match index {
-            ROOT => needs::variables(&site.written).collect(),
-            _ => tree
-                .lineage(index)
-                .flat_map(|at| needs::variables(&tree[at].source))
-                .collect(),
+    /// Reports a command that works only with an `assumption` that the user hasn't confirmed.
+    fn report_assumption(&mut self, site: &Site, text: &str, assumption: &str) {
+        let advice = self.state.launch.interface.assume(assumption);
+        let text = format!("{text} If that's what you want to test, {advice}.");
+        let gap = Gap {
+            has_remedy: true,
+            ..Gap::new(site.line, GapKind::Input, text)
         };
-        // A tool reads its commands from these.
-        let scripts = tree.lineage(index).skip(1).flat_map(|at| &tree[at].inputs);
-        found.extend(scripts.map(|path| needs::file(path)));
-        found.extend(call.option("--approval").map(needs::file));
-        if rejection.is_some_and(|it| coach::is_always_wrong(it) && it.program != "openssl") {
-            return found;
-        }
-        found.extend((site.tool.or(call.started_tool())).map(|_| Need::Contents));
-        let searched = needs::paths(call).filter(|_| call.program() == "grep");
-        let users = needs::users(call, &tree[index].events).chain(searched);
-        found.extend(users.map(|name| Need::User(name.to_lowercase())));
+        self.add_problem(site, Diagnosis::of_gap(Status::Inconclusive, gap));
+    }
 
-        // OpenSSL's missing key or certificate is a file, not something on an HSM.
-        let is_general = |it: &Rejection| ["shell", "openssl"].contains(&it.program);
-        if let Some(rejection) = rejection.filter(|it| !is_general(it))
-            && let Some(state) = needs::of_rejection(rejection.reason)
-        {
-            found.extend(state);
-            return found;
-        }
-        let paths: Vec<_> = site.calls.iter().flat_map(needs::paths).collect();
-        found.extend(paths.iter().map(|path| needs::file(path)));
-        let outputs = call.outputs.iter().map(String::as_str);
-        for path in paths.iter().copied().chain(outputs) {
-            let directory = path.rsplit('/').nth(1).filter(|name| name.len() > 1);
-            found.extend(directory.map(needs::file));
-        }
-
-        if rejection.is_none_or(is_general)
-            && (site.is_cloudhsm || call.mentions("/opt/cloudhsm") || call.has("cloudhsm-client"))
-        {
-            found.push(Need::Client);
-        }
-        let is_missing = |path: &&str| {
-            (!site.is_cloudhsm || path.contains(['.', '/'])) && !self.state.has_file(path)
+    /// Diagnoses a failure that's certain only if there's no gap before it.
+    pub(super) fn unless_gap(&self, explanation: String) -> Diagnosis {
+        let Some(gap) = self.state.ledger.gaps().first() else {
+            return Diagnosis::certain(explanation);
         };
-        if paths.iter().any(is_missing) {
-            found.extend([Need::WorkingDirectory, Need::DescribedFiles]);
-            found.extend((!site.is_cloudhsm).then_some(Need::ProjectFiles));
-        }
-        found
-    }
-
-    /// Reports a problem with `status`, unless an earlier line should have supplied one of `needs`.
-    pub(super) fn report_unless_caused(
-        &mut self,
-        site: &Site,
-        status: Status,
-        explanation: &str,
-        needs: &[Need],
-    ) {
-        if let Some((need, line)) = self.state.ledger.find_gap(needs) {
-            self.report_dependent(site, &need.describe(), line);
-        } else if status == Status::Failed || !self.report_misspelling(site) {
-            self.report(site, status, explanation);
+        // Any other gap has a finding of its own.
+        let details = match gap.kind {
+            GapKind::Tolerated => format!(": {}", gap.text),
+            _ => ".".to_owned(),
+        };
+        Diagnosis {
+            status: Status::Inconclusive,
+            explanation: format!(
+                "{explanation} This might be only a result of line {}{details}",
+                gap.line
+            ),
+            gap: Some(gap.clone()),
         }
     }
 
-    /// Reports a command that couldn't be tested for lack of something from `line`.
-    pub(super) fn report_dependent(&mut self, site: &Site, need: &str, line: usize) {
-        if !self.report_misspelling(site) {
-            let need = self.mask(need);
-            let input = self.state.unknown_inputs.get(&line);
-            self.state.ledger.current.cannot_pass |= input.is_some();
-            let explanation = input.cloned().unwrap_or_else(|| {
-                format!(
-                    "This needs {need} from line {line}, which the rehearsal couldn't complete."
-                )
-            });
-            self.record(site, Status::Inconclusive, &explanation, Some(line));
+    /// Reports a command that couldn't be tested because of `gap`.
+    pub(super) fn report_gap(&mut self, site: &Site, status: Status, gap: Gap) {
+        self.report(site, Diagnosis::of_gap(status, gap));
+    }
+
+    pub(super) fn report_failure(&mut self, site: &Site, explanation: &str) {
+        self.report(site, Diagnosis::certain(explanation));
+    }
+
+    /// Reports a command that didn't succeed. If it's misspelled, that outweighs any gap.
+    pub(super) fn report(&mut self, site: &Site, diagnosis: Diagnosis) {
+        self.state.has_missed_tool |= site.calls.iter().any(opens_tool);
+        let is_uncertain = diagnosis.status != Status::Failed && diagnosis.gap.is_some();
+        let diagnosis =
+            (is_uncertain.then(|| self.misspelling(site)).flatten()).unwrap_or(diagnosis);
+        let gap = match &diagnosis.gap {
+            Some(gap) if gap.line == site.line => Some(Gap {
+                source: site.written.clone(),
+                ..gap.clone()
+            }),
+            None if diagnosis.status == Status::Failed => Some(Gap::new(
+                site.line,
+                GapKind::Failure,
+                "This command failed.",
+            )),
+            _ => None,
+        };
+        if let Some(gap) = gap {
+            self.state.ledger.add_gap(gap);
         }
+        self.add_problem(site, diagnosis);
     }
 
-    pub(super) fn report(&mut self, site: &Site, status: Status, explanation: &str) {
-        self.record(site, status, explanation, None);
-    }
-
-    fn record(&mut self, site: &Site, status: Status, explanation: &str, cause: Option<usize>) {
-        let missing = |path: &str| !self.state.has_file(path);
-        let undone = needs::left_undone(&site.calls, site.tool.is_some(), missing);
-        self.state.ledger.set_gaps(Some(site.line), undone);
-        if status != Status::Failed {
-            self.note_untested_wait(site);
-        }
-        self.add_problem(site, status, explanation, cause);
-    }
-
-    fn add_problem(
-        &mut self,
-        site: &Site,
-        status: Status,
-        explanation: &str,
-        cause: Option<usize>,
-    ) {
+    pub(super) fn add_problem(&mut self, site: &Site, diagnosis: Diagnosis) {
+        let Diagnosis {
+            status,
+            explanation,
+            gap,
+        } = diagnosis;
         self.set_status(site, status);
 
-        // A loop repeats a problem, and one problem often affects the rest of its line.
-        let subject = if site.is_cloudhsm {
-            Subject::CloudHsm
-        } else {
-            Subject::OtherProgram
-        };
-        let problems = &self.state.ledger.current.problems;
-        let mut on_line = problems.iter().filter(|it| it.finding.line == site.line);
-        if on_line.any(|it| {
-            it.finding.explanation == explanation || (cause.is_some() && !site.is_cloudhsm)
-        }) {
+        // A loop repeats a problem.
+        let mut problems = self.state.ledger.current.problems.iter();
+        if problems.any(|it| it.finding.line == site.line && it.finding.explanation == explanation)
+        {
             return;
         }
-        let output = match status {
-            Status::NotSimulated => String::new(),
-            _ => excerpt::of_error(&self.mask(&site.output)),
-        };
+        let lacks_program = status == Status::NotSimulated
+            && gap.as_ref().is_some_and(|it| it.kind == GapKind::Program);
         let problem = Problem {
             finding: Finding {
                 line: site.line,
                 status,
-                explanation: explanation.to_owned(),
-                output,
+                explanation,
+                output: if lacks_program {
+                    String::new()
+                } else {
+                    excerpt::of_error(&self.mask(&site.output))
+                },
             },
             command: excerpt::abridge(self.mask(&site.written).lines()),
-            subject,
-            cause,
+            subject: match (site.is_cloudhsm, lacks_program) {
+                (true, _) => Subject::CloudHsm,
+                (false, true) => Subject::MissingProgram,
+                (false, false) => Subject::OtherProgram,
+            },
+            gap,
         };
         self.state.ledger.current.problems.push(problem);
-    }
-
-    /// Records a success. What the command wrote is only as reliable as what it read.
-    pub(super) fn report_success(&mut self, call: &Invocation, doubt: Option<usize>) {
-        if doubt.is_some()
-            && let Some((_, path)) = call.copied()
-        {
-            let mut written = needs::of_other_program(call);
-            written.push(needs::file(path));
-            self.state.ledger.set_gaps(doubt, written);
-        }
-        for need in needs::replaced_by(call) {
-            // A tool is running and logged in, whatever its files were.
-            let is_sound = matches!(need, Need::RunningTool | Need::Login)
-                || self.has_sound_placeholder(&need);
-            self.state
-                .ledger
-                .set_gaps(doubt.filter(|_| !is_sound), [need]);
-        }
     }
 
     pub(super) fn set_status(&mut self, site: &Site, status: Status) {

@@ -8,17 +8,14 @@ use dojo_cluster::{
 };
 use dojo_lab::ReplayRunner;
 
-use super::{
-    StepRun,
-    needs::{self, Need},
-};
-use crate::Stop;
+use super::{StepRun, gaps::GapKind};
+use crate::{Stop, invocation::file_name};
 
 const TRUST_ANCHOR: &str = "/opt/cloudhsm/etc/customerCA.crt";
 
 struct Chore {
-    /// The chore is done only if an untested step could have supplied one of these.
-    needs: Vec<Need>,
+    /// The chore is done only if an untested step mentions one of these, which are in lowercase.
+    cues: Vec<String>,
     command: String,
     description: &'static str,
 }
@@ -31,17 +28,19 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return Ok(());
         }
         for chore in self.chores() {
-            let ledger = &self.state.ledger;
-            let Some((_, line)) = ledger
-                .find_gap(&chore.needs)
-                .filter(|(_, line)| !ledger.has_failed(*line))
-            else {
+            let mut gaps = self.state.ledger.gaps().iter();
+            let gap = gaps.rfind(|gap| {
+                let source = gap.source.to_lowercase();
+                matches!(gap.kind, GapKind::Program | GapKind::Tolerated)
+                    && chore.cues.iter().any(|cue| source.contains(cue))
+            });
+            let Some(line) = gap.map(|it| it.line) else {
                 continue;
             };
+            if !self.state.chores.insert(chore.description) {
+                continue;
+            }
             self.enter(&chore.command, &chore.command).await?;
-            self.state
-                .ledger
-                .set_gaps(None, chore.needs.into_iter().take(1));
             self.outcome.note(&format!(
                 "The rehearsal {}, assuming that line {line} does.",
                 chore.description
@@ -63,7 +62,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                     .filter(|path| !exists(path) && !path.contains(['$', '\'']))
             {
                 chores.push(Chore {
-                    needs: vec![needs::file(path), Need::Csr],
+                    cues: vec![file_name(path).to_lowercase(), "csr".to_owned()],
                     command: format!(
                         "aws cloudhsmv2 describe-clusters --region {REGION} --filters clusterIds={} \
                          --output text --query 'Clusters[0].Certificates.ClusterCsr' > '{path}'",
@@ -79,7 +78,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             }
             if !exists(TRUST_ANCHOR) && exists("customerCA.crt") {
                 chores.push(Chore {
-                    needs: vec![needs::file(TRUST_ANCHOR)],
+                    cues: vec![file_name(TRUST_ANCHOR).to_lowercase()],
                     command: format!("sudo cp customerCA.crt {TRUST_ANCHOR}"),
                     description: "installed the issuing certificate",
                 });
@@ -89,7 +88,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                     lab.world().account().zip(lab.world().record_of(cluster))
             {
                 chores.push(Chore {
-                    needs: vec![Need::SecurityGroup],
+                    cues: vec!["security group".to_owned()],
                     command: format!(
                         "aws ec2 modify-instance-attribute --region {REGION} --instance-id {INSTANCE} \
                          --groups {} {}",

@@ -3,17 +3,34 @@
 
 use dojo_base::{
     copying::CopyMistake,
-    event::{Rejection, ToolEvent},
+    event::{Clue, Rejection, ToolEvent},
     reason::Reason,
 };
 use dojo_lab::course::Scene;
 use dojo_reference::{Cause, diagnose};
+
+use crate::invocation::Invocation;
 
 pub(super) fn rejections(events: &[ToolEvent]) -> impl Iterator<Item = &Rejection> {
     events.iter().filter_map(|event| match event {
         ToolEvent::CommandRejected(rejection) => Some(rejection),
         _ => None,
     })
+}
+
+/// Returns the HSM users that a failed command names or logged in as.
+pub(super) fn users<'a>(
+    call: &'a Invocation,
+    events: &'a [ToolEvent],
+) -> impl Iterator<Item = &'a str> {
+    let involved = rejections(events).flat_map(|rejection| {
+        let logins = rejection.clues.iter().filter_map(|clue| match clue {
+            Clue::Login { user, .. } => Some(user.as_str()),
+            _ => None,
+        });
+        logins.chain(rejection.user.as_deref())
+    });
+    call.username().into_iter().chain(involved)
 }
 
 /// Returns `true` if the command is wrong whatever values its variables have.

@@ -5,7 +5,12 @@ use dojo_cluster::cloudhsm_cli::Affects;
 use dojo_lab::ReplayRunner;
 use dojo_world::{Tool, probe::Component, review::evidence::Topic};
 
-use super::{StepRun, coach, site::Site, tree::Tree};
+use super::{
+    StepRun, coach,
+    gaps::{Gap, GapKind},
+    site::Site,
+    tree::Tree,
+};
 use crate::invocation::Invocation;
 
 /// The errors that could mean that the key lists left something out.
@@ -13,7 +18,7 @@ const ABOUT_MISSING_KEYS: [Reason; 2] = [Reason::NoKey, Reason::NoObject];
 
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Says what the files didn't show and which one to add, if the command at `index` needs it.
-    pub(super) fn unknown_behind(&self, tree: &Tree, index: usize, site: &Site) -> Option<String> {
+    pub(super) fn unknown_behind(&self, tree: &Tree, index: usize, site: &Site) -> Option<Gap> {
         let import = self.state.lab.world().import.as_ref()?;
         let (call, rejection) = (&tree.calls[index], tree.rejection(index));
         if !tree.is_cloudhsm(index) || rejection.is_some_and(coach::is_always_wrong) {
@@ -30,10 +35,17 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             topics.push(Topic::AllKeys);
         }
         let gap = topics.into_iter().find_map(|topic| import.gap(topic))?;
-        Some(format!(
-            "The result depends on something that this copy of a real cluster doesn't know. {}. {}",
-            gap.reason, gap.advice
-        ))
+        let error = has_failed.then(|| self.explain(tree, index) + " ");
+        let text = format!(
+            "{}The result depends on something that this copy of a real cluster doesn't know. {}. {}",
+            error.unwrap_or_default(),
+            gap.reason,
+            gap.advice
+        );
+        Some(Gap {
+            has_remedy: !gap.advice.is_empty(),
+            ..Gap::new(site.line, GapKind::Input, text)
+        })
     }
 }
 

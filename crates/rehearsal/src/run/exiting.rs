@@ -4,28 +4,22 @@ use std::rc::Rc;
 
 use dojo_lab::{Input, ReplayRunner};
 
-use super::{State, StepRun, Trace, Unrun};
+use super::{StepRun, Trace, Unrun, gaps::GapKind};
 use crate::{Source, Status, Stop, document::Command};
 
-impl State {
-    /// Returns `true` if nothing has changed, and no failure explains that.
-    pub(super) fn has_skipped_every_change(&self) -> bool {
-        let mut problems = self.ledger.records().flat_map(|record| &record.problems);
-        !self.has_changed && problems.all(|it| it.finding.status != Status::Failed)
-    }
-}
-
 impl<R: ReplayRunner> StepRun<'_, R> {
-    /// Handles a statement that would have ended the shell. `doubt` is a line that could be why.
-    /// `earlier_problems` is how many problems the step had before the statement.
+    /// Handles a statement that would have ended the shell. `earlier_problems` is how many problems
+    /// the step had before the statement.
     ///
-    /// The rehearsal continues past a failure that's only due to a program that the lab lacks.
-    pub(super) fn note_exit(&mut self, doubt: Option<usize>, earlier_problems: usize) {
-        let line = self.trace.line;
+    /// The rehearsal continues past a failure that may only be due to a program that the lab lacks,
+    /// or to a guess, so that the rest is still tested.
+    pub(super) fn note_exit(&mut self, earlier_problems: usize) {
+        let (line, ledger) = (self.trace.line, &self.state.ledger);
+        let problems = &ledger.current.problems[earlier_problems..];
         if self.state.read_as != Source::BashScript {
             let is_logout = ["exit", "logout"].contains(&self.trace.text.trim());
             if !self.trace.has_failed
-                && doubt.is_none()
+                && problems.is_empty()
                 && (self.state.read_as != Source::Runbook || !is_logout)
             {
                 self.state.exit_line = Some(line);
@@ -33,20 +27,20 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return;
         }
 
-        let problems = &self.state.ledger.current.problems[earlier_problems..];
-        let lacks_input = |line: &usize| self.state.unknown_inputs.contains_key(line);
-        let missing_input = problems.iter().filter_map(|it| it.cause).find(lacks_input);
-        self.state.exit_doubt = if problems
+        let mut causes = problems.iter().filter_map(|it| it.gap.as_ref());
+        let lacks_input = ledger.find_gap(&[GapKind::Input]).is_some()
+            || causes.any(|gap| gap.kind == GapKind::Tolerated);
+        self.state.is_exit_in_doubt = if problems
             .iter()
             .any(|it| it.finding.status == Status::Failed)
         {
-            None
-        } else if self.trace.stopped.is_some() {
-            Some(line)
-        } else if !self.trace.has_failed {
-            doubt
-        } else if missing_input.is_some() {
-            missing_input
+            false
+        } else if !self.trace.has_failed && self.trace.stopped.is_none() {
+            ledger
+                .find_gap(&[GapKind::Program, GapKind::Input])
+                .is_some()
+        } else if lacks_input {
+            true
         } else {
             return;
         };
@@ -59,11 +53,15 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return false;
         };
         self.outcome.status = self.outcome.status.max(Status::Skipped);
-        if self.state.exit_doubt.is_none() {
-            let text = "The script exits here, so the commands after it didn't run.";
-            self.warn(line, text);
-        }
-        let reason = self.state.exit_doubt.map_or(Unrun::AfterExit, Unrun::Doubt);
+        let reason = if self.state.is_exit_in_doubt {
+            Unrun::Doubt
+        } else {
+            self.warn(
+                line,
+                "The script exits here, so the commands after it didn't run.",
+            );
+            Unrun::AfterExit
+        };
         self.check_unrun_command(command, reason);
         true
     }
@@ -80,9 +78,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 ..Trace::default()
             };
             self.state.restart_record();
-            if let Some(doubt) = self.state.exit_doubt {
+            if self.state.is_exit_in_doubt {
                 for call in std::mem::take(&mut self.trace.preview) {
-                    self.check_unrun(&call, Unrun::Doubt(doubt));
+                    self.check_unrun(&call, Unrun::Doubt);
                 }
             } else {
                 self.run_to_prompt(Input::EndOfInput).await?;

@@ -1,83 +1,82 @@
-//! Says why a command failed.
+//! Says why a command failed, and whether that's certainly the document's fault.
 
-use dojo_base::{console::TIME_SKIPPED, event::Rejection, reason::Reason};
-use dojo_cluster::{
-    hsm::is_valid_user_name,
-    service::{KMS_USER, KeyStore},
-};
+use dojo_base::{console::TIME_SKIPPED, reason::Reason, record::Kind};
+use dojo_cluster::{hsm::is_valid_user_name, service::KeyStore};
 use dojo_lab::{ReplayRunner, course::Scene};
 
-use super::{Need, StepRun, coach, needs, site::Site, tree::Tree};
+use super::{
+    StepRun,
+    blame::Diagnosis,
+    coach,
+    gaps::{Gap, GapKind},
+    site::Site,
+    tree::Tree,
+};
 use crate::{Source, Status, document::STRAY_OPTION};
 
 const POWERSHELL: &str = "The lab simulates only a little of PowerShell, so this may work on a real \
     machine. To test the script there, use `hsm-dojo install`.";
 
-const GUESSED: &str =
-    "The rehearsal guessed that this block has commands. Label it `shell` or `output`.";
+const ZERO: &str = "`(( ))` has status 1 when its result is 0, and that ends a script that uses \
+    `set -e`. Use an assignment such as `n=$((n + 1))` instead.";
 
 impl<R: ReplayRunner> StepRun<'_, R> {
-    /// Reports a failure that might not be the runbook's fault. Returns `false` if it is.
-    pub(super) fn report_if_in_doubt(
-        &mut self,
-        tree: &Tree,
-        index: usize,
-        site: &Site,
-        doubt: Option<usize>,
-    ) -> bool {
+    /// Decides what the failure of `index` shows.
+    pub(super) fn diagnose(&self, tree: &Tree, index: usize, site: &Site) -> Diagnosis {
         let rejection = tree.rejection(index);
-        let is_miscopied = tree.copy_mistake().is_some();
-        if self.step.is_guess && !site.is_cloudhsm && rejection.is_some() && !is_miscopied {
-            self.report(site, Status::Inconclusive, GUESSED);
-            return true;
-        } else if is_miscopied
-            || self.has_impossible_user(tree, index)
-            || rejection.is_some_and(|it| coach::is_misspelled(it) || it.command.starts_with('-'))
-        {
-            return false;
-        }
-        let needs = self.needs(tree, index, site);
-        self.report_sources(&needs);
-        if self.state.ledger.find_gap(&needs).is_some() {
-            self.report_unless_caused(site, Status::Inconclusive, "", &needs);
-        } else if let Some(line) = doubt {
-            self.report_dependent(site, "a result", line);
-        } else if let Some(text) = self.missing_from_caller(tree, index) {
-            let line = self.note_input(site.line, text);
-            self.report_dependent(site, "a result", line);
-        } else if self.state.read_as != Source::Runbook
+        let is_powershell = self.state.read_as != Source::Runbook
             && self.is_at_powershell()
-            && rejection.is_none_or(|it| it.program == "shell")
-        {
-            self.report(site, Status::Inconclusive, POWERSHELL);
-        } else if let Some((status, explanation)) = self.guess_behind(tree, index) {
-            self.report_unless_caused(site, status, &self.mask(&explanation), &[]);
+            && rejection.is_none_or(|it| it.program == "shell");
+        let guessed = |status, text: &str| {
+            let gap = Gap {
+                has_remedy: status == Status::Inconclusive,
+                ..Gap::new(site.line, GapKind::Failure, self.mask(text))
+            };
+            Diagnosis::of_gap(status, gap)
+        };
+        let lack = || {
+            (self.missing_file(tree, index, site.line))
+                .or_else(|| self.missing_from_caller(tree, index, site.line))
+        };
+        if self.is_wrong_as_written(tree, index, site) {
+            Diagnosis::certain(self.explain(tree, index))
+        } else if is_powershell {
+            guessed(Status::Inconclusive, POWERSHELL)
+        } else if let Some((status, text)) = self.guess_behind(tree, index) {
+            guessed(status, &text)
+        } else if let Some(gap) = lack() {
+            Diagnosis::of_gap(Status::Inconclusive, gap)
         } else {
-            return false;
+            self.unless_gap(self.explain(tree, index))
         }
-        true
+    }
+
+    /// Returns `true` if the command's own text would fail on every cluster.
+    fn is_wrong_as_written(&self, tree: &Tree, index: usize, site: &Site) -> bool {
+        let is_wrong = tree.rejection(index).is_some_and(|it| {
+            let has_own_values =
+                site.is_cloudhsm && self.made_up_value_in(&tree.calls[index]).is_none();
+            it.command.starts_with('-')
+                || (site.is_literal && coach::is_misspelled(it))
+                || (site.is_literal && has_own_values && coach::is_always_wrong(it))
+        });
+        !self.step.is_guess
+            && (is_wrong || tree.copy_mistake().is_some() || self.has_impossible_user(tree, index))
     }
 
     fn has_impossible_user(&self, tree: &Tree, index: usize) -> bool {
-        needs::users(&tree.calls[index], &tree[index].events).any(|name| {
+        coach::users(&tree.calls[index], &tree[index].events).any(|name| {
             regex!(r"^\w[\w.-]*$").is_match(name)
                 && !is_valid_user_name(name)
                 && self.state.source.contains(name)
         })
     }
 
-    /// Names the operation that a script didn't wait for, if that could be why `index` failed.
-    fn wait_behind(&self, tree: &Tree, index: usize) -> Option<String> {
-        let could_be = |it: &Rejection| {
-            needs::of_rejection(it.reason).is_none_or(|needs| needs.contains(&Need::Wait))
-                && !coach::is_misspelled(it)
-        };
-        self.missing_wait()
-            .filter(|_| tree.rejection(index).is_none_or(could_be))
-    }
-
     pub(super) fn explain(&self, tree: &Tree, index: usize) -> String {
         let (command, rejection) = (&tree[index], tree.rejection(index));
+        if command.kind == Kind::Header && command.exits_on_error && rejection.is_none() {
+            return ZERO.to_owned();
+        }
         if let Some(mistake) = tree.copy_mistake() {
             return mistake.to_owned();
         }
@@ -102,7 +101,8 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .filter(|_| diagnosis.is_none() || !rejection.is_some_and(coach::is_always_wrong))
             .map(|notice| self.mask(notice));
         let hint = self.hint(tree, index).map(|text| self.mask(&text));
-        let parts = [diagnosis, details, hint, self.wait_behind(tree, index)];
+        let wait = (self.missing_wait()).filter(|_| !rejection.is_some_and(coach::is_always_wrong));
+        let parts = [diagnosis, details, hint, wait];
         let parts: Vec<_> = parts.into_iter().flatten().collect();
         match tree.calls[index].program() {
             _ if !parts.is_empty() => parts.join(" "),
@@ -133,14 +133,14 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         }
         let is_guess =
             self.state.guesses.contains_key("key-store") || self.state.has_stand_in_password;
-        let status = if is_guess {
-            Status::Inconclusive
+        let text = "The key store failed to connect. Check that AWS KMS has the current password \
+            for `kmsuser`, and that `kmsuser` is logged out.";
+        let site = self.site(tree, index);
+        if is_guess {
+            let gap = Gap::new(site.line, GapKind::Failure, text);
+            self.report_gap(&site, Status::Inconclusive, gap);
         } else {
-            Status::Failed
-        };
-        let explanation = "The key store failed to connect. Check that AWS KMS has the current \
-            password for `kmsuser`, and that `kmsuser` is logged out.";
-        let needs = [Need::User(KMS_USER.to_owned()), Need::Cluster];
-        self.report_unless_caused(&self.site(tree, index), status, explanation, &needs);
+            self.report(&site, self.unless_gap(text.to_owned()));
+        }
     }
 }

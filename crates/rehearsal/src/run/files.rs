@@ -1,19 +1,19 @@
-//! Recognizes the files that a script expects its caller to have.
+//! Recognizes the files that a document expects its reader to have.
 
 use dojo_base::reason::Reason;
 use dojo_lab::ReplayRunner;
 
-use super::{StepRun, needs, tree::Tree};
+use super::{
+    StepRun,
+    gaps::{Gap, GapKind},
+    tree::Tree,
+};
 use crate::{Source, invocation::file_name, spelling::is_near};
 
 impl<R: ReplayRunner> StepRun<'_, R> {
-    /// Names the file that the command at `index` failed to read, if the caller has to supply it.
-    pub(super) fn unread_file(&self, tree: &Tree, index: usize) -> Option<String> {
-        // A runbook's reader would see the error, unless a pipeline or `$(...)` hides it.
-        if self.state.read_as != Source::BashScript && !tree.is_inner(index) {
-            return None;
-        }
-        let output = &tree[index].output;
+    /// Names the file that the command at `index` failed to read, if the reader has to supply it.
+    pub(super) fn missing_file(&self, tree: &Tree, index: usize, line: usize) -> Option<Gap> {
+        let (call, output) = (&tree.calls[index], &tree[index].output);
         let reason = tree.rejection(index).map(|it| it.reason);
         // Most Unix programs report no event when they can't open a file.
         let says_missing = output.contains("No such file");
@@ -21,16 +21,18 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             (says_missing && output.contains(*path))
                 || (reason == Some(Reason::FileRead) && path.contains('.'))
         };
-        let destination = tree.calls[index].copied().map(|(_, to)| to);
-        needs::paths(&tree.calls[index])
+        let destination = call.copied().map(|(_, to)| to);
+        call.paths()
             .filter(|path| is_culprit(path) && Some(*path) != destination)
-            .find_map(|path| self.callers_file(path))
+            .find_map(|path| self.readers_file(path, line, call.program() != "cd"))
     }
 
-    /// Like [`Self::unread_file`], for a test such as `[ -f FILE ]`.
-    pub(super) fn tested_file(&self, tree: &Tree, index: usize) -> Option<String> {
+    /// Like [`Self::missing_file`], for a test such as `[ -f FILE ]`.
+    pub(super) fn tested_file(&self, tree: &Tree, index: usize, line: usize) -> Option<Gap> {
         let call = &tree.calls[index];
-        if !["[", "[[", "test"].contains(&call.program()) {
+        if self.state.read_as != Source::BashScript
+            || !["[", "[[", "test"].contains(&call.program())
+        {
             return None;
         }
         // The words of `[[` aren't recorded.
@@ -44,28 +46,40 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .filter(|it| ["-e", "-f", "-r", "-s"].contains(&it[0]));
         tests.find_map(|test| {
             let path = self.state.overview.preview.value_of(test[1]);
-            self.callers_file(&path).filter(|_| !path.contains('$'))
+            let gap = self
+                .readers_file(&path, line, true)
+                .filter(|_| !path.contains('$'))?;
+            Some(Gap {
+                kind: GapKind::Tolerated,
+                ..gap
+            })
         })
     }
 
-    /// Explains that `path` is missing, unless the script or the client software should create it.
-    fn callers_file(&self, path: &str) -> Option<String> {
+    /// Explains that `path` is missing, unless the document or the client software should create it.
+    fn readers_file(&self, path: &str, line: usize, is_file: bool) -> Option<Gap> {
         let (state, name) = (&self.state, file_name(path));
         let launch = &state.launch;
         let mut supplied = launch.arguments.iter().chain(launch.environment.values());
-        let mut created = state.overview.files.iter();
-        let is_callers = supplied.any(|it| it == path)
-            || !(path.starts_with("/opt/cloudhsm") || created.any(|it| is_near(it, name)));
-        if !is_callers || name.is_empty() || state.exists(path) {
+        let mut created = state
+            .overview
+            .files
+            .iter()
+            .chain(&state.overview.directories);
+        let is_installed =
+            path.starts_with("/opt/cloudhsm") && !regex!(r"\.(crt|key|pem)$").is_match(path);
+        let is_readers =
+            supplied.any(|it| it == path) || !(is_installed || created.any(|it| is_near(it, name)));
+        if !is_readers || name.is_empty() || state.exists(path) {
             return None;
         }
-        let advice = if regex!(r"^(\./|~/|/home/ec2-user/)?[^/]+$").is_match(path) {
-            launch.interface.add_file()
+        let noun = if is_file { "file" } else { "directory" };
+        let text = self.mask(&format!("The lab doesn't have your {noun} `{path}`."));
+        let gap = Gap::new(line, GapKind::Input, text);
+        Some(if is_file && state.is_in_home(path) {
+            gap.remedy(launch.interface.add_file())
         } else {
-            "start from a state file that has it"
-        };
-        Some(self.mask(&format!(
-            "The lab doesn't have your file `{path}`. To test this, {advice}."
-        )))
+            gap
+        })
     }
 }

@@ -5,13 +5,17 @@ use std::rc::Rc;
 use dojo_base::text::MASK;
 use dojo_lab::ReplayRunner;
 
-use super::{Need, StepRun};
+use super::{
+    StepRun,
+    gaps::{Gap, GapKind},
+    site::Site,
+};
 use crate::{
-    Interface, Source,
+    Interface, Source, Status,
     document::{Answer, Command},
     offers::Offer,
     placeholders::{self, Form, Slot},
-    syntax,
+    secrets, syntax,
 };
 
 /// A command that's ready to type.
@@ -78,13 +82,12 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                     "The runbook sets `{other}` but never `{name}`, which is probably a typo. If it \
                      isn't, {advice}."
                 );
-                let mut lines = (command.line..).zip(command.text.lines());
-                let (line, text) = lines
-                    .find(|(_, text)| text.contains(name))
-                    .unwrap_or((command.line, ""));
-                let ledger = &mut self.state.ledger;
-                ledger.add_unclear(line, text.trim(), &explanation);
-                ledger.set_gaps(Some(line), [Need::Variable(name.clone())]);
+                let (line, text) = line_of(name, command);
+                let gap = Gap {
+                    has_remedy: true,
+                    ..Gap::new(line, GapKind::Input, explanation)
+                };
+                (self.state.ledger).add_unclear(gap, secrets::mask_written(text.trim()));
                 return Ok(());
             }
             Form::Blank | Form::Fetch => {}
@@ -108,6 +111,18 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             self.state.has_stand_in_password = true;
         } else if offer.is_arbitrary() {
             Rc::make_mut(&mut self.state.made_up).insert(value.clone(), name.clone());
+            if slot.form == Form::Fetch {
+                let text = format!("The rehearsal made up the output that goes in `{name}`.");
+                let advice = self.state.launch.interface.fill_in_value();
+                let (line, written) = line_of(name, command);
+                let site = Site {
+                    line,
+                    written: secrets::mask_written(written.trim()),
+                    ..Site::default()
+                };
+                let gap = Gap::new(line, GapKind::Input, text).remedy(advice);
+                self.report_gap(&site, Status::Inconclusive, gap);
+            }
         } else if offer.is_pick() {
             let picks = value.split(' ').map(|it| (it.to_owned(), name.clone()));
             Rc::make_mut(&mut self.state.picked).extend(picks);
@@ -139,4 +154,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             .filter(|_| !matches!(slot.form, Form::NearMiss(_)));
         self.values.get(&key).or(offered).map(String::as_str)
     }
+}
+
+/// Returns the number and text of the first line of `command` that has `name`.
+fn line_of<'c>(name: &str, command: &'c Command) -> (usize, &'c str) {
+    let mut lines = (command.line..).zip(command.text.lines());
+    (lines.find(|(_, text)| text.contains(name))).unwrap_or((command.line, ""))
 }

@@ -1,16 +1,11 @@
-//! Recognizes a failure that comes from something the rehearsal guessed or made up.
+//! Recognizes a failure that comes from an assumption, an answered prompt, or a filled placeholder.
 
 use dojo_base::{event::Rejection, reason::Reason};
 use dojo_cluster::{hsm::is_valid_user_name, secret::Secret};
 use dojo_lab::ReplayRunner;
 use dojo_world::COPY_PASSWORD;
 
-use super::{
-    StepRun, coach,
-    needs::{self, Need},
-    outside,
-    tree::Tree,
-};
+use super::{StepRun, coach, outside, tree::Tree};
 use crate::{Status, contents, invocation::Invocation, placeholders, start::Guess};
 
 /// The errors that no argument's value could cause or prevent.
@@ -112,7 +107,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return None;
         }
         let made_up = Secret::new(&world.salt, COPY_PASSWORD);
-        let mut names = needs::users(&tree.calls[index], &tree[index].events);
+        let mut names = coach::users(&tree.calls[index], &tree[index].events);
         let name = names.find(|name| {
             contents::users(world.cluster.current())
                 .any(|user| user.name() == *name && user.has_password(&made_up))
@@ -248,7 +243,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let call = &tree.calls[index];
         let (kind, name, value) = match tree.rejection(index)?.reason {
             Reason::UserMissing | Reason::LoginFailure => {
-                let name = needs::users(call, &tree[index].events)
+                let name = coach::users(call, &tree[index].events)
                     .find(|it| !self.state.cluster().has_user(it) && is_valid_user_name(it))?;
                 let is_admin = call.option("--role") == Some("admin") || call.has("CO");
                 ("user", name, if is_admin { "admin" } else { "crypto-user" })
@@ -300,22 +295,5 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let (_, name) = found
             .find(|(value, _)| !self.state.has_file(value) && !self.state.has_directory(value))?;
         Some(name.clone())
-    }
-
-    /// Returns `true` if an untested program fills the variable, but its placeholder is as good.
-    pub(super) fn has_sound_placeholder(&self, need: &Need) -> bool {
-        let Need::Variable(variable) = need else {
-            return false;
-        };
-        self.placeholders.fetched.get(variable).is_some_and(|key| {
-            let is_arbitrary = |value| self.state.made_up.contains_key(value);
-            if self.values.contains_key(key) {
-                true
-            } else if self.placeholders.is_secret(key) {
-                key != "cloudhsmpin"
-            } else {
-                !self.state.offered.get(key).is_some_and(is_arbitrary)
-            }
-        })
     }
 }

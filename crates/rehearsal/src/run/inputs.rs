@@ -1,18 +1,20 @@
-//! Recognizes what a script needs from its caller: arguments, variables, a login, and root. A failure
-//! for lack of one isn't the author's mistake.
-
-use std::rc::Rc;
+//! Recognizes what a script lacks from its caller or its account: arguments, variables, a login, root,
+//! and the resources that it looks up.
 
 use dojo_base::{reason::Reason, record::Kind};
 use dojo_cluster::service::network::{REGION, is_region};
 use dojo_lab::ReplayRunner;
 
-use super::{StepRun, tree::Tree};
-use crate::{
-    Source,
-    invocation::Invocation,
-    placeholders::{self, Placeholders},
+use super::{
+    StepRun,
+    gaps::{Gap, GapKind},
+    site::Site,
+    tree::Tree,
 };
+use crate::{Source, Status, invocation::Invocation, placeholders::Placeholders};
+
+/// What the AWS CLI or jq prints when there's nothing to print.
+const NOTHING: [&str; 5] = ["", "None", "null", "[]", "{}"];
 
 /// Returns `true` if `source` reads an argument that has no default and isn't among the first `count`.
 fn reads_argument_after(count: usize, source: &str) -> bool {
@@ -25,19 +27,9 @@ fn reads_argument_after(count: usize, source: &str) -> bool {
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {
-    pub(super) fn note_input(&mut self, line: usize, explanation: String) -> usize {
-        Rc::make_mut(&mut self.state.unknown_inputs).insert(line, explanation);
-        line
-    }
-
-    fn needs_arguments(&self) -> String {
-        let advice = self.state.launch.interface.add_arguments();
-        format!("This depends on the script's arguments. To test it, {advice}.")
-    }
-
-    fn needs_root(&self) -> String {
+    fn needs_root(&self, line: usize) -> Gap {
         let advice = self.state.launch.interface.run_as_root();
-        format!("This needs root. To test it, {advice}.")
+        Gap::new(line, GapKind::Input, "This needs root.").remedy(advice)
     }
 
     /// Returns `true` unless the command at `index` sees a function's own arguments.
@@ -60,81 +52,127 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         region.filter(|_| is_lookup && state.read_as == Source::BashScript && state.is_inferred)
     }
 
-    /// Returns `line` if the command at `index` certainly lacks an argument, a file, root, or its
-    /// Region.
-    pub(super) fn note_missing_input(
-        &mut self,
-        tree: &Tree,
-        index: usize,
-        line: usize,
-    ) -> Option<usize> {
+    /// Records any gap in what the command at `index` reads, whether or not it goes on to fail.
+    pub(super) fn note_inputs(&mut self, tree: &Tree, index: usize, site: &Site) {
+        let line = site.line;
+        let gaps = [
+            self.missing_argument(tree, index, line),
+            self.missing_variable(tree, index, line),
+            self.missing_setting(tree, index, line),
+            self.tested_file(tree, index, line),
+        ];
+        for gap in gaps.into_iter().flatten() {
+            if gap.kind == GapKind::Tolerated {
+                self.state.ledger.add_gap(gap);
+            } else {
+                let site = Site {
+                    output: String::new(),
+                    ..site.clone()
+                };
+                self.report_gap(&site, Status::Inconclusive, gap);
+            }
+        }
+    }
+
+    fn missing_argument(&self, tree: &Tree, index: usize, line: usize) -> Option<Gap> {
         let (source, call) = (&tree[index].source, &tree.calls[index]);
         let count = self.state.launch.arguments.len();
-        let reads_all = source.contains("$#")
-            || call.program() == "getopts"
-            || (tree[index].kind == Kind::Header
-                && (source.contains("$@") || source.contains("$*")));
         // A script that has some arguments may be checking whether there are more.
-        let lacks_argument = match count {
-            0 => reads_all || reads_argument_after(0, source),
-            _ => !source.contains(":-}") && reads_argument_after(count, source),
+        let reads_all = (source.contains("$#") && (count == 0 || self.trace.has_failed))
+            || (count == 0
+                && tree[index].kind != Kind::Call
+                && (call.program() == "getopts" || source.contains("$@") || source.contains("$*")));
+        let reads_one = reads_argument_after(count, source);
+        // A script that tests an argument may not need it.
+        let is_needed = reads_one
+            && !source.contains(":-}")
+            && !call.is_comparison()
+            && tree[index].kind != Kind::Header;
+        let kind = if is_needed {
+            GapKind::Input
+        } else {
+            GapKind::Tolerated
         };
+        ((reads_all || reads_one) && self.sees_arguments(tree, index)).then(|| {
+            let advice = self.state.launch.interface.add_arguments();
+            Gap::new(line, kind, "This depends on the script's arguments.").remedy(advice)
+        })
+    }
+
+    fn missing_variable(&self, tree: &Tree, index: usize, line: usize) -> Option<Gap> {
+        let state = &self.state;
+        let (name, is_allowed) = tree[index].unset.iter().find(|(name, _)| {
+            state.read_as == Source::BashScript
+                && name.starts_with(char::is_uppercase)
+                && !Placeholders::overwrites(&state.source, name)
+                && !self.placeholders.is_near_miss(name)
+        })?;
+        let kind = if *is_allowed {
+            GapKind::Tolerated
+        } else {
+            GapKind::Input
+        };
+        let advice = (state.launch.interface).set_variables(&[&format!("{name}=VALUE")]);
+        Some(
+            Gap::new(
+                line,
+                kind,
+                format!("This depends on `{name}`, which isn't set."),
+            )
+            .remedy(&advice),
+        )
+    }
+
+    /// Notices a script that checks for root, or that looks for its cluster in another Region.
+    fn missing_setting(&self, tree: &Tree, index: usize, line: usize) -> Option<Gap> {
+        let (source, call) = (&tree[index].source, &tree.calls[index]);
         let checks_user = source.contains("UID") && regex!(r"\bE?UID\b").is_match(source)
             || call.words == ["id", "-u"]
             || (call.words == ["whoami"] && self.trace.text.contains("root"));
-        let explanation = if lacks_argument && self.sees_arguments(tree, index) {
-            self.needs_arguments()
-        } else if checks_user && !self.state.launch.is_root {
-            self.needs_root()
-        } else if let Some(region) = self.unassumed_region(call) {
-            let advice = (self.state.launch.interface).assume(&format!("region={region}"));
-            format!("The lab has no cluster in {region}. To test this, {advice}.")
+        if checks_user && !self.state.launch.is_root {
+            return Some(Gap {
+                kind: GapKind::Tolerated,
+                ..self.needs_root(line)
+            });
+        }
+        let region = self.unassumed_region(call)?;
+        let gap = Gap::new(
+            line,
+            GapKind::Input,
+            format!("The lab has no cluster in {region}."),
+        );
+        // The Region is replaced only where the script itself spells it out.
+        let is_replaceable =
+            self.state.source.contains(region) && !self.state.aliases.is_literal(region);
+        let advice = (self.state.launch.interface).assume(&format!("region={region}"));
+        Some(if is_replaceable {
+            gap.remedy(&advice)
         } else {
-            self.unread_file(tree, index)?
-        };
-        Some(self.note_input(line, explanation))
+            gap
+        })
     }
 
-    /// Returns `line` if the command at `index` reads something that the caller may have left out.
-    /// That matters only if the command fails or makes the script exit.
-    pub(super) fn note_optional_input(
-        &mut self,
-        tree: &Tree,
-        index: usize,
-        line: usize,
-    ) -> Option<usize> {
-        let state = &self.state;
-        let source = &tree[index].source;
-        let is_unsupplied = |name: &&str| {
-            let has_no_default = [":-}", "-}", ":=}", "+", ":+"]
-                .iter()
-                .any(|ending| state.source.contains(&format!("${{{name}{ending}")));
-            has_no_default
-                && name.starts_with(char::is_uppercase)
-                && !state.launch.environment.contains_key(*name)
-                && !Placeholders::overwrites(&state.source, name)
+    /// Records a gap if `index` is a substitution that looked something up and found nothing. While
+    /// AWS is busy, a real account's answer would be empty too.
+    pub(super) fn note_empty_lookup(&mut self, tree: &Tree, index: usize, line: usize) {
+        let is_lookup = |at: &usize| {
+            ["aws", "jq"].contains(&tree.calls[*at].program()) && tree.rejection(*at).is_none()
         };
-        let passes_none = source.contains("$@")
-            && tree[index].kind != Kind::Call
-            && !(state.launch.arguments.iter()).any(|it| tree.calls[index].has(it));
-        let is_argument = source.contains("$#")
-            || passes_none
-            || reads_argument_after(state.launch.arguments.len(), source);
-        let explanation = if state.read_as != Source::BashScript {
-            return None;
-        } else if let Some(name) = placeholders::variables(source).find(is_unsupplied) {
-            let advice = (state.launch.interface).set_variables(&[&format!("{name}=VALUE")]);
-            format!("This depends on `{name}`, which isn't set. To test it, {advice}.")
-        } else if is_argument && self.sees_arguments(tree, index) {
-            self.needs_arguments()
-        } else {
-            self.tested_file(tree, index)?
-        };
-        Some(self.note_input(line, explanation))
+        let is_empty = (tree[index].value.as_deref()).is_some_and(|it| NOTHING.contains(&it))
+            && tree.descendants(index).iter().any(is_lookup);
+        if is_empty && self.state.is_inferred && !self.state.is_aws_busy() {
+            let text = "This lookup found nothing in the lab's made-up account.";
+            (self.state.ledger).add_gap(Gap::new(line, GapKind::Tolerated, text));
+        }
     }
 
     /// Explains a script's failure that its caller could prevent by logging in or being root.
-    pub(super) fn missing_from_caller(&self, tree: &Tree, index: usize) -> Option<String> {
+    pub(super) fn missing_from_caller(
+        &self,
+        tree: &Tree,
+        index: usize,
+        line: usize,
+    ) -> Option<Gap> {
         let (state, call) = (&self.state, &tree.calls[index]);
         if state.read_as != Source::BashScript {
             return None;
@@ -147,18 +185,17 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         // A script that uses `sudo` elsewhere is meant for an ordinary user.
         let uses_sudo = || regex!(r"(?m)^[^#\x22']*\bsudo ").is_match(&state.source);
         // Most Unix programs report no event when they can't open a file.
-        let says = |text| tree[index].output.contains(text);
+        let says = |text| self.trace.output.contains(text);
         let is_denied = reason == Some(Reason::PermissionDenied)
             || says("Permission denied")
             || says("Operation not permitted");
         if reason == Some(Reason::NotLoggedIn) && !logs_in() && call.program() == "cloudhsm-cli" {
             let variables = ["CLOUDHSM_ROLE=ROLE", "CLOUDHSM_PIN=USER:PASSWORD"];
-            Some(format!(
-                "The script never logs in, so it needs a login from its caller. To test it, {}.",
-                state.launch.interface.set_variables(&variables)
-            ))
+            let text = "The script never logs in, so it needs a login from its caller.";
+            let advice = state.launch.interface.set_variables(&variables);
+            Some(Gap::new(line, GapKind::Input, text).remedy(&advice))
         } else {
-            (is_denied && !state.launch.is_root && !uses_sudo()).then(|| self.needs_root())
+            (is_denied && !state.launch.is_root && !uses_sudo()).then(|| self.needs_root(line))
         }
     }
 }

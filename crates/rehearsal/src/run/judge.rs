@@ -2,15 +2,12 @@
 
 use std::rc::Rc;
 
-use dojo_base::{
-    reason::Reason,
-    record::{Check, Kind, ROOT},
-};
+use dojo_base::record::{Check, Kind, ROOT};
 use dojo_lab::ReplayRunner;
 
 use super::{
     StepRun, coach, excerpt,
-    needs::{self, Need},
+    gaps::{Gap, GapKind},
     outside,
     site::Site,
     tree::Tree,
@@ -27,10 +24,8 @@ struct Effects {
     is_settled: bool,
     /// Whether it's a CloudHSM command whose failure could still turn out to be harmless.
     is_held: bool,
-    /// The line that makes the command's results unreliable.
-    doubt: Option<usize>,
-    /// The line that makes its arguments or input unreliable.
-    input_doubt: Option<usize>,
+    /// Whether its inputs have been checked for gaps.
+    has_started: bool,
     /// The descendant whose failure became the command's exit status.
     culprit: Option<usize>,
 }
@@ -42,10 +37,6 @@ struct Judgment<'r> {
     was_cut_short: bool,
     /// The latest failure that the script tested for, which explains an `exit 1` after it.
     last_handled: Option<usize>,
-    /// The line that makes the latest condition unreliable.
-    condition_doubt: Option<usize>,
-    /// Like `condition_doubt`, for any condition or list that decided what to run.
-    flow_doubt: Option<usize>,
 }
 
 /// Returns `true` if a pass condition asks for an error, instead of just sharing a word with one.
@@ -63,8 +54,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let has_failed = self.session().is_some_and(|session| session.has_failed());
         self.trace.has_failed |= has_failed && !self.trace.is_ending;
         let earlier_problems = self.state.ledger.current.problems.len();
+        let earlier_gaps = self.state.ledger.gaps().len();
         let record = self.state.restart_record();
-        let mut tree = Tree::new(&record, self.is_tested, self.state.function_effects.clone());
+        let mut tree = Tree::new(&record, self.is_tested);
         tree.expected = self.step.expected.as_deref();
         let secrets = Rc::make_mut(&mut self.state.secrets);
         for secret in record.secrets() {
@@ -82,40 +74,29 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             tree,
             was_cut_short: record.was_cut_short() || self.trace.has_exited,
             last_handled: None,
-            condition_doubt: None,
-            flow_doubt: None,
         };
         for index in judgment.tree.post_order() {
             self.judge_command(&mut judgment, index);
         }
-        self.excuse_failures(&judgment.tree);
-        self.state.function_effects = std::mem::take(&mut judgment.tree.functions);
-        // An interrupted statement could have gone on to set any variable that it names.
-        if self.trace.stopped.is_some() {
-            let names = needs::names(&self.trace.text);
-            self.state.ledger.set_gaps(Some(self.trace.line), names);
+        let Judgment {
+            tree,
+            was_cut_short,
+            ..
+        } = &judgment;
+        if !was_cut_short || self.trace.is_ending {
+            self.excuse_what_was_done();
         }
 
         self.outcome.status = self.outcome.status.max(Status::Ran);
-        self.finish_waiting(&judgment.tree);
-        self.check_key_store(&judgment.tree);
-        let Judgment { tree, effects, .. } = &judgment;
-        let doubt = effects[ROOT].doubt;
-        let is_unfinished = judgment.was_cut_short || self.trace.has_failed;
-        self.judge_unreached(
-            tree,
-            judgment.flow_doubt.or(doubt.filter(|_| is_unfinished)),
-            doubt,
-            judgment.was_cut_short && !self.trace.has_failed && !self.trace.is_ending,
-        );
-        self.state
-            .ledger
-            .set_gaps(doubt, [Need::Variable("?".into())]);
-        if judgment.was_cut_short && !self.trace.is_ending {
-            self.note_exit(judgment.flow_doubt, earlier_problems);
+        self.finish_waiting(tree);
+        self.check_key_store(tree);
+        let has_exited = *was_cut_short && !self.trace.is_ending;
+        self.judge_unreached(tree, earlier_gaps, has_exited && !self.trace.has_failed);
+        if has_exited {
+            self.note_exit(earlier_problems);
         }
-        if doubt.is_none()
-            && let Some(warning) = tree.copy_mistake()
+        if let Some(warning) = tree.copy_mistake()
+            && self.state.ledger.current.problems.len() == earlier_problems
         {
             self.warn(self.trace.line, warning);
         }
@@ -123,145 +104,106 @@ impl<R: ReplayRunner> StepRun<'_, R> {
 
     fn judge_command(&mut self, judgment: &mut Judgment, index: usize) {
         let tree = &judgment.tree;
-        let (kind, parent) = (tree[index].kind, tree[index].parent);
+        // A command expands its words before anything inside it runs.
+        let lineage = tree.lineage(index).chain([ROOT]);
+        let new: Vec<_> = lineage
+            .take_while(|at| !judgment.effects[*at].has_started)
+            .collect();
+        for at in new.into_iter().rev() {
+            judgment.effects[at].has_started = true;
+            self.note_inputs(tree, at, &self.site(tree, at));
+        }
         let site = self.site(tree, index);
-        let input_doubt = tree
-            .lineage(index)
-            .find_map(|at| judgment.effects[at].input_doubt)
-            .or_else(|| {
-                // A tool's line is written in the here-document of the command that started it.
-                let written = if kind == Kind::ToolLine {
-                    parent
-                } else {
-                    index
-                };
-                self.note_missing_input(tree, written, site.line)
-            });
         let has_failed = if index == ROOT {
             self.trace.has_failed
         } else {
             tree.has_failed(index)
         };
         self.observe(tree, index, &site);
-        self.follow_failures(tree, index);
+        self.note_empty_lookup(tree, index, site.line);
+        if site.is_cloudhsm && index != ROOT && !has_failed && tree.rejection(index).is_none() {
+            self.note_success(tree, index);
+        }
 
-        let problem = if let Some(notice) = self.why_not_simulated(tree, index) {
-            Some(self.report_untested(tree, index, site.clone(), &notice))
-        } else if let Some(explanation) = self.unknown_behind(tree, index, &site) {
-            self.report_unless_caused(&site, Status::Inconclusive, &explanation, &[]);
-            self.state.ledger.current.cannot_pass = true;
-            Some(site.line)
+        let is_reported = if let Some(notice) = self.why_not_simulated(tree, index) {
+            self.report_untested(tree, index, site.clone(), &notice);
+            judgment.last_handled = Some(index);
+            true
+        } else if let Some(gap) = self.unknown_behind(tree, index, &site) {
+            self.report_gap(&site, Status::Inconclusive, gap);
+            true
         } else {
-            self.judge_result(judgment, index, &site, has_failed, input_doubt)
+            self.judge_result(judgment, index, &site, has_failed)
         };
-        let tree = &judgment.tree;
-        let call = &tree.calls[index];
-        let mut effects = judgment.effects[index];
-        effects.is_settled |= problem.is_some();
-        effects.doubt = problem.or(effects.doubt);
-        if problem.is_none() && index != ROOT {
-            let inputs = needs::inputs(call, &tree[index].source);
-            let gap = self
-                .state
-                .ledger
-                .find_gap(&inputs)
-                .filter(|_| kind != Kind::ToolLine);
-            let is_guess =
-                call.program() == "read" && self.trace.guessed_passwords.contains(&index);
-            effects.doubt = gap
-                .map(|(_, line)| line)
-                .or(input_doubt)
-                .or(effects.doubt)
-                .or(is_guess.then_some(site.line));
-            if !effects.is_held {
-                self.set_status(&site, Status::Ran);
-            }
-            self.report_success(call, effects.doubt);
-        } else if problem.is_some() {
-            // The problem might be reported on a command inside this one.
-            self.state.ledger.set_gaps(problem, needs::assigned(call));
-        }
-
-        let is_condition = tree.checks[index] != Check::None || kind == Kind::Header;
-        if is_condition {
-            let doubt = effects
-                .doubt
-                .or(self.made_up_value_in(call).map(|_| site.line));
-            judgment.condition_doubt = doubt
-                .or_else(|| self.note_optional_input(tree, index, site.line))
-                .or(judgment.condition_doubt.filter(|it| *it == site.line));
-            judgment.flow_doubt = judgment.flow_doubt.or(doubt);
-        } else if call.is_launcher() {
-            judgment.flow_doubt = judgment.flow_doubt.or(input_doubt);
-        }
-        judgment.effects[index] = effects;
+        let effects = &mut judgment.effects[index];
+        effects.is_settled |= is_reported;
         if index == ROOT {
             return;
         }
-        let culprit = has_failed.then(|| culprit(judgment, index));
-        let outer = &mut judgment.effects[parent];
-        outer.is_settled |= effects.is_settled;
-        outer.doubt = outer.doubt.or(effects.doubt);
-        if matches!(kind, Kind::Stage | Kind::Substitution) {
-            outer.input_doubt = outer.input_doubt.or(effects.doubt);
+        if !is_reported && !effects.is_held {
+            self.set_status(&site, Status::Ran);
         }
-        if has_failed || kind != Kind::Stage {
+
+        let is_settled = effects.is_settled;
+        let culprit = has_failed.then(|| culprit(judgment, index));
+        let command = &judgment.tree[index];
+        let outer = &mut judgment.effects[command.parent];
+        outer.is_settled |= is_settled;
+        if has_failed || command.kind != Kind::Stage {
             outer.culprit = culprit;
         }
     }
 
-    /// Reports the failure of `index` if it counts, and returns the line that it's reported on.
+    /// Reports the failure of `index` if it counts, and returns whether it's accounted for.
     fn judge_result(
         &mut self,
         judgment: &mut Judgment,
         index: usize,
         site: &Site,
         has_failed: bool,
-        input_doubt: Option<usize>,
-    ) -> Option<usize> {
+    ) -> bool {
         let tree = &judgment.tree;
         let command = &tree[index];
         let rejection = tree.rejection(index);
         let has_error = rejection.is_some() || tree.silent_failure(index).is_some();
         if let Some(reason) = self.trace.stopped.filter(|_| !has_error) {
             if index == ROOT && self.outcome.status < Status::Failed {
-                self.report(site, Status::Inconclusive, reason);
+                let gap = Gap::new(site.line, GapKind::Input, reason);
+                self.report_gap(site, Status::Inconclusive, gap);
             }
             if index == ROOT
                 || command.status.is_none_or(|it| it == INTERRUPTED)
                     && command.kind != Kind::ToolLine
             {
-                return Some(site.line);
+                return true;
             }
         }
         if !has_error && (!has_failed || judgment.effects[index].is_settled) {
             judgment.last_handled = judgment.last_handled.filter(|_| !site.is_cloudhsm);
-            return None;
+            return false;
         }
         if self.is_excused(tree, index) {
             judgment.effects[index].is_settled = true;
-            return None;
+            return false;
         }
 
-        let is_wrong = rejection.is_some_and(|it| {
-            // A script can check that the HSM rejects a short password.
-            (coach::is_always_wrong(it) && it.reason != Reason::BadPasswordLength)
-                || (outside::is_launch_failure(it) && tree.expected.is_none())
-        });
-        let counts = if is_wrong {
-            true
-        } else if site.is_cloudhsm && index != ROOT {
-            judgment.effects[index].is_held = self.hold(tree, index, site, input_doubt);
+        let has_started = !rejection.is_some_and(outside::is_launch_failure);
+        let counts = if site.is_cloudhsm && index != ROOT && has_started {
+            judgment.effects[index].is_held = self.hold(tree, index, site);
             !judgment.effects[index].is_held
-        } else if has_error {
+        } else if let Some(rejection) = rejection {
             // A tool can report an error and still exit with 0, which no script would notice.
             !has_failed
+                || coach::is_always_wrong(rejection)
+                || (!has_started && tree.expected.is_none())
                 || match tree.check(index) {
                     Check::And => !tree.exits_on_error(index),
                     check => check == Check::None,
                 }
         } else {
-            self.counts_without_error(judgment, index)
+            has_error
+                || self.counts_without_error(judgment, index)
+                || (tree.is_inner(index) && self.missing_file(tree, index, site.line).is_some())
         };
         if !counts {
             if tree.children[index].is_empty() && !passes_on_failure(&tree.calls[index])
@@ -269,7 +211,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             {
                 judgment.last_handled = Some(index);
             }
-            return None;
+            return false;
         }
 
         let cause = if has_error {
@@ -277,22 +219,20 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         } else {
             culprit(judgment, index)
         };
+        // A script that exits for lack of a program has already been reported for that.
+        if cause != index && judgment.effects[cause].is_settled {
+            return true;
+        }
         self.release(&self.site(tree, cause));
-        let follows_condition = cause != index || passes_on_failure(&tree.calls[index]);
         let mut site = self.site(tree, self.caller_of_helper(tree, cause));
-        let doubt = input_doubt
-            .or(judgment.condition_doubt.filter(|_| follows_condition))
-            .or_else(|| self.note_optional_input(tree, cause, site.line));
         if site.output.is_empty() && passes_on_failure(&tree.calls[index]) {
             site.output = excerpt::ending(match &*self.trace.output {
                 "" => &self.previous_output,
                 own => own,
             });
         }
-        if !self.report_if_in_doubt(tree, cause, &site, doubt) {
-            self.report(&site, Status::Failed, &self.explain(tree, cause));
-        }
-        Some(site.line)
+        self.report(&site, self.diagnose(tree, cause, &site));
+        true
     }
 
     /// Decides about a nonzero exit status that came with no error, such as the status of `grep`.
@@ -382,6 +322,9 @@ fn culprit(judgment: &Judgment, index: usize) -> usize {
         let trapped = judgment
             .last_handled
             .filter(|it| index == ROOT && judgment.effects[*it].is_held);
-        judgment.effects[index].culprit.or(trapped).unwrap_or(index)
+        // An arithmetic command records no status, but `set -e` stops right after it.
+        let last = (tree.children[index].last().copied())
+            .filter(|it| judgment.was_cut_short && tree[*it].kind == Kind::Header);
+        (judgment.effects[index].culprit.or(trapped).or(last)).unwrap_or(index)
     }
 }

@@ -1,14 +1,12 @@
-//! Records each step's problems, and what it left undone.
+//! Records each step's problems, and the gaps so far.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
     rc::Rc,
 };
 
-use dojo_machine::Flavour;
-
-use super::needs::{self, Need};
-use crate::{Finding, Kind, Status, Step, secrets, syntax};
+use super::gaps::{Gap, GapKind};
+use crate::{Finding, Status};
 
 /// What a report needs to know about a step beyond its [`Outcome`](crate::Outcome).
 #[derive(Clone, Debug, Default)]
@@ -23,9 +21,6 @@ pub(crate) struct StepRecord {
     pub irreversible: BTreeSet<(usize, &'static str)>,
     /// Whether a command worked only because the lab has an HSM type that AWS has retired.
     pub needs_retired_type: bool,
-    /// Whether the script lacked something from its caller, such as an argument, or reached a limit.
-    /// It can't pass then, even if no CloudHSM command seems to be affected.
-    pub cannot_pass: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -34,13 +29,15 @@ pub(crate) struct Problem {
     /// The command, with its passwords masked.
     pub command: String,
     pub subject: Subject,
-    /// The earlier line that could explain this problem.
-    pub cause: Option<usize>,
+    /// The gap that this problem is, or else the first one before it.
+    pub gap: Option<Gap>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Subject {
     CloudHsm,
+    /// A program that the lab doesn't have, and that has nothing to do with CloudHSM.
+    MissingProgram,
     OtherProgram,
     /// A line, or a variable in one, whose meaning is unclear.
     UnreadLine,
@@ -53,8 +50,8 @@ pub(crate) enum Subject {
 pub(crate) struct Ledger {
     finished: Vec<Rc<StepRecord>>,
     pub current: StepRecord,
-    /// The line that should have supplied each thing that's missing.
-    gaps: Rc<BTreeMap<Need, usize>>,
+    /// In the order that they came up.
+    gaps: Rc<Vec<Gap>>,
 }
 
 impl Ledger {
@@ -67,85 +64,50 @@ impl Ledger {
             .push(Rc::new(std::mem::take(&mut self.current)));
     }
 
-    /// Finds the first of `needs` that an earlier line failed to supply, along with that line.
-    pub(super) fn find_gap<'n>(&self, needs: &'n [Need]) -> Option<(&'n Need, usize)> {
-        needs
-            .iter()
-            .find_map(|need| Some((need, *self.gaps.get(need)?)))
+    pub(super) fn gaps(&self) -> &[Gap] {
+        &self.gaps
     }
 
-    pub(super) fn has_failed(&self, line: usize) -> bool {
-        let mut problems = self.records().flat_map(|record| &record.problems);
-        problems.any(|it| {
-            it.subject != Subject::File
-                && it.finding.line == line
-                && it.finding.status != Status::NotSimulated
-        })
+    /// Returns the first gap that's one of `kinds`.
+    pub(super) fn find_gap(&self, kinds: &[GapKind]) -> Option<&Gap> {
+        self.gaps.iter().find(|gap| kinds.contains(&gap.kind))
     }
 
-    /// Records that `line` didn't supply `needs`, or with `None`, that they've now been supplied.
-    pub(super) fn set_gaps(&mut self, line: Option<usize>, needs: impl IntoIterator<Item = Need>) {
-        for need in needs {
-            if let Some(line) = line {
-                Rc::make_mut(&mut self.gaps).insert(need, line);
-            } else if self.gaps.contains_key(&need) {
-                Rc::make_mut(&mut self.gaps).remove(&need);
-            }
-        }
-    }
-
-    /// Records what the rehearsal won't do for `step`: its manual work, its unread lines, and if
-    /// it's skipped, its commands.
-    pub(crate) fn start_step(&mut self, step: &Step, flavour: Flavour, is_skipped: bool) {
-        if is_skipped && step.is_on_request {
-            return;
-        }
-        self.set_gaps(Some(step.line), needs::of_remarks(step));
-        if step.has_manual_change {
-            // The title above sample output describes the commands that print it.
-            let title = if step.kind == Kind::Output {
-                ""
-            } else {
-                &step.title
-            };
-            let prose = format!("{title}. {}", step.text);
-            self.set_gaps(Some(step.line), needs::of_prose(&prose));
-        }
-        for command in step.commands.iter().filter(|_| is_skipped) {
-            let undone =
-                needs::left_undone(&command.invocations(), command.is_cloudhsm(), |_| true);
-            self.set_gaps(Some(command.line), undone);
-        }
-        for unread in step.unread_on(flavour) {
-            let undone = needs::left_undone(&syntax::invocations(&unread.text), true, |_| true);
-            self.set_gaps(Some(unread.line), undone);
-            if !is_skipped {
-                self.add_unclear(unread.line, &unread.text, unread.reason);
-            }
+    pub(super) fn add_gap(&mut self, gap: Gap) {
+        // A loop repeats its gaps.
+        let mut on_line = self.gaps.iter().rev().take_while(|it| it.line == gap.line);
+        if !on_line.any(|it| *it == gap) {
+            Rc::make_mut(&mut self.gaps).push(gap);
         }
     }
 
     /// Records why Bash can't run the file at all.
     pub(super) fn add_file_problem(&mut self, explanation: &str) {
-        self.add(Subject::File, Status::Failed, 1, "", explanation);
+        self.current.problems.push(Problem {
+            finding: finding(1, Status::Failed, explanation),
+            command: String::new(),
+            subject: Subject::File,
+            gap: None,
+        });
     }
 
     /// Records a line that keeps the rehearsal from passing, but isn't known to be wrong.
-    pub(super) fn add_unclear(&mut self, line: usize, text: &str, why: &str) {
-        self.add(Subject::UnreadLine, Status::Inconclusive, line, text, why);
-    }
-
-    fn add(&mut self, subject: Subject, status: Status, line: usize, text: &str, why: &str) {
+    pub(super) fn add_unclear(&mut self, gap: Gap, command: String) {
         self.current.problems.push(Problem {
-            finding: Finding {
-                line,
-                status,
-                explanation: why.to_owned(),
-                output: String::new(),
-            },
-            command: secrets::mask_written(text),
-            subject,
-            cause: None,
+            finding: finding(gap.line, Status::Inconclusive, &gap.text),
+            command,
+            subject: Subject::UnreadLine,
+            gap: Some(gap.clone()),
         });
+        self.add_gap(gap);
+    }
+}
+
+fn finding(line: usize, status: Status, explanation: &str) -> Finding {
+    Finding {
+        line,
+        status,
+        explanation: explanation.to_owned(),
+        output: String::new(),
     }
 }

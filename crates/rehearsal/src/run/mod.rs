@@ -14,15 +14,14 @@ mod exiting;
 mod explaining;
 mod files;
 mod filling;
+mod gaps;
 mod guesses;
 mod inputs;
 mod judge;
 mod ledger;
-pub(crate) mod needs;
 mod outside;
 mod overview;
 mod proofreading;
-mod reactions;
 mod routing;
 mod site;
 mod state;
@@ -42,8 +41,9 @@ use dojo_base::program::InputKind;
 use dojo_lab::{Input, LineError, ReplayRunner};
 use dojo_world::Tool;
 
-use self::{filling::Filled, needs::Need, site::Written, unrun::Unrun};
+use self::{filling::Filled, site::Written, unrun::Unrun};
 pub(crate) use self::{
+    gaps::{Gap, GapKind},
     ledger::{Problem, StepRecord, Subject},
     state::State,
 };
@@ -151,6 +151,12 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         let step = self.step;
         self.output = earlier_output;
         self.outcome.status = Status::Skipped;
+        if step.is_guess {
+            let text = "The rehearsal guessed that this block has commands.";
+            let gap =
+                Gap::new(step.line, GapKind::Input, text).remedy("label it `shell` or `output`");
+            self.state.ledger.add_unclear(gap, String::new());
+        }
         for _ in 0..if step.repeats { REPEATS_MAX } else { 1 } {
             self.state
                 .exit_line
@@ -170,7 +176,12 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             if self.is_continuing() {
                 self.interrupt().await?;
                 let explanation = "The command is incomplete. Check its quotation marks, backslashes, and closing line.";
-                self.report(&self.statement(), Status::Failed, explanation);
+                let site = self.statement();
+                if step.is_guess {
+                    self.report(&site, self.unless_gap(explanation.to_owned()));
+                } else {
+                    self.report_failure(&site, explanation);
+                }
             }
             if self.missing_output().is_none() || self.outcome.status != Status::Ran {
                 break;
@@ -183,8 +194,8 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
             self.end_script().await?;
         }
         let has_ended = self.state.exit_line.is_some() && self.state.read_as != Source::Runbook;
-        self.report_unexcused(has_ended || step.line == self.state.overview.last_step);
         self.check_output();
+        self.finish(has_ended);
         self.state.lab.clear_undo_history();
         for span in &mut self.outcome.transcript.0 {
             span.text = self.state.secrets.mask(&span.text);
@@ -203,7 +214,16 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
         for command in &step.commands {
             self.check_unrun_command(command, reason);
         }
-        self.report_unexcused(step.line == self.state.overview.last_step);
+        self.finish(false);
+    }
+
+    /// Reports whatever no later step could change. `has_exited` is set once a script has ended.
+    fn finish(&mut self, has_exited: bool) {
+        let is_last = self.step.line == self.state.overview.last_step;
+        self.report_unexcused(has_exited || is_last);
+        if is_last {
+            self.check_for_a_change();
+        }
     }
 
     fn missing_output(&self) -> Option<&'a str> {
@@ -215,25 +235,29 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
     fn check_output(&mut self) {
         let Some(expected) = self
             .missing_output()
-            .filter(|_| self.outcome.status == Status::Ran)
+            .filter(|_| (Status::Ran..=Status::NotSimulated).contains(&self.outcome.status))
         else {
             return;
         };
-        let mut explanation = format!("The step passes only if the output shows `{expected}`.");
-        let mut status = Status::Failed;
-        if let Some(guess) = self.guess_behind_check() {
-            explanation += &format!(" {guess}");
-            status = Status::Inconclusive;
-        }
-        let needs = self.step.commands.iter().flat_map(needs::of_check);
-        let needs: Vec<_> = needs.chain([Need::User(expected.to_lowercase())]).collect();
+        let explanation = self.mask(&format!(
+            "The step passes only if the output shows `{expected}`."
+        ));
         let site = self.statement();
         // The statement's commands are already counted, so the last one takes this result.
         let last = self.state.ledger.current.cloudhsm.last_entry();
         if let Some(entry) = last.filter(|it| site.is_cloudhsm && it.key().0 == site.line) {
             entry.remove();
         }
-        self.report_unless_caused(&site, status, &self.mask(&explanation), &needs);
+        if let Some(guess) = self.guess_behind_check() {
+            let text = format!("{explanation} {}", self.mask(&guess));
+            self.report_gap(
+                &site,
+                Status::Inconclusive,
+                Gap::new(site.line, GapKind::Failure, text),
+            );
+        } else {
+            self.report(&site, self.unless_gap(explanation));
+        }
     }
 
     fn is_continuing(&self) -> bool {
@@ -262,15 +286,17 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
     }
 
     /// Reports a command that the rehearsal can't even type.
-    fn report_unrun(
-        &mut self,
-        command: &Command,
-        status: Status,
-        explanation: &str,
-        needs: &[Need],
-    ) {
+    fn report_unrun(&mut self, command: &Command, status: Status, explanation: &str) {
         self.preview(&command.text);
-        self.report_unless_caused(&self.statement(), status, explanation, needs);
+        let kind = match status {
+            Status::NotSimulated => GapKind::Program,
+            _ => GapKind::Input,
+        };
+        self.report_gap(
+            &self.statement(),
+            status,
+            Gap::new(command.line, kind, explanation),
+        );
     }
 
     async fn run_command(&mut self, command: &Command) -> Result<(), Stop> {
@@ -290,7 +316,7 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 self.check_unrun_command(command, Unrun::OtherSystem);
             } else {
                 let explanation = "This command is written for the other operating system.";
-                self.report_unrun(command, Status::NotSimulated, explanation, &[]);
+                self.report_unrun(command, Status::NotSimulated, explanation);
             }
             return Ok(());
         }
@@ -300,13 +326,12 @@ impl<'a, R: ReplayRunner> StepRun<'a, R> {
                 let explanation = format!(
                     "The lab has no value for `{name}` yet. Create the resource first, or supply a value."
                 );
-                let needs = [Need::Cluster, Need::Key];
-                self.report_unrun(command, Status::Inconclusive, &explanation, &needs);
+                self.report_unrun(command, Status::Inconclusive, &explanation);
                 return Ok(());
             }
         };
         if let Some(error) = filled.text.lines().find_map(LineError::check) {
-            self.report_unrun(command, Status::NotSimulated, &error.to_string(), &[]);
+            self.report_unrun(command, Status::NotSimulated, &error.to_string());
             return Ok(());
         }
         if is_new {

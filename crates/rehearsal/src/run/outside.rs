@@ -3,14 +3,14 @@
 use dojo_base::{event::Rejection, reason::Reason};
 use dojo_world::World;
 
-use super::{State, needs};
+use super::State;
 use crate::{
     invocation::{Invocation, file_name},
     spelling::is_near,
 };
 
 /// Programs that come with CloudHSM packages but that the lab doesn't have.
-pub(super) const OTHER_CLIENTS: [&str; 3] = ["configure-jce", "configure-ksp", "pkpspeed"];
+const OTHER_CLIENTS: [&str; 3] = ["configure-jce", "configure-ksp", "pkpspeed"];
 
 /// The start of a package's file name, and a program that it installs.
 const PACKAGES: [(&str, &str); 6] = [
@@ -159,7 +159,7 @@ fn directories(call: &Invocation) -> impl Iterator<Item = &str> {
         "cd", "ls", "cat", "cp", "mv", "touch", "chmod", "chown", "tail",
     ]
     .contains(&call.program());
-    let paths = needs::paths(call).filter(move |_| takes_paths);
+    let paths = call.paths().filter(move |_| takes_paths);
     paths
         .chain(call.outputs.iter().map(String::as_str))
         .filter_map(|path| match call.program() {

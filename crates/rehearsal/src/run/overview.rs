@@ -14,6 +14,8 @@ use crate::{
 pub(super) struct Overview {
     pub has_keys: bool,
     pub has_cluster: bool,
+    /// The names of the users and keys that it creates.
+    pub names: BTreeSet<String>,
     pub directories: BTreeSet<String>,
     /// The names of the files that it creates, without their directories.
     pub files: BTreeSet<String>,
@@ -38,6 +40,9 @@ impl Overview {
             for call in with_values.read(&command.text, command.target, None) {
                 overview.has_cluster |= call.is_api("create-cluster");
                 overview.has_keys |= call.creates_key();
+                if call.creates_key() || call.has_pair("user", "create") || call.has("createUser") {
+                    overview.names.extend(call.targets());
+                }
                 let created = call.created_files().map(|path| file_name(path).to_owned());
                 overview.files.extend(created);
                 if call.program() == "mkdir" {

@@ -7,7 +7,7 @@ use dojo_lab::{Driver, FIRST_TERMINAL, Lab, ReplayRunner, Start, course::Scene};
 use dojo_machine::Flavour;
 use dojo_world::{Preset, Tool};
 
-use super::{StepRun, coach, routing, site::Site};
+use super::{StepRun, blame::Diagnosis, coach, routing, site::Site};
 use crate::{Status, invocation::Invocation, spelling::is_near};
 
 /// The characters that mark a variable or a placeholder, or that can't be quoted simply.
@@ -26,33 +26,29 @@ const PROGRAMS: [&str; 5] = [
 ];
 
 impl<R: ReplayRunner> StepRun<'_, R> {
-    /// Reports a CloudHSM command that's wrong as written. Returns `false` if it isn't.
-    pub(super) fn report_misspelling(&mut self, site: &Site) -> bool {
-        if !site.is_cloudhsm || !site.is_certain {
-            return false;
+    /// Says what's wrong with a CloudHSM command as it's written, if anything.
+    pub(super) fn misspelling(&mut self, site: &Site) -> Option<Diagnosis> {
+        if !site.is_cloudhsm || !site.is_certain || self.step.is_guess {
+            return None;
         }
         let era = self.state.lab.world().era();
         let is_checked = |call: &&Invocation| site.tool.is_some() || is_meant_for_cloudhsm(call);
         let checked = &mut self.trace.proofread;
-        let problem = site.calls.iter().filter(is_checked).find_map(|call| {
+        site.calls.iter().filter(is_checked).find_map(|call| {
             if checked.len() == CALLS_MAX && !checked.contains_key(&call.words) {
                 let text = "This statement has too many commands to check, so split it up.";
-                return Some((Status::Inconclusive, text.to_owned()));
+                return Some(Diagnosis {
+                    status: Status::Inconclusive,
+                    ..Diagnosis::certain(text)
+                });
             }
             // A cleanup section can be newer than the commands that the era was guessed from.
             let mistake = checked.entry(call.words.clone()).or_insert_with(|| {
                 mistake_in(call, site, era)
                     .filter(|_| era == Era::Y2026 || mistake_in(call, site, Era::Y2026).is_some())
             });
-            Some((Status::Failed, mistake.clone()?))
-        });
-        let Some((status, mistake)) = problem else {
-            return false;
-        };
-        let mut site = site.clone();
-        site.output.clear();
-        self.report(&site, status, &mistake);
-        true
+            mistake.clone().map(Diagnosis::certain)
+        })
     }
 }
 

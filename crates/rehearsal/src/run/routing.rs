@@ -7,9 +7,9 @@ use dojo_lab::{Driver, FIRST_TERMINAL, ReplayRunner, TerminalId};
 use dojo_machine::{Flavour, MachineId};
 use dojo_world::Tool;
 
-use super::{Need, State, StepRun};
+use super::{State, StepRun};
 use crate::{
-    Place, Source, Status, Stop,
+    Place, Source, Stop,
     document::{Command, Target, resembles_tool_command},
 };
 
@@ -118,7 +118,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 if !state.runs_tool(state.terminal)
                     && ["quit", "exit", "logout"]
                         .contains(&command.words().next().unwrap_or_default())
-                    && state.ledger.find_gap(&[Need::RunningTool]).is_some() =>
+                    && state.has_missed_tool =>
             {
                 self.report_no_tool();
                 return Ok(false);
@@ -161,7 +161,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if self.has_open_tool {
             let explanation = "An HSM tool is still open, so this shell command would be typed at \
                 its prompt. Leave the tool first with `quit`, or `exit` for key_mgmt_util.";
-            self.report(&self.statement(), Status::Failed, explanation);
+            self.report_failure(&self.statement(), explanation);
         } else {
             let warning = "An HSM tool was still open, so this ran in another terminal.";
             self.warn(self.trace.line, warning);
@@ -169,14 +169,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     }
 
     fn report_no_tool(&mut self) {
-        let mut needs = vec![Need::RunningTool];
-        if !self.state.has_started_tool {
-            needs.extend([Need::Client, Need::Network, Need::Cluster]);
-        }
         let mut site = self.statement();
         site.is_cloudhsm = true;
         let explanation = "This command is for an HSM tool, but the tool isn't running.";
-        self.report_unless_caused(&site, Status::Failed, explanation, &needs);
+        self.report(&site, self.unless_gap(explanation.to_owned()));
     }
 
     async fn find_tool(&mut self, tool: Tool) -> Result<bool, Stop> {

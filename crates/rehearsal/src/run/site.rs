@@ -69,6 +69,12 @@ pub(super) struct Site {
     pub is_literal: bool,
 }
 
+/// Returns `true` for a command that leaves an HSM tool at its prompt.
+pub(super) fn opens_tool(call: &Invocation) -> bool {
+    call.started_tool()
+        .is_some_and(|tool| tool != Tool::Cli || call.has("interactive"))
+}
+
 impl<R: ReplayRunner> StepRun<'_, R> {
     /// Describes the current statement as a whole.
     pub(super) fn statement(&self) -> Site {
@@ -132,7 +138,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         });
         let (line, written) =
             place.unwrap_or_else(|| (self.trace.line, self.trace.source.lines.join("\n")));
-        let is_literal = !tree.lineage(index).any(|at| tree[at].source.contains('$'))
+        let adds_words =
+            |at: usize| tree[at].source.contains('$') || tree.calls[at].program() == "xargs";
+        let is_literal = !tree.lineage(index).any(adds_words)
             && (command.kind != Kind::ToolLine || self.state.source.contains(&command.source));
         Site {
             line,

@@ -8,20 +8,23 @@ use std::{
 use dojo_base::record::{Operator, Record};
 use dojo_cluster::cloud::{Cluster, ClusterState};
 use dojo_lab::{FIRST_TERMINAL, Lab, Start, TerminalId};
-use dojo_machine::{Flavour, MachineId, files::FileError};
+use dojo_machine::{
+    Flavour, Machine, MachineId,
+    files::{FileError, Path},
+};
 use dojo_world::{Preset, World};
 
 use super::{
     excuses::Pending,
     ledger::Ledger,
     overview::Overview,
-    reactions::Branch,
     routing::CLIENT_BASE,
     site::{Site, Written},
 };
 use crate::{
     Document, Launch, Place, Source,
     document::script::has_shebang,
+    invocation::file_name,
     secrets::Secrets,
     start::{Aliases, Guess, Setup, Ubuntu, create_cluster},
     syntax::{self, Preview},
@@ -39,8 +42,6 @@ pub(crate) struct State {
     pub(super) made_up: Rc<BTreeMap<String, String>>,
     /// Like `made_up`, for the subnets, zones, and keys that the lab picked.
     pub(super) picked: Rc<BTreeMap<String, String>>,
-    /// The lines that read something that a rehearsal lacks, each with an explanation.
-    pub(super) unknown_inputs: Rc<BTreeMap<usize, String>>,
     pub(super) has_stand_in_password: bool,
     /// Whether the starting point was inferred, and so lacks the reader's own files.
     pub(super) is_inferred: bool,
@@ -58,8 +59,8 @@ pub(crate) struct State {
     pub(super) launch: Rc<Launch>,
     /// The line of the `exit` that ended the script or block.
     pub(super) exit_line: Option<usize>,
-    /// The line that makes that exit unreliable, such as one that needs an argument.
-    pub(super) exit_doubt: Option<usize>,
+    /// Whether a gap could be the reason for that exit.
+    pub(super) is_exit_in_doubt: bool,
     /// The latest statement that set a trap, until the script ends.
     pub(super) trap: Option<Written>,
     pub(super) place: Place,
@@ -72,18 +73,21 @@ pub(crate) struct State {
     /// The world to take IDs from, if the current statement needs some that don't exist yet.
     pub(super) forecast: Option<Rc<World>>,
     pub(super) has_started_tool: bool,
+    /// Whether the latest command that would have left an HSM tool open didn't.
+    pub(super) has_missed_tool: bool,
     /// How many commands had to be stopped because they didn't finish.
     pub(super) timeouts: u32,
     /// The passwords that the runbook has typed, for login prompts that it doesn't answer.
     pub(super) passwords: Rc<BTreeSet<String>>,
     pub(super) passphrase: Option<String>,
     pub(super) pending: Vec<Pending>,
-    pub(super) function_effects: BTreeMap<String, Branch>,
-    /// Whether `set +e` or an `ERR` trap is in effect.
-    pub(super) tolerates_errors: bool,
     /// The user in the shell's own `CLOUDHSM_PIN`.
     pub(super) login: Option<String>,
     pub(super) has_changed: bool,
+    /// The first change that the document's own logic left out.
+    pub(super) skipped_change: Option<Site>,
+    /// The chores that have been done, by their descriptions.
+    pub(super) chores: BTreeSet<&'static str>,
     /// Whether a pasted block has gone on without waiting for AWS.
     pub(super) is_rushed: bool,
     /// The names and IDs that successful changes have had, and whether each still exists.
@@ -121,7 +125,6 @@ impl State {
             secrets: Rc::new(secrets),
             made_up: Rc::default(),
             picked: Rc::default(),
-            unknown_inputs: Rc::default(),
             has_stand_in_password: false,
             is_inferred: setup.is_inferred,
             starts_active,
@@ -134,7 +137,7 @@ impl State {
             read_as,
             launch: Rc::clone(launch),
             exit_line: None,
-            exit_doubt: None,
+            is_exit_in_doubt: false,
             trap: None,
             place: Place::First,
             terminal: FIRST_TERMINAL,
@@ -145,14 +148,15 @@ impl State {
             ubuntu: setup.ubuntu,
             forecast: None,
             has_started_tool: false,
+            has_missed_tool: false,
             timeouts: 0,
             passwords: Rc::new(setup.passwords),
             passphrase: None,
             pending: Vec::new(),
-            function_effects: BTreeMap::new(),
-            tolerates_errors: false,
             login: None,
             has_changed: false,
+            skipped_change: None,
+            chores: BTreeSet::new(),
             is_rushed: false,
             targets: Rc::default(),
         };
@@ -240,7 +244,22 @@ impl State {
         )
     }
 
+    /// Returns `true` if `path` names something directly in the home directory.
+    pub(super) fn is_in_home(&self, path: &str) -> bool {
+        let (machine, resolved) = self.resolve(path);
+        resolved
+            == machine
+                .files
+                .style()
+                .resolve(&machine.home, file_name(path))
+    }
+
     pub(super) fn read(&self, path: &str) -> Result<&[u8], FileError> {
+        let (machine, path) = self.resolve(path);
+        machine.files.read(&path, &machine.user)
+    }
+
+    fn resolve(&self, path: &str) -> (&Machine, Path) {
         let world = self.lab.world();
         let machine = world.machine(self.lab.machine_of(self.terminal));
         let session = self.lab.session(self.terminal);
@@ -252,6 +271,6 @@ impl State {
             }
             (in_home, _) => style.resolve(&machine.home, in_home.unwrap_or(path)),
         };
-        machine.files.read(&path, &machine.user)
+        (machine, path)
     }
 }

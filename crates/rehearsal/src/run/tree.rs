@@ -1,15 +1,14 @@
 //! Answers questions about the shell's record of one statement.
 
-use std::{collections::BTreeMap, iter, ops::Index};
+use std::{iter, ops::Index};
 
 use dojo_base::{
     event::{Rejection, ToolEvent},
     record::{Check, Command, Kind, ROOT, Record},
 };
-use dojo_machine::function_body;
 use dojo_world::Tool;
 
-use super::{coach, reactions::Branch};
+use super::coach;
 use crate::{invocation::Invocation, syntax};
 
 /// The status of a program whose reader stopped early, as `head` does.
@@ -22,8 +21,6 @@ pub(super) struct Tree<'r> {
     pub children: Vec<Vec<usize>>,
     /// How each exit status is used, without regard to the command's ancestors.
     pub checks: Vec<Check>,
-    /// The most that each function does, including those from earlier statements.
-    pub functions: BTreeMap<String, Branch>,
     /// The step's pass condition.
     pub expected: Option<&'r str>,
 }
@@ -38,18 +35,13 @@ impl Index<usize> for Tree<'_> {
 
 impl<'r> Tree<'r> {
     /// `is_tested` is set if the next statement tests how this one ended.
-    pub(super) fn new(
-        record: &'r Record,
-        is_tested: bool,
-        functions: BTreeMap<String, Branch>,
-    ) -> Self {
+    pub(super) fn new(record: &'r Record, is_tested: bool) -> Self {
         let commands = record.commands();
         let mut tree = Self {
             commands,
             calls: commands.iter().map(invocation).collect(),
             children: vec![Vec::new(); commands.len()],
             checks: commands.iter().map(|command| command.check).collect(),
-            functions,
             expected: None,
         };
         for (index, command) in commands.iter().enumerate().skip(1) {
@@ -59,10 +51,6 @@ impl<'r> Tree<'r> {
                 && (command.events.iter().any(reads) || syntax::reads_status(&command.source))
             {
                 tree.mark_status_read(command.parent);
-            }
-            if command.kind == Kind::Definition {
-                let effect = Branch::of(&function_body(command), &tree.functions);
-                tree.functions.insert(command.words[0].clone(), effect);
             }
             tree.children[command.parent].push(index);
         }
@@ -82,12 +70,7 @@ impl<'r> Tree<'r> {
 
     /// Returns the indexes in the order that the commands ended, so [`ROOT`] is last.
     pub(crate) fn post_order(&self) -> Vec<usize> {
-        let mut order = Vec::new();
-        let mut stack = vec![ROOT];
-        while let Some(index) = stack.pop() {
-            order.push(index);
-            stack.extend(&self.children[index]);
-        }
+        let mut order = self.descendants(ROOT);
         order.reverse();
         order
     }
@@ -111,28 +94,22 @@ impl<'r> Tree<'r> {
             .unwrap_or_default()
     }
 
-    /// Returns the command whose status `$?` has when `index` starts, or else [`ROOT`].
-    pub(super) fn previous(&self, index: usize) -> usize {
-        let mut lineage = self
-            .lineage(index)
-            .filter(|at| self[*at].kind != Kind::Stage);
-        let found = lineage.find_map(|at| {
-            let siblings = &self.children[self[at].parent];
-            siblings[..siblings.partition_point(|it| *it < at)].last()
-        });
-        found.copied().unwrap_or(ROOT)
+    /// Returns `true` if what `index` prints goes into a variable, an argument, or a file.
+    pub(super) fn is_captured(&self, index: usize) -> bool {
+        let is_file = |path: &String| !path.starts_with("/dev/");
+        self.lineage(index)
+            .any(|at| self[at].kind == Kind::Substitution || self[at].outputs.iter().any(is_file))
     }
 
-    /// Returns `index`, and if it's a pipeline, the commands in it.
-    pub(super) fn stages(&self, index: usize) -> impl Iterator<Item = usize> {
-        let stages = (self.children[index].iter()).filter(|at| self[**at].kind == Kind::Stage);
-        iter::once(index).chain(stages.flat_map(|at| self.children[*at].iter().copied()))
-    }
-
-    /// Returns `true` if the status of `index` is an answer about its arguments or input.
-    pub(super) fn is_test(&self, index: usize) -> bool {
-        let call = &self.calls[self.stages(index).last().unwrap_or(index)];
-        call.is_comparison() || call.program() == "jq" || self[index].kind == Kind::Header
+    /// Returns `index` and everything that it ran.
+    pub(super) fn descendants(&self, index: usize) -> Vec<usize> {
+        let mut found = Vec::new();
+        let mut stack = vec![index];
+        while let Some(at) = stack.pop() {
+            found.push(at);
+            stack.extend(&self.children[at]);
+        }
+        found
     }
 
     /// Returns `true` if `set -e` was on for `index`, or for the statement as a whole.
@@ -238,11 +215,6 @@ pub(super) fn invocation(command: &Command) -> Invocation {
             call.words.drain(..start.unwrap_or(0));
         }
         _ => {}
-    }
-    for name in &command.variables {
-        if call.assigned(name).is_none() {
-            call.assignments.push((name.clone(), String::new()));
-        }
     }
     call
 }

@@ -24,7 +24,8 @@ const TURNS_MIN: usize = 30;
 const SCRIPT_PROMPT: &str = "$ ";
 
 const UNFINISHED: &str = "The command didn't finish within a rehearsal's limit, which is 8 MB of output \
-    and about 200 HSM operations or 1,000 waits. If it's a long loop, try it with fewer items.";
+    and about 200 HSM operations or 1,000 waits. If it waits for something, check that this can happen. If it's a long loop, \
+    try it with fewer items.";
 
 /// How many extra turns a cryptographic job counts for.
 const JOB_TURNS: usize = 3;
@@ -105,7 +106,6 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         if !self.send(input).await? {
             self.state.timeouts += 1;
             self.trace.stopped = Some(UNFINISHED);
-            self.state.ledger.current.cannot_pass |= self.state.read_as == Source::BashScript;
             self.interrupt().await?;
         }
         Ok(())

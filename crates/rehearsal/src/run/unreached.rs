@@ -3,7 +3,7 @@
 use dojo_base::record::ROOT;
 use dojo_lab::ReplayRunner;
 
-use super::{StepRun, Unrun, needs, proofreading::is_meant_for_cloudhsm, tree::Tree};
+use super::{StepRun, Unrun, gaps::GapKind, proofreading::is_meant_for_cloudhsm, tree::Tree};
 use crate::{invocation::Invocation, syntax};
 
 /// Returns `true` if `recorded` could be what `written` expands to.
@@ -24,15 +24,8 @@ pub(super) fn runs_cloudhsm(call: &Invocation) -> bool {
 }
 
 impl<R: ReplayRunner> StepRun<'_, R> {
-    /// `flow_doubt` is a line that could have kept commands from running, and `doubt` is any line
-    /// that wasn't tested.
-    pub(super) fn judge_unreached(
-        &mut self,
-        tree: &Tree,
-        flow_doubt: Option<usize>,
-        doubt: Option<usize>,
-        has_exited: bool,
-    ) {
+    /// `earlier_gaps` is how many gaps there were before the statement.
+    pub(super) fn judge_unreached(&mut self, tree: &Tree, earlier_gaps: usize, has_exited: bool) {
         if tree.rejection(ROOT).is_some() || self.trace.stopped.is_some() {
             return;
         }
@@ -52,27 +45,19 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         let preview = std::mem::take(&mut self.trace.preview);
         // The two lists are mostly in the same order.
         let mut next = 0;
-        let certain = if has_exited {
+        let mut own_gaps = self.state.ledger.gaps()[earlier_gaps..].iter();
+        let reason = if own_gaps.any(|gap| gap.kind != GapKind::Tolerated) {
+            Unrun::Doubt
+        } else if has_exited {
             Unrun::AfterExit
         } else {
             Unrun::Branch
         };
-        let reason = flow_doubt.map_or(certain, Unrun::Doubt);
         let mut is_tool_unrun = false;
         for call in &preview {
-            // Another branch could have given a variable another value.
-            if flow_doubt.is_some() && call.words.is_empty() {
-                let mut assigned: Vec<_> = needs::assigned(call).collect();
-                assigned.retain(|it| !self.has_sound_placeholder(it));
-                self.state.ledger.set_gaps(flow_doubt, assigned);
-            }
             if call.tool.is_some() && !call.is_cloudhsm() {
                 let mut calls = tree.calls.iter();
                 if !calls.any(|it| it.program() == call.program() && could_be(call, it)) {
-                    if doubt.is_some() {
-                        let undone = needs::of_cloudhsm_command(call);
-                        self.state.ledger.set_gaps(doubt, undone);
-                    }
                     self.check_unrun(call, if is_tool_unrun { reason } else { Unrun::Unread });
                 }
             } else if runs_cloudhsm(call) && !call.is_launcher() && !call.program().starts_with('-')

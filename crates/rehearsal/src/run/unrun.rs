@@ -6,7 +6,8 @@ use dojo_lab::ReplayRunner;
 use dojo_world::Tool;
 
 use super::{
-    StepRun, excerpt, proofreading::is_meant_for_cloudhsm, site::Site, unreached::runs_cloudhsm,
+    StepRun, blame::Diagnosis, excerpt, gaps::GapKind, proofreading::is_meant_for_cloudhsm,
+    site::Site, unreached::runs_cloudhsm,
 };
 use crate::{
     Status,
@@ -15,13 +16,18 @@ use crate::{
     syntax::{self, Call},
 };
 
+const NO_CHANGE: &str = "This didn't run, and neither did any other change. Check the test that leads to \
+    it, or start from a cluster that needs the change.";
+const EMPTY_LOOP: &str =
+    "This change is in a loop, and it never ran. Check what the loop goes through.";
+
 /// Why a command didn't run.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Unrun {
     AfterExit,
     Branch,
-    /// The command might have run if this line could have been tested.
-    Doubt(usize),
+    /// The command might have run if the lab had no gaps.
+    Doubt,
     OnRequest,
     OtherSystem,
     Skipped,
@@ -44,25 +50,50 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             return;
         }
         let site = self.written_site(call, tool);
+        if let Some(diagnosis) = self.misspelling(&site) {
+            return self.add_problem(&site, diagnosis);
+        }
+        let is_left_out = ![Unrun::OnRequest, Unrun::OtherSystem, Unrun::Skipped].contains(&reason);
+        let is_skipped_change = is_left_out && call.is_change();
+        let could_be_lab = self
+            .state
+            .ledger
+            .find_gap(&[GapKind::Program, GapKind::Input]);
+        if reason == Unrun::Doubt || (is_skipped_change && could_be_lab.is_some()) {
+            return self.report_unreached(&site, "This didn't run.");
+        } else if is_skipped_change && reason == Unrun::Branch && call.repeats {
+            return self.report_unreached(&site, EMPTY_LOOP);
+        } else if is_skipped_change {
+            self.state.skipped_change.get_or_insert(site.clone());
+        }
         let text = match reason {
-            Unrun::Doubt(line) => return self.report_dependent(&site, "a result", line),
-            Unrun::AfterExit if call.is_change() && self.state.has_skipped_every_change() => {
-                let text = "The script exits before it changes anything, so this never ran. Check \
-                            the test before the exit, or start from a cluster that needs the change.";
-                return self.report_unless_caused(&site, Status::Inconclusive, text, &[]);
-            }
             Unrun::AfterExit => "This comes after an exit.",
-            Unrun::Branch => "This is in a branch, loop, or trap that didn't run.",
+            Unrun::Branch | Unrun::Doubt => "This is in a branch, loop, or trap that didn't run.",
             Unrun::OnRequest => "This is in a rollback, cleanup, or troubleshooting section.",
             Unrun::OtherSystem => "This is for another operating system.",
             Unrun::Skipped => "You skipped this step.",
             Unrun::Uncalled => "This is in a function that's never called by name.",
             Unrun::Unread => "The tool stopped before it read this.",
         };
-        if !self.report_misspelling(&site) {
-            let command = excerpt::abridge(self.mask(&site.written).lines());
-            (self.state.ledger.current.unrun).insert((site.line, command), text);
+        let command = excerpt::abridge(self.mask(&site.written).lines());
+        (self.state.ledger.current.unrun).insert((site.line, command), text);
+    }
+
+    /// Call this at the end. A document that has changes can't pass without making one.
+    pub(super) fn check_for_a_change(&mut self) {
+        let site = self.state.skipped_change.take();
+        let has_failed = self.state.ledger.find_gap(&[GapKind::Failure]).is_some();
+        if let Some(site) = site.filter(|_| !self.state.has_changed && !has_failed) {
+            self.report_unreached(&site, NO_CHANGE);
         }
+    }
+
+    fn report_unreached(&mut self, site: &Site, text: &str) {
+        let diagnosis = Diagnosis {
+            status: Status::Inconclusive,
+            ..self.unless_gap(text.to_owned())
+        };
+        self.add_problem(site, diagnosis);
     }
 
     /// Checks everything in a statement that's never typed.

@@ -3,7 +3,13 @@
 use dojo_base::record::{Kind, ROOT};
 use dojo_lab::ReplayRunner;
 
-use super::{Need, StepRun, coach, needs, outside, site::Site, tree::Tree};
+use super::{
+    StepRun, coach,
+    gaps::{Gap, GapKind},
+    outside,
+    site::Site,
+    tree::Tree,
+};
 use crate::Status;
 
 impl<R: ReplayRunner> StepRun<'_, R> {
@@ -41,7 +47,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         index: usize,
         mut site: Site,
         notice: &str,
-    ) -> usize {
+    ) {
         let mut explanation = self.mask(notice);
         // A notice about something like `set -x` doesn't keep the statement's commands from running.
         site.is_cloudhsm &= index != ROOT || tree.rejection(ROOT).is_some();
@@ -53,20 +59,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             // Any other program might take these words for something else, such as an image name.
             site.is_certain = tree.calls[index].program() == "ssh";
             site.is_cloudhsm = true;
-            if wrapped
-                .iter()
-                .any(|it| it.has("interactive") || it.program().ends_with("_util"))
-            {
-                self.state
-                    .ledger
-                    .set_gaps(Some(site.line), [Need::Contents]);
-            }
             site.calls.extend(wrapped);
         }
-        let variables: Vec<_> = needs::variables(&tree[index].source)
-            .filter(|_| site.is_cloudhsm)
-            .collect();
-        self.report_unless_caused(&site, Status::NotSimulated, &explanation, &variables);
-        site.line
+        let gap = Gap::new(site.line, GapKind::Program, explanation);
+        self.report_gap(&site, Status::NotSimulated, gap);
     }
 }

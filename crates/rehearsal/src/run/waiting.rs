@@ -6,8 +6,13 @@ use dojo_base::record::Operator;
 use dojo_cluster::cloudhsm_cli::Affects;
 use dojo_lab::ReplayRunner;
 
-use super::{Need, State, StepRun, needs, site::Site, tree::Tree};
-use crate::{Status, Step, document::Command, invocation::Invocation, syntax};
+use super::{
+    State, StepRun,
+    gaps::{Gap, GapKind},
+    site::Site,
+    tree::Tree,
+};
+use crate::{Step, document::Command, invocation::Invocation, syntax};
 
 const SLOW_OPERATIONS: [&str; 6] = [
     "create-cluster",
@@ -70,8 +75,9 @@ impl<R: ReplayRunner> StepRun<'_, R> {
                 .filter(|_| !has_failed)
             {
                 self.state.unawaited = Some((site.line, name));
-            } else if asks_to_continue(call) {
-                self.note_possible_wait(site.line);
+            } else if asks_to_continue(call) && self.state.is_aws_busy() {
+                let text = "A person might wait for AWS at this prompt, but the rehearsal didn't.";
+                (self.state.ledger).add_gap(Gap::new(site.line, GapKind::Tolerated, text));
             }
         } else if is_wait(call) {
             self.state.unawaited = None;
@@ -91,28 +97,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
         }
     }
 
-    /// Takes note of an untested command that could be how a script waits.
-    pub(super) fn note_untested_wait(&mut self, site: &Site) {
-        let cue = regex!(r"(?i)wait|sleep|poll|pause|timeout|retry|\b(until|while)\b");
-        let is_own_program = !site.is_cloudhsm && site.calls.iter().any(Invocation::is_script);
-        if is_own_program || cue.is_match(&site.written) {
-            self.note_possible_wait(site.line);
-        }
-    }
-
-    fn note_possible_wait(&mut self, line: usize) {
-        if self.state.is_aws_busy() {
-            self.state.ledger.set_gaps(Some(line), [Need::Wait]);
-        }
-    }
-
     /// Ends a statement. If a person typed it, this waits for AWS.
     pub(super) fn finish_waiting(&mut self, tree: &Tree) {
         self.state.is_rushed &= self.is_pasted;
         self.state.lab.finish_command(self.state.operator());
-        if !self.state.is_aws_busy() {
-            self.state.ledger.set_gaps(None, [Need::Wait]);
-        }
         let Some(wait) = self.missing_wait() else {
             return;
         };
@@ -133,8 +121,7 @@ impl<R: ReplayRunner> StepRun<'_, R> {
             let text = self.state.read(&path).map(<[u8]>::trim_ascii);
             if matches!(text, Ok(b"None" | b"null")) {
                 let explanation = format!("`{path}` has no CSR in it. {wait}");
-                let needs = [needs::file(&path)];
-                self.report_unless_caused(&site, Status::Failed, &explanation, &needs);
+                self.report(&site, self.unless_gap(explanation));
             }
         }
     }

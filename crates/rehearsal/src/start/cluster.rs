@@ -201,6 +201,12 @@ impl StartingCluster {
             .unwrap_or_else(|| Phase::infer(script, document));
         let (value, text) = phase.describe();
         decisions.record("cluster", value, text);
+        if phase == Phase::NoHsm
+            && decisions.chosen("cluster").is_none()
+            && !script.any(|call| call.is_api("create-hsm"))
+        {
+            decisions.guesses.insert("cluster".into(), Guess::Doubtful);
+        }
         let hsms = (phase == Phase::Active).then(|| {
             let chosen = decisions
                 .chosen("hsms")

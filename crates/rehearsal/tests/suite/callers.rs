@@ -200,5 +200,5 @@ fn a_runbooks_pipeline_does_not_hide_a_missing_file() {
     let code = "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:Made-up-1\necho x > in\n\
         S=$(openssl pkeyutl -sign -inkey officer.key -in in | base64)\necho \"$S\" > approved.token\n\
         @cli user delete --username old --role admin --approval approved.token";
-    crate::assert_verdicts(&[(code, &[], Inconclusive, "your file officer.key")]);
+    crate::assert_verdicts(&[(code, &[], Inconclusive, "officer.key: No such file")]);
 }

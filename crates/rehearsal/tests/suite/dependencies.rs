@@ -1,4 +1,4 @@
-//! A failure is in doubt only if an untested step could have supplied what it lacked.
+//! After a gap, only a command that's wrong as written fails.
 
 use dojo_rehearsal::{
     Choices, Plan, Rehearsal, Report,
@@ -14,56 +14,51 @@ const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli";
 const ADMIN: &str = "login --username admin --role admin --password co12345";
 
 #[test]
-fn only_a_related_step_puts_a_failure_in_doubt() {
-    let log_in = "login --username payments --role crypto-user --password Made-up-1";
-    let anchor = &*format!("{ADMIN}\ncluster mtls register-trust-anchor --path root.pem");
-    let describe = "aws cloudhsmv2 list-tags --resource-id $ID";
-    let stopped = &*format!(
-        "sudo rm /opt/cloudhsm/etc/cloudhsm-cli.cfg\nvi /opt/cloudhsm/etc/x.cfg\n{CLI} interactive"
-    );
-    for (before, code, expected) in [
-        (block("vault read ca > root.pem"), anchor, Inconclusive),
+fn any_gap_puts_a_later_failure_in_doubt_unless_the_text_is_wrong() {
+    let fails = "login --username admin --role admin --password Wrong-123";
+    for (before, is_gap) in [
+        (block("vault read ca > root.pem"), true),
+        (block("kubectl rollout restart payments"), true),
+        (block("cat our-notes.txt"), true),
         (
-            block("vault read ca > a.pem\ncat a.pem > root.pem"),
-            anchor,
-            Inconclusive,
+            block(
+                "ID=$(aws ec2 describe-subnets --filters Name=tag:Name,Values=ours --query Subnets[] --output text)",
+            ),
+            true,
         ),
-        (block("vault read ca > other.pem"), anchor, Failed),
-        (
-            block("vault read ca > root.pem\necho x > root.pem"),
-            anchor,
-            Failed,
-        ),
-        (block("ID=$(terraform output id)"), describe, Inconclusive),
-        (
-            block("ID=$(terraform output id)\nID=wrong"),
-            describe,
-            Failed,
-        ),
-        (
-            block("ID=$(terraform output id)"),
-            "aws cloudhsmv2 lst-tags --resource-id $ID",
-            Failed,
-        ),
-        (
-            "1. Create the user payments.\n".into(),
-            log_in,
-            Inconclusive,
-        ),
-        ("1. Create the user orders.\n".into(), log_in, Failed),
-        (block("./add-user.sh payments"), log_in, Inconclusive),
-        (block("kubectl rollout restart payments"), log_in, Failed),
-        (block(stopped), "user list", Inconclusive),
-        (block(stopped), "user craete", Failed),
-        (String::new(), &format!("{CLI} user craete | yq"), Failed),
+        ("1. Create the user orders.\n".into(), true),
+        ("1. Tell the witness.\n".into(), false),
+        (block("pwd"), false),
     ] {
-        let source = format!("{before}\n## Next\n{}", block(code));
-        let rehearsal = rehearse(&source, Preset::ActiveCluster, &[]);
-        let outcome = rehearsal.outcome(rehearsal.position() - 1).unwrap();
-        assert_eq!(outcome.status, expected, "{source}{outcome:?}");
-        let names_step = outcome.findings[0].explanation.contains("from line");
-        assert_eq!(names_step, expected == Inconclusive, "{source}{outcome:?}");
+        for (code, is_wrong) in [(fails, false), ("user craete", true)] {
+            let source = format!(
+                "{before}\n## Next\n{}",
+                block(&format!("{CLI} interactive\n{code}"))
+            );
+            let rehearsal = rehearse_inferred(&source);
+            let outcome = rehearsal.outcome(rehearsal.position() - 1).unwrap();
+            let is_in_doubt = is_gap && !is_wrong;
+            let expected = if is_in_doubt { Inconclusive } else { Failed };
+            assert_eq!(outcome.status, expected, "{source}{outcome:?}");
+            let finding = &outcome.findings[0];
+            assert_eq!(
+                finding.explanation.contains("result of line"),
+                is_in_doubt,
+                "{source}"
+            );
+            assert!(!finding.output.is_empty(), "{source}");
+        }
     }
+}
+
+fn rehearse_inferred(source: &str) -> Rehearsal {
+    let plan = Plan {
+        source: source.into(),
+        ..Plan::default()
+    };
+    let mut choices = Choices::default();
+    choices.set_preset(Some(Preset::ActiveCluster));
+    finish(Rehearsal::infer(plan, choices, 1).unwrap())
 }
 
 /// Correct commands mixed with independent mistakes.
@@ -130,7 +125,7 @@ proptest! {
     })]
 
     #[test]
-    fn heavy_unrelated_steps_never_change_a_cloudhsm_verdict(
+    fn heavy_unrelated_steps_never_hide_a_mistake_or_blame_a_correct_command(
         insertions in vec((0..PLANTED.len(), select(&UNRELATED[..])), 0..8),
     ) {
         let mut steps: Vec<_> = PLANTED.iter().map(|(code, _)| block(code)).collect();
@@ -140,7 +135,9 @@ proptest! {
         let rehearsal = infer(steps.join("\n## Next\n\n"));
         let report = Report::of(&rehearsal);
         let verdicts: Vec<_> = report.cloudhsm_commands().map(|(_, status)| status).collect();
-        prop_assert_eq!(verdicts, PLANTED.map(|(_, status)| status));
+        let has_run: Vec<_> = verdicts.iter().map(|it| *it == Ran).collect();
+        prop_assert_eq!(has_run, PLANTED.map(|(_, status)| status == Ran));
+        prop_assert_eq!([verdicts[1], verdicts[5]], [Failed; 2]);
     }
 }
 
@@ -149,7 +146,8 @@ fn cloudhsm_only_excuses_only_unrelated_programs() {
     let list = "aws cloudhsmv2 describe-clusters";
     for (code, expected) in [
         (&*format!("kubectl get pods\n{list}"), Verdict::Succeeded),
-        (&format!("cat nothing\n{list}"), Verdict::Failed),
+        (&format!("cat /tmp\n{list}"), Verdict::Failed),
+        (&format!("cat nothing\n{list}"), Verdict::Inconclusive),
         ("kubectl get pods", Verdict::Inconclusive),
         (
             "ID=$(vault id)\naws cloudhsmv2 list-tags --resource-id $ID",
@@ -263,7 +261,7 @@ fn a_command_is_judged_wherever_a_runbook_puts_it() {
         block("main() {\n  kubectl get pods && COMMAND\n}\nmain"),
         block("H='aws cloudhsmv2'\nkubectl get pods && $H OPERATION"),
         block("ssh app01 'COMMAND'"),
-        block("command -v kubectl || exit 1\nCOMMAND"),
+        "```bash\ncommand -v kubectl || exit 1\nCOMMAND\n```\n".into(),
         "| Step | Command |\n| --- | --- |\n| 1 | `COMMAND` (save it) |\n".into(),
         "22:15 COMMAND\n".into(),
     ];

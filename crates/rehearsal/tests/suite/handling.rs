@@ -1,4 +1,4 @@
-//! A verdict depends on what a failure meant, and not on how the script handled it.
+//! A verdict depends on what failed and whether the script carried on, and never on its handler.
 
 use dojo_cluster::secret::Salt;
 use dojo_rehearsal::{
@@ -10,7 +10,7 @@ use crate::{assert_verdicts, rehearse_bash};
 
 const START: &str = "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345
 ID=$(@api describe-clusters --query 'Clusters[0].ClusterId' --output text)
-log() { echo \"$*\" >&2; }
+log() { local text=$*; echo \"$text\" >&2; }
 die() { log \"$*\"; exit 1; }";
 const PRESET: &[&str] = &["preset=active-cluster"];
 
@@ -36,12 +36,13 @@ const FORMS: [&str; 16] = [
 ];
 
 /// Each of these goes on, whatever happens to `RUN`.
-const TOLERANT: [&str; 8] = [
+const TOLERANT: [&str; 9] = [
     "RUN || true",
     "RUN || log failed",
     "RUN && log done",
-    "set +e\nRUN",
-    "set +e\ntrap 'log failed' ERR\nRUN",
+    "RUN || errors=1",
+    "RUN || { date; echo failed | tee -a log; }",
+    "set +e\nRUN > reply.json",
     "for i in 1 2; do if RUN; then break; fi; done",
     "n=0\nuntil RUN || (( ++n > 1 )); do sleep 1; done",
     "reply=$(RUN 2>&1) || true\nif grep -q error <<< \"$reply\"; then log \"$reply\"; fi",
@@ -54,14 +55,16 @@ const IS_TYPO: &str = "@cli user delete --username alcie --role crypto-user";
 const IS_PROBE: &str = "env CLOUDHSM_PIN=admin:Wrong-123 @cli key list";
 const IS_MISSPELLED: &str = "@cli user lst";
 
+const UNEXCUSED: [Verdict; 4] = [Inconclusive, Failed, Inconclusive, Inconclusive];
+
 /// The verdicts if the script only logs the result, needs a success, needs a failure, and has a
 /// fallback.
 const COMMANDS: [(&str, [Verdict; 4]); 6] = [
     (WORKS, [Succeeded, Succeeded, Failed, Succeeded]),
     (IS_DONE, [Succeeded, Failed, Succeeded, Succeeded]),
-    (IS_TOO_EARLY, [Failed, Failed, Succeeded, Failed]),
-    (IS_TYPO, [Inconclusive, Failed, Succeeded, Inconclusive]),
-    (IS_PROBE, [Failed, Failed, Succeeded, Succeeded]),
+    (IS_TOO_EARLY, UNEXCUSED),
+    (IS_TYPO, UNEXCUSED),
+    (IS_PROBE, UNEXCUSED),
     (IS_MISSPELLED, [Failed; 4]),
 ];
 
@@ -85,6 +88,11 @@ fn scripts() -> Vec<(String, Verdict)> {
         }
         for (body, verdict) in bodies {
             for option in ["", "set -e"] {
+                // A script that captures any rejection and exits with 0 may have expected it.
+                let is_captured = body.contains("$(RUN") || body.contains("RUN > reply");
+                let is_expected =
+                    command == IS_MISSPELLED && is_captured && !body.contains("die failed");
+                let verdict = if is_expected { Inconclusive } else { verdict };
                 let body = body.replace("RUN", command);
                 all.push((
                     format!("#!/bin/bash\n{option}\n{START}\n{body}\n\nlog end\n"),
@@ -126,70 +134,48 @@ fn assert_scripts(cases: &[(&str, Verdict, &str)]) {
 }
 
 #[test]
-fn a_test_that_cannot_see_the_failure_excuses_nothing() {
+fn a_failure_that_nothing_tests_fails() {
     assert_scripts(&[
-        ("FAILS\nstatus=$?\nlog end", Failed, "Line 6"),
-        ("f() { local out=$(FAILS) || exit 1; }\nf", Failed, "Line 6"),
-        (
-            "FAILS | cat\n[ $? -ne 0 ] && exit 1\nlog end",
-            Failed,
-            "Line 6",
-        ),
+        ("FAILS\nlog end", Failed, "Line 6"),
+        ("set -e\nFAILS", Failed, "Line 7"),
+        ("FAILS | cat\nlog end", Failed, "Line 6"),
+        ("FAILS > /dev/null\nlog end", Failed, "Line 6"),
+        ("trap 'log failed' ERR\nFAILS\nlog end", Failed, "Line 7"),
+        ("set -e\nout=$(FAILS)\nlog end", Failed, "Line 7"),
+        ("FAILS\nif [ $? -ne 0 ]; then exit 1; fi", Failed, "exit"),
         (
             "out=$(FAILS 2>&1)\n[ -n \"$out\" ] || exit 1",
-            Failed,
+            Inconclusive,
             "Line 6",
         ),
-        (
-            "out=$(FAILS 2>&1)\nif grep -q Throttl <<< $out; then exit 1; fi",
-            Failed,
-            "Line 6",
-        ),
-        ("FAILS\nif [ $? -eq 1 ]; then exit 1; fi", Failed, "Line 6"),
-        (
-            "out=$(FAILS 2>&1) || { grep -q Exception <<< $out || exit 1; }",
-            Failed,
-            "Line 6",
-        ),
-        ("IS_DONE\nlog end", Failed, "already exists"),
+        ("! FAILS\nlog end", Inconclusive, "doesn't judge"),
+        ("IS_DONE\nlog end", Succeeded, "nothing for it to do"),
+        ("set -e\nIS_DONE\nlog end", Failed, "already exists"),
     ]);
 }
 
 #[test]
-fn only_another_attempt_at_the_same_thing_excuses_a_failure() {
+fn only_the_same_command_excuses_a_failure_by_succeeding() {
     let add = "@api create-hsm --cluster-id $ID --availability-zone";
     let list = "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=$1 @cli key list";
+    let try_as = format!("f() {{ {list} || log failed; }}\nf bob:Wrong-123\n");
     assert_scripts(&[
         (
             &format!("{add} us-west-2z || {add} us-west-2a"),
+            Inconclusive,
+            "us-west-2z",
+        ),
+        (&format!("{try_as}f alice:password1"), Inconclusive, ""),
+        (
+            &format!("{try_as}\nf bob:password1"),
             Succeeded,
             "a later attempt",
-        ),
-        (
-            &format!("for z in z a; do {add} us-west-2$z && break; done"),
-            Succeeded,
-            "2 of 2",
-        ),
-        (
-            &format!("for z in z a; do {add} us-west-2$z || log failed; done"),
-            Failed,
-            "2 of 3",
-        ),
-        (
-            &format!("f() {{ {list} || log failed; }}\nf bob:Wrong-123\nf alice:password1"),
-            Failed,
-            "",
-        ),
-        (
-            &format!("f() {{ {list} || log failed; }}\nf bob:Wrong-123\n\nf bob:password1"),
-            Succeeded,
-            "",
         ),
     ]);
 }
 
 #[test]
-fn an_answer_or_an_early_exit_is_judged_by_its_effect() {
+fn another_programs_answer_counts_only_if_it_ends_the_script() {
     assert_scripts(&[
         (
             "n=$(@cli user list | grep -c nobody)\nlog $n",
@@ -213,47 +199,60 @@ fn an_answer_or_an_early_exit_is_judged_by_its_effect() {
             "",
         ),
         (
-            "@cli user list && exit 0\nWORKS",
-            Inconclusive,
-            "before it changes anything",
+            "set -e\nn=0\nwhile [ $n = 0 ]; do (( n++ )); done",
+            Failed,
+            "its result is 0",
         ),
-        (
-            "main() { @cli user list && exit; WORKS; }\nmain",
-            Inconclusive,
-            "before it changes",
-        ),
-        ("WORKS && exit 0\nFAILS", Succeeded, "exits here"),
-        (
-            "if FAILS; then bad=1; fi\nexit ${bad:-0}",
-            Inconclusive,
-            "meant to fail",
-        ),
-        ("! FAILS\nlog end", Succeeded, "requires that"),
     ]);
 }
 
 #[test]
-fn a_failure_that_leaves_work_undone_is_not_a_pass() {
+fn a_script_that_skips_its_work_does_not_pass() {
+    let no_change = "neither did any other change";
+    let none = "$(@cli user list | jq -r '.data.users[] | select(.name) | .name')";
+    let delete = "@cli user delete --role crypto-user --username $name";
+    assert_scripts(&[
+        ("@cli user list && exit 0\nWORKS", Inconclusive, no_change),
+        (
+            "main() { @cli user list && exit; WORKS; }\nmain",
+            Inconclusive,
+            no_change,
+        ),
+        ("if [ $ID = x ]; then WORKS; fi", Inconclusive, no_change),
+        (
+            "for i in 1 2; do continue; WORKS; done",
+            Inconclusive,
+            no_change,
+        ),
+        ("add() { WORKS; }", Inconclusive, no_change),
+        (
+            &format!("WORKS\nfor name in {none}; do {delete}; done"),
+            Inconclusive,
+            "in a loop",
+        ),
+        (
+            &format!("WORKS\ntrue | while read name; do {delete}; done"),
+            Inconclusive,
+            "in a loop",
+        ),
+        (
+            &format!("for name in $(echo bob); do {delete}; done"),
+            Succeeded,
+            "",
+        ),
+        ("WORKS && exit 0\nFAILS", Succeeded, "exits here"),
+        ("if [ $ID = x ]; then FAILS; else WORKS; fi", Succeeded, ""),
+    ]);
+}
+
+#[test]
+fn deleting_nothing_is_harmless_only_for_a_name_that_the_document_creates() {
     let delete = |role| format!("@cli user delete --username dana --role {role} || true");
     let (wrong, right) = (delete("admin"), delete("crypto-user"));
-    let sign = "export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1
-        @cli key generate-asymmetric-pair ec --curve secp256r1 --public-label a --private-label b
-        @cli crypto sign ecdsa --key-filter attr.label=b --hash-function sha256 --data aGk=";
     assert_scripts(&[
+        (&right, Inconclusive, ""),
         (&format!("WORKS\n{wrong}"), Inconclusive, ""),
-        (&format!("WORKS\n{wrong}\n{right}"), Succeeded, ""),
         (&format!("WORKS\n{right}\n{right}"), Succeeded, ""),
         (&format!("{right}\nWORKS"), Succeeded, ""),
-        (&format!("{sign} || errors=1"), Inconclusive, ""),
-        (
-            &format!("WORKS\n{IS_PROBE} || {{ log failed; exit 0; }}\n{right}"),
-            Inconclusive,
-            "",
-        ),
-        (
-            &format!("if {IS_PROBE}; then WORKS; else echo failed | tee log; fi"),
-            Inconclusive,
-            "",
-        ),
     ]);
 }

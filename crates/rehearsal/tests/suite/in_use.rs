@@ -172,19 +172,24 @@ export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=\"admin:$PW\"
                 "ALL=$(terraform output -json)\nTARGET=$(echo \"$ALL\" | jq -r .id.value)\n{add}"
             ),
             &[],
-            Succeeded,
-            "",
+            Inconclusive,
+            "made up the output",
         ),
         (
             &format!("TARGET=$(terraform output -raw id)\n{add}"),
             &["TARGET=wrong"],
-            Failed,
-            "",
+            Inconclusive,
+            "Value 'wrong'",
         ),
         (&format!("TARGET=$(echo wrong)\n{add}"), &[], Failed, ""),
         (fetch, &[], Succeeded, ""),
         (fetch, &["PW=it's $hort"], Succeeded, ""),
-        (fetch, &["PW=short"], Failed, ""),
+        (
+            fetch,
+            &["PW=short"],
+            Inconclusive,
+            "Incorrect authentication",
+        ),
         (
             "export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=\"app:$(vault read pw)\"\n@cli key list",
             &[],
@@ -192,7 +197,7 @@ export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=\"admin:$PW\"
             "app password",
         ),
         (&mixed_up, &[], Inconclusive, "doesn't give this password"),
-        (count, &[], Inconclusive, ""),
+        (count, &[], Inconclusive, "made up the output"),
         (count, &["COUNT=5"], Succeeded, ""),
     ]);
     let rehearsal = rehearse_bash(fetch, &["PW=Zebra-1234"]);

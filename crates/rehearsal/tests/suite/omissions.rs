@@ -127,7 +127,7 @@ fn the_first_releases_actions_ignore_the_commands_that_it_dropped() {
 }
 
 #[test]
-fn a_second_hsm_before_activation_is_blamed_whatever_the_sample_response() {
+fn a_second_hsm_before_activation_is_reported_whatever_the_sample_response() {
     for response in [
         "",
         "```json\n{ \"State\": \"INITIALIZE_IN_PROGRESS\" }\n```",
@@ -139,7 +139,12 @@ fn a_second_hsm_before_activation_is_blamed_whatever_the_sample_response() {
             "# Initialize the cluster\n\n```sh\n{INITIALIZE}\n```\n\n{response}\n\n\
              # Scale out\n\n```sh\n{ADD_HSM}\n```\n"
         );
-        let failed = section(&assert_verdict(&source, Failed), "failed");
+        // An instruction to do something by hand is a gap.
+        let failed = if response.starts_with("Copy") {
+            section(&assert_verdict(&source, Inconclusive), "untested")
+        } else {
+            section(&assert_verdict(&source, Failed), "failed")
+        };
         assert_eq!(failed.lines().count(), 1, "{failed}");
         assert!(
             failed.contains("create-hsm") && failed.contains("ctivat"),

@@ -66,8 +66,8 @@ fn a_failure_counts_unless_the_script_tests_it() {
         ("if false; then @cli user lst; fi", Failed, ""),
         (
             "@cli user list\nif false; then FAILS; fi",
-            Succeeded,
-            "didn't run",
+            Inconclusive,
+            "neither did any other change",
         ),
         (
             "@cli user list && exit 0\nFAILS",
@@ -177,9 +177,9 @@ fn a_guess_is_neither_a_pass_nor_a_failure() {
             "",
         ),
         (
-            "@api describe-clusters\nF='<path to the root>'\nopenssl x509 -in $F\ncat nothing",
+            "@api describe-clusters\nF='<path to the root>'\nopenssl x509 -in $F",
             &[],
-            Failed,
+            Inconclusive,
             "made up",
         ),
         (
@@ -319,21 +319,30 @@ fn the_report_mentions_commands_that_never_ran() {
         ),
         (
             "case ${1:-ls} in rm) FAILS;; esac",
-            Succeeded,
-            "1 more CloudHSM command didn't run",
+            Inconclusive,
+            "neither did any other change",
         ),
         (
             "if [ -f app.conf ]; then FAILS; fi",
-            Succeeded,
-            "1 more CloudHSM command didn't run",
+            Inconclusive,
+            "neither did any other change",
         ),
         (
             "undo() { FAILS; }\ntrap undo INT",
-            Succeeded,
-            "1 more CloudHSM command didn't run",
+            Inconclusive,
+            "neither did any other change",
         ),
     ] {
         let script = format!("{start}\n{}", code.replace("FAILS", FAILS));
         assert_verdicts(&[(&script, PRESET, expected, phrase)]);
+        if phrase.starts_with("neither") {
+            let script = format!("{script}\n{}", FAILS.replace("alice", "dana"));
+            assert_verdicts(&[(
+                &script,
+                PRESET,
+                Succeeded,
+                "1 more CloudHSM command didn't run",
+            )]);
+        }
     }
 }

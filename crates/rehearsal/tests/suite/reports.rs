@@ -31,8 +31,13 @@ fn one_mistake_is_reported_once() {
         panic!("{:?}", report.sections());
     };
     assert_eq!(failure.command, CREATE_CLUSTER);
-    assert!(failure.text.contains("lines 3, 4"), "{failure:?}");
-    assert_eq!(section(&rehearsal, "untested"), [""; 0]);
+    let [later] = &section(&rehearsal, "untested")[..] else {
+        panic!("{:?}", report.sections());
+    };
+    assert!(
+        later.starts_with("Line 3") && later.contains("line 4"),
+        "{later}"
+    );
 }
 
 #[test]

@@ -37,8 +37,8 @@ fn heavy_a_script_has_to_wait_for_aws_itself() {
         (
             &format!("{CREATE_CLUSTER}\nfor i in 1 2; do if {CREATE_HSM}; then break; fi; done"),
             &[],
-            Failed,
-            "Every attempt",
+            Inconclusive,
+            "still working",
         ),
         (
             &format!("{}\nask Certificates.ClusterCsr > request", after(POLL)),
@@ -72,10 +72,15 @@ fn heavy_a_script_has_to_wait_for_aws_itself() {
         (
             &retried.replace("seq 30", "seq 3"),
             &[],
-            Failed,
+            Inconclusive,
             "still working",
         ),
-        (&after("kubectl get pods"), &[], Failed, "still working"),
+        (
+            &after("kubectl get pods"),
+            &[],
+            Inconclusive,
+            "still working",
+        ),
         (&after("./ready.sh $ID"), &[], Inconclusive, ""),
         (
             &after("read -p 'Press Enter when the cluster is ready'"),
@@ -117,55 +122,24 @@ fn a_script_has_to_wait_until_aws_knows_of_an_activation() {
 }
 
 #[test]
-fn heavy_an_error_that_a_script_misses_fails_it_with_or_without_errexit() {
+fn heavy_an_error_that_a_script_misses_is_not_a_pass_with_or_without_errexit() {
+    let fails = "@cli user change-password --username app --role admin --password Made-up-3";
     for options in [":", "set -e"] {
         for (code, expected) in [
-            ("CREATE app && echo made", Succeeded),
-            ("CREATE app | tee log || exit 1", Failed),
-            ("main() { CREATE app; echo made; }\nmain || exit 1", Failed),
+            ("RUN | tee log", Failed),
+            ("main() { RUN; echo made; }\nmain", Failed),
+            ("RUN | tee log || exit 1", Inconclusive),
+            ("main() { RUN; echo made; }\nmain || exit 1", Inconclusive),
+            ("{ RUN; echo made; } || exit 1", Inconclusive),
+            ("( RUN; echo made ) || exit 1", Inconclusive),
             (
-                "main() { CREATE app; echo made; }\nif main; then :; fi",
-                Failed,
+                "set +e\nRUN | tee log\nif [ $? != 0 ]; then :; fi",
+                Inconclusive,
             ),
-            ("{ CREATE app; echo made; } || exit 1", Failed),
-            ("( CREATE app; echo made ) || exit 1", Failed),
-            ("! CREATE app; echo exists", Succeeded),
-            ("{ CREATE app; rc=$?; } || true", Succeeded),
-            (
-                "set +e\nCREATE app | tee log\nif [ $? != 0 ]; then :; fi",
-                Failed,
-            ),
-            (
-                "set +e\nCREATE app | tee log\nif [ ${PIPESTATUS[0]} != 0 ]; then :; fi",
-                Succeeded,
-            ),
-            (
-                "set +e\nout=$(CREATE app)\nif [ $(jq .error_code <<<$out) != 0 ]; then :; fi",
-                Succeeded,
-            ),
-            (
-                "echo ${PIPESTATUS[0]}\nCREATE app | tee log || exit 1",
-                Failed,
-            ),
-            (
-                "set +e\nadd() { CREATE app | cat; [ ${PIPESTATUS[0]} = 0 ] || :; }\nadd",
-                Succeeded,
-            ),
-            ("CREATE app || echo exists", Succeeded),
-            ("add() { CREATE app; }\nadd || echo exists", Succeeded),
-            (
-                "add() { CREATE app; return $?; }\nadd || echo exists",
-                Succeeded,
-            ),
-            (
-                "add() { CREATE app && return 0; echo exists; }\nadd",
-                Succeeded,
-            ),
-            ("if CREATE app | grep -q exists; then :; fi", Succeeded),
-            ("if [ -n \"$(CREATE app)\" ]; then :; fi", Succeeded),
+            ("if [ -n \"$(RUN)\" ]; then :; fi", Inconclusive),
         ] {
             let body = format!("{options}\nLOGIN\nCREATE app\n{code}\n@cli user list");
-            check(&[(&body, &[], expected, "")]);
+            check(&[(&body.replace("RUN", fails), &[], expected, "Line ")]);
         }
     }
 }

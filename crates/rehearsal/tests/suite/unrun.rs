@@ -96,7 +96,8 @@ const COMMANDS: [(&str, &str, &str); 14] = [
 #[test]
 fn heavy_a_typo_fails_wherever_it_is_and_a_correct_command_is_listed() {
     let start = format!(
-        "TOOL={CLI}\nhsm() {{ $TOOL \"$@\"; }}\nsudo /opt/cloudhsm/bin/configure-cli --log-level info\nhsm user list"
+        "TOOL={CLI}\nhsm() {{ $TOOL \"$@\"; }}\nsudo /opt/cloudhsm/bin/configure-cli --log-level info\nhsm user list\n\
+         aws cloudhsmv2 tag-resource --resource-id <cluster ID> --tag-list Key=a,Value=b"
     );
     let mut problems = Vec::new();
     for (place, (command, word, typo)) in PLACES

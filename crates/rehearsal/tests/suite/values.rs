@@ -41,7 +41,7 @@ fn passwords_stay_out_of_everything_that_is_kept() {
         Preset::Single,
         &[("db password", "Hidden'1"), ("x", "Hidden-2")],
     );
-    assert_eq!(statuses(&rehearsal), [Status::Failed]);
+    assert_eq!(statuses(&rehearsal), [Status::Inconclusive]);
     for text in [
         transcript(&rehearsal),
         Report::of(&rehearsal).to_markdown("a", "b"),

@@ -26,19 +26,20 @@ fn each_kind_of_command_gets_its_status() {
             Ran,
         ),
         ("if cd nowhere; then pwd; fi", Ran),
-        ("cat nothing\npwd", Failed),
+        ("cat /tmp\npwd", Failed),
+        ("cat nothing\npwd", Inconclusive),
         ("set -e\nfalse\npwd", Failed),
-        ("$ sudo su\n# cat /nothing", Failed),
-        ("$ pwd\nopenssl x509 -in nothing", Failed),
+        ("$ sudo su\n# cat /tmp", Failed),
+        ("$ pwd\nopenssl x509 -in /etc/hosts", Failed),
         ("[ -f old ] && rm old", Ran),
-        ("[ -d /tmp ] && rm old", Failed),
+        ("[ -d /tmp ] && rm /tmp", Failed),
         (
             "openssl genrsa -aes256 -passout pass:Own-1 -out k 2048\nopenssl rsa -in k",
             Ran,
         ),
         ("aws cloudhsmv2 describe-clusters", Ran),
         ("test -f nothing && echo ok", Failed),
-        ("exit 1", Failed),
+        ("pwd\nexit 1", Failed),
         ("echo 'open", Failed),
         ("loginHSM CO admin wrong-one", Failed),
         (
@@ -51,12 +52,13 @@ fn each_kind_of_command_gets_its_status() {
         (
             "echo 'loginHSM CO admin wrong-one' | $PWD/../../opt/cloudhsm/bin/cloudhsm_mgmt_util \\\n\
              /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg || true",
-            Failed,
+            Inconclusive,
         ),
         ("/opt/cloudhsm/bin/cloudhsm-cli user lst | cat", Failed),
         ("/opt/cloudhsm/bin/cloudhsm_cli", Failed),
         ("terraform apply", NotSimulated),
-        ("X=$(our-tool) || true", NotSimulated),
+        ("X=$(our-tool) || true", Inconclusive),
+        ("pwd\nour-tool || true", NotSimulated),
         ("./setup.sh", NotSimulated),
         (
             "sudo /opt/cloudhsm/bin/configure-cli -a 172.31.0.9",
@@ -79,10 +81,14 @@ fn each_kind_of_command_gets_its_status() {
 #[test]
 fn a_failure_is_inconclusive_after_work_that_was_not_done() {
     for (before, code, expected) in [
-        (&*block("terraform apply"), "cat out", Verdict::Inconclusive),
+        (
+            &*block("terraform apply"),
+            "cat /tmp",
+            Verdict::Inconclusive,
+        ),
         (
             "1. Download the CSR in the console.\n",
-            "cat out",
+            "cat /tmp",
             Verdict::Inconclusive,
         ),
         (
@@ -90,7 +96,7 @@ fn a_failure_is_inconclusive_after_work_that_was_not_done() {
             "listusers",
             Verdict::Failed,
         ),
-        ("1. Tell the witness.\n", "cat out", Verdict::Failed),
+        ("1. Tell the witness.\n", "cat /tmp", Verdict::Failed),
         (
             "1. Tell the witness.\n",
             "Only output here",
@@ -219,7 +225,7 @@ fn a_command_without_a_windows_version_is_not_skipped() {
 #[test]
 fn a_command_in_the_prose_after_a_block_runs() {
     let source = format!(
-        "Run `pwd`:\n{}Then run `cat nothing`.\n\nIf it fails: run `ls`.",
+        "Run `pwd`:\n{}Then run `cat /tmp`.\n\nIf it fails: run `ls`.",
         block("pwd")
     );
     assert_eq!(

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use dojo_cluster::cloud::ClusterState;
 use dojo_lesson::{ReviewCheck, ReviewStatus};
 use strum::VariantArray;
 
@@ -56,10 +57,20 @@ impl Problem {
     }
 }
 
-/// Returns what the review finds in the current cluster of `after` that it didn't in `before`, most
-/// urgent first. If only part of an issue is new, each new problem gets a finding of its own.
-pub fn new_findings(before: &World, after: &World) -> Vec<Finding> {
-    let [before, after] = [before, after].map(|it| Evidence::of(it, it.cluster.current()));
+/// Returns what the review finds in `after` that it didn't in `before`, most urgent first. It follows
+/// the current cluster of `before` if that was active, and finds nothing once it has been deleted. If
+/// only part of an issue is new, each new problem gets a finding of its own.
+pub fn new_findings(before: &World, after: &World) -> Vec<(ReviewCheck, Finding)> {
+    let original = before.cluster.current();
+    let was_active = original.state() == ClusterState::Active;
+    let same = (after.cluster.all()).find(|it| was_active && it.id() == original.id());
+    let before = Evidence::of(before, original);
+    let after = Evidence::of(after, same.unwrap_or(after.cluster.current()));
+    let (exists, _) =
+        after.inquire(|it| it.description().find(|it| it.settings.is_some()).is_some());
+    if !exists {
+        return Vec::new();
+    }
     let mut issues = Vec::new();
     for &check in <ReviewCheck as VariantArray>::VARIANTS {
         let found = Finding::of(check, &after).issues;
@@ -78,23 +89,28 @@ pub fn new_findings(before: &World, after: &World) -> Vec<Finding> {
                 !covering.any(|old| old.status != new.status || old.kind == new.kind)
             });
             if issue.problems.len() == count {
-                issues.push(issue);
+                issues.push((check, issue));
                 continue;
             }
             issue.keys.clear();
             let problems = std::mem::take(&mut issue.problems).into_iter();
-            issues.extend(problems.map(|problem| Issue {
-                status: problem.status,
-                title: problem.title.clone(),
-                problems: vec![problem],
-                ..issue.clone()
+            issues.extend(problems.map(|problem| {
+                (
+                    check,
+                    Issue {
+                        status: problem.status,
+                        title: problem.title.clone(),
+                        problems: vec![problem],
+                        ..issue.clone()
+                    },
+                )
             }));
         }
     }
-    issues.sort_by_key(|issue| issue.status);
+    issues.sort_by_key(|(_, issue)| issue.status);
     (issues
         .into_iter()
-        .map(|issue| Finding::from_issues(vec![issue])))
+        .map(|(check, issue)| (check, Finding::from_issues(vec![issue]))))
     .collect()
 }
 

@@ -102,7 +102,7 @@ fn another_exportable_key_is_a_new_finding_of_its_own() {
     let before = terminal.lab.world().clone();
     generate(&mut terminal, "alice", "new", "encrypt=true");
 
-    let [found] = &new_findings(&before, terminal.lab.world())[..] else {
+    let [(_, found)] = &new_findings(&before, terminal.lab.world())[..] else {
         panic!("expected one finding");
     };
     assert_contains(&found.title, "`new`");

@@ -1,9 +1,9 @@
 //! Finds a condition whose result depends on something that a copy of a real cluster doesn't know.
 
-use dojo_cluster::cloud::Cluster;
+use dojo_cluster::{cloud::Cluster, secret::Secret};
 use dojo_lesson::{AwsFact, Comparison, Fact, Quantifier};
 use dojo_world::{
-    Import,
+    COPY_PASSWORD, World,
     probe::Component,
     review::evidence::{Gap, Topic},
 };
@@ -16,18 +16,25 @@ use super::Condition;
 pub(super) fn gap(
     condition: &Condition,
     is_found: bool,
-    import: &Import,
+    world: &World,
     cluster: &Cluster,
 ) -> Option<Gap> {
+    let import = world.import.as_ref()?;
     let fact = condition.facts.first()?;
     let mut pairs = condition.key_conditions.iter();
     let owner = pairs.find_map(|pair| pair.strip_prefix("owner="));
     let mut topics = match fact {
         Fact::ClusterState(_) | Fact::AllSimulated | Fact::ProductionReady => Vec::new(),
+        Fact::PasswordIs { name, .. } if has_made_up_password(name, world, cluster) => {
+            return Some(Gap::new(
+                format!("The copy's password for `{name}` is made up"),
+                "",
+            ));
+        }
         Fact::UserExists { .. }
+        | Fact::PasswordIs { .. }
         | Fact::NoOtherUsers(_)
         | Fact::Officers { .. }
-        | Fact::PasswordIs { .. }
         | Fact::LockedOut { .. }
         | Fact::KeyRegistered { .. }
         | Fact::HsmsInSync {
@@ -52,6 +59,12 @@ pub(super) fn gap(
     let is_about_hsms = !topics.is_empty() && !matches!(fact, Fact::Aws(_));
     (topics.into_iter().find_map(|topic| import.gap(topic)))
         .or_else(|| import.gap_after_deletion(cluster).filter(|_| is_about_hsms))
+}
+
+fn has_made_up_password(name: &str, world: &World, cluster: &Cluster) -> bool {
+    let made_up = Secret::new(&world.salt, COPY_PASSWORD);
+    let mut users = cluster.nodes().iter().flat_map(|node| node.hsm().users());
+    users.any(|user| user.name().eq_ignore_ascii_case(name) && user.has_password(&made_up))
 }
 
 fn of_account(fact: &AwsFact, is_found: bool) -> Vec<Topic<'_>> {

@@ -203,6 +203,9 @@ impl Shell {
                 let bytes = context.pipes.take(pipe);
                 context.report_invalid_utf_8("command substitution", &bytes);
                 let output = String::from_utf8_lossy(&bytes).replace('\0', "");
+                if let Some(record) = context.console.record() {
+                    record.finish_substitution(&output);
+                }
                 self.bash
                     .substitutions
                     .push(output.trim_end_matches('\n').to_owned());

@@ -26,7 +26,6 @@ mod conditional;
 mod error_trap;
 mod exit;
 mod expansion;
-mod forks;
 mod frame;
 mod halt;
 mod history;
@@ -70,7 +69,6 @@ use dojo_base::{
 };
 use serde::{Deserialize, Serialize};
 
-pub use self::forks::{Fork, Route, function_body};
 pub(super) use self::history::join_continued_lines;
 pub use self::history::last_word;
 pub use self::parser::statement_lines;
@@ -268,9 +266,6 @@ pub(super) struct Bash {
     /// Like `is_fed`, and also true of that script's subshells.
     #[serde(skip)]
     is_from_terminal: bool,
-    /// The variables that the current command has set, if it's being recorded.
-    #[serde(skip)]
-    stored: Option<Vec<String>>,
     /// The reading of the lab's clock, in seconds, at which `SECONDS` was 0.
     #[serde(skip_serializing_if = "is_default")]
     seconds_origin: i64,

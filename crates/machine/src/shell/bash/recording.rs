@@ -8,8 +8,6 @@
 //! and ends with the input. It stays open after a failure would end it, with its traps still set, so
 //! that the caller can decide whether to continue.
 
-use std::rc::Rc;
-
 use dojo_base::{
     program::Outcome,
     record::{Check, Command, Kind},
@@ -56,9 +54,7 @@ impl Shell {
         command.function = function.and_then(|index| frames[index].function.clone());
         command.exits_on_error = self.bash.has_option('e');
         (command.check, command.guarded) = check(frame);
-        command.step = Some((Rc::new(Rc::clone(&frame.script)), frame.next - 1));
         record.begin(frames.len(), command);
-        self.bash.stored.get_or_insert_default();
     }
 
     /// Gives the commands that have just ended their exit status.
@@ -66,9 +62,6 @@ impl Shell {
         if let Some(record) = context.console.record()
             && self.bash.substitutions.is_empty()
         {
-            if let Some((names, command)) = self.bash.stored.as_mut().zip(record.current_mut()) {
-                command.variables.append(names);
-            }
             // Depth 0 is for the process itself, whose traps might still run.
             record.finish(self.bash.frames.len().max(1), self.status);
         }

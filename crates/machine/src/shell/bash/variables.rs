@@ -207,9 +207,6 @@ impl Shell {
         if exported.is_some() || was_exported {
             self.update_derived(name, exported.unwrap_or_default(), context.world);
         }
-        if let Some(names) = &mut self.bash.stored {
-            names.push(name.to_owned());
-        }
         if name == "OPTIND" {
             self.bash.option_offset = 0;
         } else if name == "PATH" {
@@ -229,11 +226,9 @@ impl Shell {
         changes: Vec<(String, Option<Variable>)>,
         context: &ProgramContext,
     ) {
-        let stored = self.bash.stored.take();
         for (name, previous) in changes.into_iter().rev() {
             self.store(&name, previous, context);
         }
-        self.bash.stored = stored;
     }
 
     /// Hides a variable behind an unset local one until the current function returns. Does nothing

@@ -7,7 +7,7 @@ use crate::support::Terminal;
 
 fn new_titles(before: &World, after: &World) -> Vec<String> {
     let findings = review::new_findings(before, after).into_iter();
-    findings.map(|finding| finding.title).collect()
+    findings.map(|(_, finding)| finding.title).collect()
 }
 
 #[test]

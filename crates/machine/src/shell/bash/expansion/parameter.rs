@@ -87,6 +87,11 @@ impl Expander<'_, '_> {
                 } = conditional;
                 let (parameter, value) = self.resolve(parameter, indirect)?;
                 let is_missing = self.is_missing(&value, includes_empty, quoted, indirect);
+                let has_default = matches!(action, Action::UseDefault | Action::AssignDefault)
+                    && !word.is_empty();
+                if matches!(value, Value::Unset) && !has_default {
+                    self.record_unset(&parameter, !matches!(action, Action::Fail));
+                }
                 match (action, is_missing) {
                     (Action::UseDefault, true) | (Action::UseAlternative, false) => {
                         return self.push_operand(word, quoted, segments);
@@ -279,11 +284,20 @@ impl Expander<'_, '_> {
             (value, _) => matches!(value, Value::Unset),
         };
         if is_unset {
+            self.record_unset(&parameter, false);
             let is_positional = matches!(parameter, Parameter::Positional(_));
             let sigil = if is_positional { "$" } else { "" };
             self.check_unset(&format!("{sigil}{}", display_name(&parameter)))?;
         }
         Ok((parameter, value))
+    }
+
+    fn record_unset(&mut self, parameter: &Parameter, is_allowed: bool) {
+        if let Parameter::Named(name) = parameter {
+            crate::shell::bash::recording::describe(self.context, |command| {
+                command.unset.entry(name.clone()).or_insert(is_allowed);
+            });
+        }
     }
 
     /// Fails if `set -u` is on. Call this after finding that `name` is unset.
