@@ -77,8 +77,10 @@ impl<R: ReplayRunner> StepRun<'_, R> {
     fn missing_argument(&self, tree: &Tree, index: usize, line: usize) -> Option<Gap> {
         let (source, call) = (&tree[index].source, &tree.calls[index]);
         let count = self.state.launch.arguments.len();
-        // A script that has some arguments may be checking whether there are more.
-        let reads_all = (source.contains("$#") && (count == 0 || self.trace.has_failed))
+        // A script that counts its arguments and then stops may need more of them.
+        let has_stopped =
+            self.trace.has_failed && !tree.calls[index..].iter().any(Invocation::is_cloudhsm);
+        let reads_all = (source.contains("$#") && (count == 0 || has_stopped))
             || (count == 0
                 && tree[index].kind != Kind::Call
                 && (call.program() == "getopts" || source.contains("$@") || source.contains("$*")));
