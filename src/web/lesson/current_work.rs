@@ -119,7 +119,6 @@ fn result(handle: &LabHandle, offer: Option<Html>) -> Html {
                 { damage_report(handle) }
                 if let Some(pages) = deferred::learner_pages() {
                     { (pages.ending)(handle) }
-                    <p class="help">{ "You can keep exploring. It won't change this result." }</p>
                 } else {
                     <p class="help">{ "The summary will appear when the rest of the app has loaded." }</p>
                 }
