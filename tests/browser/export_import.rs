@@ -263,7 +263,7 @@ async fn invalid_file_is_rejected_without_changes() {
             "isn't an HSM Dojo file",
         ),
         (edited("\"format\":6", "\"format\":2"), "only part of a lab"),
-        (edited("\"format\":6", "\"format\":8"), "a newer version"),
+        (edited("\"format\":6", "\"format\":10"), "a newer version"),
         (
             "{\"program\":\"hsm-dojo\",\"format\":2,\"records\":{}}".to_owned(),
             "a newer version",

@@ -4,7 +4,8 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::support::{
-    CMU, TestPage, assert_contains, focused_id, set_field, wait_for_render, wait_until,
+    CMU, TestPage, assert_contains, focused_id, set_field, wait_for_render, wait_for_text,
+    wait_until,
 };
 
 const CONNECT: &str = "Connect to the client instance";

@@ -178,9 +178,9 @@ async fn runbook_says_that_a_checked_step_or_a_field_has_been_removed() {
 
     page.click("Dismiss").await;
     let page = page.reload().await;
-    assert!(!page.text("main").contains("no longer"));
+    assert!(!page.text("main").contains("This runbook has changed"));
     assert!(page.find("#runbook-connect :checked").is_some());
-    assert_contains(&page.text("main"), "AWS_REGION=eu-west-1");
+    assert_contains(&page.text("main"), "AWS_REGION='eu-west-1'");
 }
 
 #[wasm_bindgen_test]

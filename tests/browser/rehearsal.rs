@@ -162,7 +162,7 @@ async fn a_state_file_opens_unless_it_is_truncated_or_newer() {
     let journal = include_str!("../samples/session_keys_5.txt");
     for (name, text) in [
         ("cut.json", &journal[..200]),
-        ("newer.json", &with_format(7)),
+        ("newer.json", &with_format(8)),
     ] {
         choose_files(&page, &[(name, text)]);
         wait_for_text(&page, &format!("Couldn't open {name}")).await;

@@ -112,7 +112,7 @@ fn goal_field_list(schema: &Value, names: &[&str]) -> String {
 /// once for each HSM. The fields that all of them share are left out.
 fn goal_list(schema: &Value, key: &str, per_hsm: bool) -> String {
     let is_shared = |name: &str| {
-        [key, "because", "cluster", "after"].contains(&name)
+        [key, "because", "met", "cluster", "after"].contains(&name)
             || (per_hsm && PER_HSM_FIELDS.contains(&name))
     };
     let mut text = String::new();

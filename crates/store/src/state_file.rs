@@ -710,8 +710,8 @@ mod tests {
                 "choose \"Export this lab\" in Settings",
             ),
             (
-                br#"{"program":"hsm-dojo","format":8}"#,
-                "saved by a newer version of HSM Dojo (format 8)",
+                br#"{"program":"hsm-dojo","format":10}"#,
+                "saved by a newer version of HSM Dojo (format 10)",
             ),
         ] {
             fs::write(&path, bytes).unwrap();

@@ -64,7 +64,7 @@ fn offer(checked: &Rc<Checked>, earlier: Option<&Earlier>) -> Html {
     let on_open = {
         let checked = Rc::clone(checked);
         Callback::from(move |()| {
-            browser::navigate(&ClusterCopy::store(checked.world.clone()).hash())
+            browser::navigate(&ClusterCopy::store(checked.world.clone()).hash());
         })
     };
     let on_rehearse = {

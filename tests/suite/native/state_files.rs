@@ -85,14 +85,14 @@ fn rejects_invalid_state_files_without_modifying_them() {
             "corrupted",
         ),
         ("HSM_DOJO_STATE", damaged(&world), "corrupted"),
-        ("HSM_DOJO_STATE", with_format(&world, 6, 7), "newer version"),
+        ("HSM_DOJO_STATE", with_format(&world, 6, 8), "newer version"),
         (
             "--state",
             "shopping list\n".to_owned(),
             "an HSM Dojo state file",
         ),
         ("--state", damaged(&lab), "corrupted"),
-        ("--state", with_format(&lab, 6, 8), "newer version"),
+        ("--state", with_format(&lab, 6, 10), "newer version"),
         ("--state", with_format(&lab, 6, 2), "\"Export this lab\""),
         ("--state", "[".repeat(200), "nested deeper"),
         (
@@ -105,7 +105,7 @@ fn rejects_invalid_state_files_without_modifying_them() {
             lab.replacen("\"stack\":[{", "\"stack\":[],\"x\":[{", 1),
             "corrupted",
         ),
-        ("--state", with_format(&world, 6, 7), "newer version"),
+        ("--state", with_format(&world, 6, 8), "newer version"),
     ];
 
     for (source, text, message) in cases {

@@ -312,8 +312,11 @@ fn missing_or_damaged_chunk_is_an_error() {
 
     let foreign = head.replace("hsm-dojo", "other");
     assert!(matches!(store.read(&foreign), Err(LoadError::NotALab)));
-    let newer = head.replacen("\"format\":7", "\"format\":8", 1);
-    assert!(matches!(store.read(&newer), Err(LoadError::NewerFormat(8))));
+    let newer = head.replacen("\"format\":7", "\"format\":10", 1);
+    assert!(matches!(
+        store.read(&newer),
+        Err(LoadError::NewerFormat(10))
+    ));
 }
 
 #[test]

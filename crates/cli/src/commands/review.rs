@@ -271,9 +271,9 @@ pub(crate) fn text_lines(review: &Review, width: usize) -> Vec<String> {
     let findings = || review.findings.iter();
     for (check, finding) in findings().filter(|(_, it)| it.is_problem()) {
         add(finding.label(), &finding.title);
-        details(review, *check, finding)
-            .iter()
-            .for_each(|it| add("", it));
+        for detail in details(review, *check, finding) {
+            add("", &detail);
+        }
         add("", "");
     }
     for need in [Need::Data, Need::ManualCheck] {

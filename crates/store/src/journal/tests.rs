@@ -476,14 +476,14 @@ fn rejects_corrupted_journal() {
     assert_corrupted(&directory, &[HEADER.to_owned()]);
     assert_corrupted(&directory, &with_missing_lines(&text));
 
-    let newer = text.replacen("\"format\":5", "\"format\":7", 1);
+    let newer = text.replacen("\"format\":5", "\"format\":8", 1);
     fs::write(&directory.path, newer).unwrap();
     let result = StateFile::open(&directory.path);
     assert!(
         matches!(
             result,
             Err(FileError {
-                error: StateError::NewerFormat(7),
+                error: StateError::NewerFormat(8),
                 ..
             })
         ),

@@ -191,13 +191,13 @@ fn a_troubled_cluster_gets_one_try_for_each_user_who_is_safe_to_try() {
         "bash '{}'
         export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=reports:Wrong-Passw0rd
         for _ in 1 2 3 4 5 6; do bin/cloudhsm-cli key list || true; done
-        hsm-dojo fault cluster.json 10.0.1.12 unreachable",
+        hsm-dojo fault cluster.json 10.0.2.9 unreachable",
         script.display()
     ));
     let built = cluster
         .native
         .bash("hsm-dojo review --from sample-collection.txt");
-    assert_contains(&built.stdout, "(2 to fix, 4 warnings");
+    assert_contains(&built.stdout.replace('\n', " "), "(2 to fix, 4 warnings");
     cluster.spy();
     let output = cluster.collect("bash", |name| match name {
         "payments" => "Wrong-Passw0rd",
