@@ -81,10 +81,12 @@ pub fn credentials(preset: Preset) -> Vec<Credentials> {
             user("CO", "officer4", "password4"),
             user("CO", "officer5", "password5"),
         ],
-        Preset::ActiveCluster
-        | Preset::NonFipsCluster
-        | Preset::RecommendedCluster
-        | Preset::Keys => vec![
+        Preset::RecommendedCluster => {
+            let mut users = credentials(Preset::ActiveCluster);
+            users.push(user("CO", "deputy", "password1"));
+            users
+        }
+        Preset::ActiveCluster | Preset::NonFipsCluster | Preset::Keys => vec![
             ADMIN,
             user("CU", "alice", "password1"),
             user("CU", "bob", "password1"),

@@ -58,7 +58,8 @@ pub enum Preset {
     ActiveCluster,
     /// Like [`Preset::ActiveCluster`], but in non-FIPS mode.
     NonFipsCluster,
-    /// Like [`Preset::ActiveCluster`], but with an HSM in each of three Availability Zones.
+    /// Like [`Preset::ActiveCluster`], but with an HSM in each of three Availability Zones, and a
+    /// second CO, `deputy`.
     RecommendedCluster,
 }
 
@@ -218,8 +219,8 @@ impl Preset {
             }
             Self::RecommendedCluster => {
                 "An active cluster of three hsm2m.medium HSMs in three Availability Zones. Crypto \
-                 officer: admin (password co12345). Crypto users: alice, bob, and carol. Each \
-                 crypto user's password is password1."
+                 officers: admin (password co12345) and deputy. Crypto users: alice, bob, and \
+                 carol. Every password except admin's is password1."
             }
             Self::ActiveCluster => {
                 "An AWS account with an active cluster of two hsm2m.medium HSMs and no keys yet, \
@@ -288,7 +289,7 @@ impl Preset {
                 ..ClusterSpec::active((0..2).map(hsm_placement).collect())
             },
             Self::RecommendedCluster => ClusterSpec {
-                users: |_| &CRYPTO_USERS,
+                users: |_| &RECOMMENDED_USERS,
                 ..ClusterSpec::active((0..3).map(hsm_placement).collect())
             },
             Self::OldCluster => ClusterSpec {
@@ -354,6 +355,13 @@ const CRYPTO_USERS: [UserSpec; 3] = [
     (UserType::Cu, "alice", "password1"),
     (UserType::Cu, "bob", "password1"),
     (UserType::Cu, "carol", "password1"),
+];
+
+const RECOMMENDED_USERS: [UserSpec; 4] = [
+    CRYPTO_USERS[0],
+    CRYPTO_USERS[1],
+    CRYPTO_USERS[2],
+    (UserType::Co, "deputy", "password1"),
 ];
 
 /// Returns the additional users on the HSM at `index` in [`Preset::OutOfSync`].
@@ -542,7 +550,7 @@ mod tests {
                     (1, 2)
                 }
                 Preset::EmptyAccount | Preset::EmptyAccount2023 => (0, 0),
-                Preset::RecommendedCluster => (3, 15),
+                Preset::RecommendedCluster => (3, 18),
                 Preset::ThreeHsms => (3, 6),
                 Preset::OutOfSync => (3, 11),
                 Preset::Quorum => (2, 14),
