@@ -16,7 +16,7 @@ async fn command_can_be_searched_and_inserted_into_terminal() {
             .query_selector_all(".command")
             .unwrap()
             .length(),
-        31
+        32
     );
 
     set_field(&page, "[aria-label='Search commands']", "LOGOUT");

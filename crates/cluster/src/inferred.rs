@@ -238,6 +238,8 @@ messages! {
     HELP_ENABLE_E2E = "Sets up end-to-end encryption with the servers.";
     /// The description of `getHSMInfo` in CMU's help (`docs/reference/cmu.md` §9.1).
     HELP_GET_HSM_INFO = "Shows hardware and firmware of every connected HSM.";
+    /// The description of `getClusterInfo` in CMU's help (`docs/reference/cmu.md` §9.1).
+    HELP_GET_CLUSTER_INFO = "Lists the HSMs in the cluster.";
     /// The description of `syncUser` in CMU's help (`docs/reference/cmu.md` §9.1).
     HELP_SYNC_USER = "Copies a user from this server to another one. In server mode only.";
     /// The description of `getCert` in CMU's help (`docs/reference/cmu.md` §9.1).
@@ -577,9 +579,6 @@ messages! {
     /// EC2's error for mutually exclusive parameters
     /// (`docs/reference/cluster-setup.md` §13).
     EC2_COMBINATION = "The parameter {first} cannot be combined with {second}";
-    /// The CloudHSM API's error for subnets in different VPCs
-    /// (`docs/reference/cluster-setup.md` §13).
-    API_TWO_VPCS = "All subnets must belong to the same VPC.";
     /// EC2's error for a CIDR block that's the wrong size or outside its VPC
     /// (`docs/reference/cluster-setup.md` §13).
     EC2_RANGE = "The CIDR '{cidr}' is invalid.";
@@ -605,9 +604,9 @@ messages! {
     /// The KMS error when a request repeats a tag key
     /// (`docs/reference/cluster-setup.md` §13).
     KMS_DUPLICATE_TAG = "Duplicate tag key: {id}";
-    /// The error for a tag key that starts with the reserved `aws:` prefix
+    /// KMS's error for a tag key that starts with the reserved `aws:` prefix
     /// (`docs/reference/cluster-setup.md` §13).
-    API_RESERVED_TAG = "The tag key '{id}' starts with aws:, which is reserved for AWS.";
+    KMS_RESERVED_TAG = "The tag key '{id}' starts with aws:, which is reserved for AWS.";
     /// The error for a throttled request (`docs/reference/endpoint.md` §2).
     API_THROTTLED = "Rate exceeded";
     /// The message that comes with an HTTP 500 status (`docs/reference/endpoint.md` §2).

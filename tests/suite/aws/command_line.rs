@@ -446,11 +446,12 @@ fn tag_keys_cannot_have_the_reserved_prefix() {
         format!("{TAG} --tag-list Key=AWS:x,Value=1"),
         format!("{create} --tag-list Key=aws:x,Value=1"),
         format!("{copy} --destination-region us-east-1 --tag-list Key=aws:x,Value=1"),
-        format!("{key} --tags TagKey=aws:x,TagValue=1"),
         "aws cloudhsmv2 untag-resource --resource-id {cluster} --tag-key-list aws:x".to_owned(),
     ] {
-        assert_fails(&mut shell, &line, 254, "reserved for AWS");
+        assert_fails(&mut shell, &line, 254, "invalid patterns in tag keys");
     }
+    let line = format!("{key} --tags TagKey=aws:x,TagValue=1");
+    assert_fails(&mut shell, &line, 254, "reserved for AWS");
 
     shell.ok(&format!(
         "{TAG} --tag-list Key=aws,Value=aws:x Key=my:aws:x,Value=1"

@@ -288,8 +288,12 @@ fn canceling_deletion_leaves_the_key_disabled() {
 #[test]
 fn key_store_supports_only_symmetric_encryption_keys() {
     let mut shell = with_key();
+    assert_rejected(
+        &mut shell,
+        &format!("{CREATE_KEY} --key-spec RSA_2048"),
+        "ValidationException",
+    );
     for option in [
-        "--key-spec RSA_2048",
         "--customer-master-key-spec HMAC_256",
         "--key-usage SIGN_VERIFY",
         "--multi-region",

@@ -3,6 +3,7 @@
 mod concurrency;
 mod ec2_endpoint;
 mod protocol;
+mod recorded;
 
 use crate::support::{
     http,

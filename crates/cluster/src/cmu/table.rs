@@ -242,6 +242,7 @@ pub static COMMANDS: &[&CmuCommand] = &[
     &users::CHANGE_PASSWORD,
     &encryption::ENABLE_E2E,
     &listings::GET_HSM_INFO,
+    &listings::GET_CLUSTER_INFO,
     &keys::FIND_ALL_KEYS,
     &keys::GET_KEY_INFO,
     &keys::GET_ATTRIBUTE,

@@ -399,6 +399,19 @@ pub(crate) fn token_list(index: usize, name: &str, hsm: &Hsm, now: LabTime) -> S
 /// The last line of `listTokens` output if the command succeeded on every server.
 pub(crate) const TOKENS_LISTED: &str = "\nlistTokens success\n";
 
+/// Formats one server's section of `getClusterInfo` (`docs/reference/cmu.md` §9.31).
+pub(crate) fn cluster_info(target: &Target, cluster: &crate::cloud::Cluster) -> String {
+    let (index, name) = (target.index, &target.server().name);
+    let row = |id: &str, host: &str, port: &str| format!("    {id:<12}{host:<20}{port}\n");
+    let mut text = format!("Cluster info from server {index}({name}):\n");
+    text += &row("Node Id", "Hostname", "Port");
+    for node in cluster.nodes() {
+        let id = node.hsm().node_id().to_string();
+        text += &row(&id, &node.eni_ip, &crate::client::CMU_PORT.to_string());
+    }
+    text
+}
+
 /// Formats the header line for `getHSMInfo` (`docs/reference/cmu.md` §9.21).
 pub(crate) fn hsm_info_header(nodes: usize) -> String {
     format!("Getting HSM Info on {nodes} nodes\n")

@@ -208,6 +208,10 @@ pub(super) fn put_policy(call: &mut Call) -> ApiResult {
 }
 
 pub(super) fn get_policy(call: &mut Call) -> ApiResult {
+    if call.get_str("ResourceArn").is_none() {
+        let message = "ResourceArn must not be null.";
+        return Err(invalid_request(Reason::Malformed, message));
+    }
     let index = call.backup("ResourceArn")?;
     let policy = call.account.backups[index].policy.as_deref();
     Ok(json!({ "Policy": policy.unwrap_or("{}") }))

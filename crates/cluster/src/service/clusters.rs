@@ -141,7 +141,8 @@ fn requested_subnets(call: &Call) -> Result<(Placement, Vec<String>), Stop> {
             .iter()
             .any(|other| other.placement != subnet.placement)
         {
-            return Err(invalid_request(Reason::Subnets, inferred::API_TWO_VPCS));
+            let message = "All the subnets provided must be in the same VPC.";
+            return Err(invalid_request(Reason::Subnets, message));
         }
         if subnets.contains(&subnet) {
             continue;
@@ -231,6 +232,19 @@ fn deleted_clusters<'a>(call: &'a Call) -> impl Iterator<Item = &'a ClusterRecor
         .filter(|record| record.placement.region == call.region)
 }
 
+/// Rejects a new HSM type for an uninitialized cluster (`docs/reference/cluster-setup.md` §14).
+pub(super) fn check_migration(call: &Call) -> Result<(), Stop> {
+    let id = call.get_str("ClusterId").unwrap_or_default();
+    let is_uninitialized = call.find_cluster(id).is_some_and(|index| {
+        call.account.clusters[index].cluster.state() == ClusterState::Uninitialized
+    });
+    if call.get_str("HsmType").is_none() || !is_uninitialized {
+        return Ok(());
+    }
+    let message = format!("Cluster {id} is in state UNINITIALIZED and cannot be modified.");
+    Err(invalid_request(Reason::WrongState, message))
+}
+
 pub(super) fn modify(call: &mut Call) -> ApiResult {
     let retention_days = requested_retention_days(call)?;
     let index = call.cluster()?;
@@ -260,5 +274,5 @@ pub(super) fn delete(call: &mut Call) -> ApiResult {
     record.cluster.set_state(ClusterState::DeleteInProgress);
     record.due = Some(due);
     call.account.note_deletion(index);
-    Ok(json!({ "Cluster": call.describe_cluster(&call.account.clusters[index], true) }))
+    Ok(json!({ "Cluster": call.describe_cluster(&call.account.clusters[index], false) }))
 }

@@ -114,6 +114,9 @@ impl Operation {
     /// something that isn't simulated, or the call has to wait for a job.
     pub fn invoke(&self, call: &mut Call) -> ApiResult {
         validation::check(self, call)?;
+        if self.name == "ModifyCluster" {
+            super::clusters::check_migration(call)?;
+        }
         if let Some((_, feature)) = self.missing_feature(call.request) {
             return Err(not_simulated(feature));
         }

@@ -132,6 +132,7 @@ impl ClusterRecord {
             }
             ClusterState::DeleteInProgress => {
                 self.due = due.map(|due| due.plus_micros(DELETED_CLUSTER_LISTED));
+                self.tags.clear();
                 ClusterState::Deleted
             }
             other => other,

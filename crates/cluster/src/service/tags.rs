@@ -9,7 +9,6 @@ use super::{
     call::{ApiResult, Stop, invalid_request, quota_message, resource_not_found, strings},
     describe::tag_list,
 };
-use crate::{inferred, inferred::fill};
 
 /// The maximum number of tags per resource.
 const TAGS_MAX: usize = 50;
@@ -24,7 +23,7 @@ fn check_key(key: &str) -> Result<(), Stop> {
     if is_reserved(key) {
         return Err(invalid_request(
             Reason::Malformed,
-            fill(inferred::API_RESERVED_TAG, &[("id", key)]),
+            "The request is malformed because of invalid patterns in tag keys or values.",
         ));
     }
     Ok(())

@@ -245,11 +245,12 @@ pub(super) fn check(operation: &Operation, call: &Call) -> Result<(), Stop> {
                 .as_str()
                 .is_some_and(|id| call.find_cluster(id).is_some())
     };
-    let sentences: Vec<String> = violations(operation.members, call.request, Era::Y2026)
+    let mut sentences: Vec<String> = violations(operation.members, call.request, Era::Y2026)
         .iter()
         .filter(|violation| !names_a_cluster(violation))
-        .filter_map(describe)
+        .filter_map(|violation| describe(violation, call.request))
         .collect();
+    sentences.dedup();
     if sentences.is_empty() {
         Ok(())
     } else {
@@ -267,7 +268,7 @@ pub(super) fn missing_member(service: Service, name: &'static str) -> Stop {
         constraint,
         is_sensitive: false,
     };
-    rejection(service, describe(&violation).as_slice())
+    rejection(service, describe(&violation, &Request::new()).as_slice())
 }
 
 fn rejection(service: Service, sentences: &[String]) -> Stop {
@@ -297,10 +298,10 @@ fn rejection(service: Service, sentences: &[String]) -> Stop {
 
 /// Returns the service's error message for a violation. Returns `None` for an unknown member,
 /// because AWS services ignore those.
-fn describe(violation: &Violation) -> Option<String> {
+fn describe(violation: &Violation, request: &Request) -> Option<String> {
     let with_limit = |text, limit: &i64| fill(text, &[("limit", &limit.to_string())]);
     let mut path = violation.path.clone();
-    let rule = match &violation.constraint {
+    let mut rule = match &violation.constraint {
         Constraint::KnownMembers { .. } => return None,
         Constraint::Required(name) => {
             path.push(Step::Member(name));
@@ -318,19 +319,35 @@ fn describe(violation: &Violation) -> Option<String> {
         Constraint::Enum(values) => fill(inferred::API_ENUM, &[("set", &values.join(", "))]),
     };
 
-    let value = if violation.is_sensitive {
-        String::new()
-    } else {
-        match &violation.value {
-            Value::Null => " null".to_owned(),
-            Value::String(text) => format!(" '{text}'"),
-            other => format!(" '{other}'"),
-        }
+    // An invalid string in a list is reported as the whole list's error.
+    let mut value = &violation.value;
+    if let [Step::Member(name), Step::Item(_)] = violation.path[..]
+        && let Some(list) = request.get(name).filter(|_| value.is_string())
+    {
+        value = list;
+        rule = format!("Member must satisfy constraint: [{rule}]");
+    }
+    let value = match value {
+        _ if violation.is_sensitive => String::new(),
+        Value::Null => " null".to_owned(),
+        other => format!(" '{}'", unquoted(other)),
     };
     Some(format!(
         "Value{value} at '{}' failed to satisfy constraint: {rule}",
         service_path(&path)
     ))
+}
+
+/// Formats a value the way AWS error messages do, such as `[subnet-1, subnet-2]`.
+fn unquoted(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.clone(),
+        Value::Array(items) => {
+            let items: Vec<_> = items.iter().map(unquoted).collect();
+            format!("[{}]", items.join(", "))
+        }
+        other => other.to_string(),
+    }
 }
 
 /// Formats a path the way AWS error messages do, such as `tagList.1.member.key`. Trailing list

@@ -3,6 +3,7 @@
 
 mod client;
 
+use dojo_cluster::service::network::SecurityGroup;
 use dojo_cluster::service::{
     Account, Call, ClusterRecord,
     network::{HSM_PORTS, SubnetList},
@@ -102,8 +103,9 @@ impl Emulator {
         let existing = self.call(region, "DescribeSecurityGroups", &filters, |root| {
             Some(items(root, "securityGroupInfo").find_map(group_id))
         })?;
+        let description = SecurityGroup::description(&name);
         let settings = [
-            ("GroupDescription", "Created by HSM Dojo"),
+            ("GroupDescription", description.as_str()),
             ("GroupName", &name),
             ("VpcId", vpc),
         ];

@@ -1,4 +1,5 @@
-//! The `listUsers` and `getHSMInfo` commands (`docs/reference/cmu.md` §9.9 and 9.21).
+//! The `listUsers`, `getHSMInfo`, and `getClusterInfo` commands (`docs/reference/cmu.md` §9.9, 9.21,
+//! and 9.31).
 
 use dojo_base::event::ToolEvent;
 
@@ -34,6 +35,16 @@ pub(crate) static GET_HSM_INFO: CmuCommand = CmuCommand {
     ..CmuCommand::DEFAULT
 };
 
+pub(crate) static GET_CLUSTER_INFO: CmuCommand = CmuCommand {
+    name: "getClusterInfo",
+    description: inferred::HELP_GET_CLUSTER_INFO,
+    run: Run::Servers(ServerStages {
+        each: cluster_info,
+        ..ServerStages::DEFAULT
+    }),
+    ..CmuCommand::DEFAULT
+};
+
 fn list_users(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let users = target.read(LIST_USERS.name, context)?.users();
     let mut block = wording::users_header(target, users.len());
@@ -57,5 +68,12 @@ fn hsm_info(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<
     let serial = target.read(GET_HSM_INFO.name, context)?.serial_number();
     context.console.print(&wording::hsm_info(target, serial));
     context.console.report(ToolEvent::HsmInfoShown);
+    Ok(Next::Done)
+}
+
+fn cluster_info(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+    target.read(GET_CLUSTER_INFO.name, context)?;
+    let table = wording::cluster_info(target, context.network.cluster());
+    context.console.print(&table);
     Ok(Next::Done)
 }

@@ -193,10 +193,10 @@ fn describe_group(call: &Call, group: &SecurityGroup) -> Value {
         rules,
         placement,
     } = group;
-    let (outbound, description) = if name == "default" {
-        (Rule::all_traffic("0.0.0.0/0"), "default VPC security group")
+    let outbound = if name == "default" {
+        Rule::all_traffic("0.0.0.0/0")
     } else {
-        (Rule::tcp(HSM_PORTS, id), name.as_str())
+        Rule::tcp(HSM_PORTS, id)
     };
     let arn = format!(
         "arn:aws:ec2:{}:{ACCOUNT}:security-group/{id}",
@@ -210,7 +210,7 @@ fn describe_group(call: &Call, group: &SecurityGroup) -> Value {
         "SecurityGroupArn": call.after_2023(arn),
         "OwnerId": ACCOUNT,
         "GroupName": name,
-        "Description": description,
+        "Description": SecurityGroup::description(name),
         "IpPermissions": rules.iter().map(describe_permission).collect::<Vec<_>>(),
     }))
 }

@@ -24,10 +24,8 @@ use crate::{
         call::{ApiResult, Stop, not_simulated, quota_message},
         describe::{timestamp, without_nulls},
         network::{self, ACCOUNT},
-        operation::Service,
         progress::DAY,
         tags::is_reserved,
-        validation::missing_member,
     },
 };
 
@@ -181,16 +179,22 @@ fn check_key_type(call: &Call) -> Result<(), Stop> {
     match (call.get_str("Origin"), call.get_str("CustomKeyStoreId")) {
         (Some("AWS_CLOUDHSM"), Some(_)) => {}
         (Some("AWS_CLOUDHSM"), None) => {
-            return Err(missing_member(Service::Kms, "CustomKeyStoreId"));
+            return Err(validation_error("Please specify Custom Key Store ID"));
         }
         (Some("EXTERNAL_KEY_STORE"), _) => return Err(not_simulated(EXTERNAL_KEY_STORES)),
         (_, Some(_)) => return Err(validation_error(inferred::KMS_ORIGIN)),
         (_, None) => return Err(not_simulated("KMS keys outside a CloudHSM key store")),
     }
 
+    if let Some(spec) = call
+        .get_str("KeySpec")
+        .filter(|it| *it != "SYMMETRIC_DEFAULT")
+    {
+        let message = format!("KeySpec {spec} is not supported for Origin AWS_CLOUDHSM");
+        return Err(error("ValidationException", Reason::KeyType, &message, ""));
+    }
     let differs = |member, supported| call.get_str(member).is_some_and(|value| value != supported);
-    let is_unsupported = differs("KeySpec", "SYMMETRIC_DEFAULT")
-        || differs("CustomerMasterKeySpec", "SYMMETRIC_DEFAULT")
+    let is_unsupported = differs("CustomerMasterKeySpec", "SYMMETRIC_DEFAULT")
         || differs("KeyUsage", "ENCRYPT_DECRYPT")
         || call.get("MultiRegion") == true;
     if is_unsupported {
@@ -218,7 +222,7 @@ fn requested_tags(call: &Call) -> Result<Tags, Stop> {
             return Err(error(
                 "TagException",
                 Reason::Malformed,
-                inferred::API_RESERVED_TAG,
+                inferred::KMS_RESERVED_TAG,
                 key,
             ));
         }

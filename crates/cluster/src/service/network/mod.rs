@@ -106,6 +106,20 @@ pub struct SecurityGroup {
     pub placement: Placement,
 }
 
+impl SecurityGroup {
+    /// Returns the description that AWS gives the group named `name`.
+    pub fn description(name: &str) -> String {
+        match name
+            .strip_prefix("cloudhsm-")
+            .and_then(|it| it.strip_suffix("-sg"))
+        {
+            Some(cluster) => format!("Security group for CloudHSM cluster {cluster}"),
+            None if name == "default" => "default VPC security group".to_owned(),
+            None => name.to_owned(),
+        }
+    }
+}
+
 /// A security group rule that allows traffic from one source.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rule {
