@@ -20,6 +20,9 @@ pub(super) const NAMED: f32 = 1.3;
 /// How much a word counts again if a sentence has it along with the rest of the query.
 const FACT: f32 = 0.6;
 
+/// How many words a question can add to an answer's title and still be the same question.
+const EXTRA_WORDS_MAX: usize = 2;
+
 pub(super) fn score(document: &Document, query: &Query) -> Score {
     let is_stray_output = query.phrasing == Phrasing::Output && query.origin == Origin::Unknown;
     if query.origin == Origin::Elsewhere || (is_stray_output && is_prose(document)) {
@@ -139,6 +142,9 @@ impl<'a> Overlap<'a> {
         if is_negative && is_prose(document) && self.share <= ALL {
             return false;
         }
+        if self.is_nearly_the_title() {
+            return true;
+        }
         let is_scenario = matches!(document.article.body, Body::Lesson(it) if it.is_repair_drill());
         let could_be_any_program =
             (self.is_error() || is_scenario) && query.origin != Origin::CloudHsm;
@@ -155,6 +161,22 @@ impl<'a> Overlap<'a> {
                 && heading(words, query) >= query.weight * needed
                 && (!is_negative || negation.is_some_and(|word| words.contains(&word)))
         })
+    }
+
+    /// Returns `true` for an answer's own question, plus only words that the answer also has.
+    fn is_nearly_the_title(&self) -> bool {
+        let Self {
+            document, query, ..
+        } = *self;
+        let title = &document.headings[0];
+        let product = INDEX.vocabulary.get("cloudhsm");
+        let is_covered = |word| document.words.contains_key(word) || Some(word) == product;
+        matches!(document.article.body, Body::Answer(_))
+            && title.len() > 1
+            && query.unknown_count == 0
+            && query.words.len() <= title.len() + EXTRA_WORDS_MAX
+            && title.iter().all(|word| query.words.contains(word))
+            && query.words.iter().all(is_covered)
     }
 
     fn is_error(&self) -> bool {

@@ -114,7 +114,8 @@ fn message(message: &Message, query: &Query) -> Score {
         Origin::Elsewhere => longest >= UNMISTAKABLE,
         Origin::Unknown => {
             longest >= UNMISTAKABLE
-                || (longest >= TELLING && (is_whole || quoted >= query.weight * MUCH))
+                || (longest >= TELLING && quoted >= query.weight * MUCH)
+                || (is_whole && longest >= TELLING * NEARLY_ALL)
         }
     };
     let is_whole_query = query.unknown_count == 0 && query.words.len() == length;

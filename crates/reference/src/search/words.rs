@@ -36,6 +36,7 @@ const FILLER: &[&str] = &[
     "on",
     "or",
     "our",
+    "per",
     "please",
     "should",
     "so",

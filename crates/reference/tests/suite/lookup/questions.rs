@@ -90,6 +90,8 @@ fn a_partial_or_ambiguous_match_is_only_similar() {
         "kms custom key store wont connect",
         "how do I reset my gmail password",
         "quorom",
+        "Failed to initialize",
+        "how do backups work in Postgres",
     ] {
         let matches = find_matches(query);
         assert!(!matches.is_empty(), "{query}");
@@ -103,6 +105,18 @@ fn an_answer_is_the_certain_match_for_its_own_question() {
         let best = find_matches(&answer.title)[0];
         assert_eq!(best.article().path(), format!("answer/{}", answer.id));
         assert!(!best.is_similar(), "{}", answer.title);
+    }
+}
+
+#[test]
+fn a_question_that_is_nearly_a_title_is_certain() {
+    for (query, path) in [
+        ("how much does CloudHSM cost per month", "answer/cost"),
+        ("how do backups work in CloudHSM", "answer/backups"),
+    ] {
+        let best = find_matches(query)[0];
+        assert_eq!(best.article().path(), path);
+        assert!(!best.is_similar(), "{query}");
     }
 }
 
