@@ -27,6 +27,7 @@ use dojo_store::{
     local_file::{LocalFile, locate},
     notice::print_notice,
     paths::{absolute, directory_of},
+    run_log::RunLog,
     settings::{Settings, WorldOptions},
 };
 use dojo_world::World;
@@ -122,6 +123,10 @@ impl Backend {
             }
         };
         Config::parse(path, &text)
+    }
+
+    pub(super) fn run_log(&self) -> Option<RunLog> {
+        self.handle.run_log().cloned()
     }
 
     /// Returns the directory that stands in for `/opt/cloudhsm/run`.

@@ -95,7 +95,8 @@ impl<L: BackendLock> Module<L> {
             let logging = config
                 .as_ref()
                 .map_or_else(|_| Logging::default(), |config| config.logging.clone());
-            Ok::<_, Error>((config, LogFile::new(logging, &backend.run_directory())))
+            let log = LogFile::new(logging, &backend.run_directory(), backend.run_log());
+            Ok::<_, Error>((config, log))
         })?;
         *self.log.write().unwrap_or_else(PoisonError::into_inner) = Some(log);
 

@@ -11,9 +11,12 @@ use std::{
 };
 
 use dojo_base::clock::LabTime;
-use dojo_cluster::client::log::Level;
+use dojo_cluster::client::log::{EXPLANATION_MODULE, Level};
 use dojo_pkcs11::{config::Logging, log::Entry};
-use dojo_store::paths::{absolute, directory_of};
+use dojo_store::{
+    paths::{absolute, directory_of},
+    run_log::{self, RunLog},
+};
 
 /// The real library's directory for logs.
 const RUN: &str = "/opt/cloudhsm/run/";
@@ -22,11 +25,13 @@ pub(super) struct LogFile {
     /// The path without its date, or `None` to write to standard error.
     path: Option<PathBuf>,
     logging: Logging,
+    /// Gets the explanation of each error and warning, whatever the log level is.
+    run_log: Option<RunLog>,
 }
 
 impl LogFile {
     /// A log that's configured to be in `/opt/cloudhsm/run` goes in `run_directory` instead.
-    pub(crate) fn new(logging: Logging, run_directory: &Path) -> Self {
+    pub(crate) fn new(logging: Logging, run_directory: &Path, run_log: Option<RunLog>) -> Self {
         let path = logging
             .file
             .as_deref()
@@ -34,7 +39,11 @@ impl LogFile {
                 Some(name) => run_directory.join(name),
                 None => absolute(Path::new(file)),
             });
-        Self { path, logging }
+        Self {
+            path,
+            logging,
+            run_log,
+        }
     }
 
     pub(crate) fn includes(&self, level: Level) -> bool {
@@ -44,6 +53,16 @@ impl LogFile {
     /// Appends `entries` in a single write, so that threads and processes don't interleave them. If
     /// the file can't be written, they go to standard error instead.
     pub(crate) fn write(&self, entries: &[Entry]) {
+        if let Some(run_log) = &self.run_log {
+            for entry in entries.iter().filter(|it| it.module == EXPLANATION_MODULE) {
+                match entry.level {
+                    Level::Error => run_log.append(&run_log::Entry::Rejected(entry.text.clone())),
+                    Level::Warn => run_log.append(&run_log::Entry::Warning(entry.text.clone())),
+                    Level::Info | Level::Debug => {}
+                }
+            }
+        }
+
         let elapsed = UNIX_EPOCH.elapsed().unwrap_or_default();
         let now = LabTime::from_unix_seconds(elapsed.as_secs())
             .plus_micros(elapsed.subsec_micros().into());

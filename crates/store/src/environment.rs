@@ -17,6 +17,10 @@ pub(crate) fn state() -> Option<PathBuf> {
     variable("HSM_DOJO_STATE").map(PathBuf::from)
 }
 
+pub(crate) fn run_log() -> Option<PathBuf> {
+    variable("HSM_DOJO_RUN_LOG").map(PathBuf::from)
+}
+
 /// Parses `HSM_DOJO_PRESET`, which selects the starting state for a new simulation.
 pub(crate) fn preset() -> Result<Option<Preset>, StoreError> {
     let Some(id) = variable("HSM_DOJO_PRESET") else {

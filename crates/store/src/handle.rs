@@ -15,6 +15,8 @@ use crate::{
     client_directory::{ClientDirectory, synced_files},
     lab_clock::{Pace, time_after_pause},
     notice::print_notice,
+    paths::absolute,
+    run_log::{Entry, RunLog},
     settings::Settings,
 };
 
@@ -335,6 +337,12 @@ impl WorldHandle {
         if let Some((directory, files_before)) = directory.zip(files_before) {
             directory.export(&files_before, copy.world())?;
         }
+        if let Some(log) = self.run_log() {
+            let calls = copy.world().unsupported.since(&state.world().unsupported);
+            if !calls.is_empty() {
+                log.append(&Entry::Unsimulated(absolute(file.path()), calls));
+            }
+        }
         if needs_save || state.world() != copy.world() {
             state.set_world(copy.world().clone());
             lock.save(&state)?;
@@ -411,6 +419,11 @@ impl WorldHandle {
                 .origin
                 .as_ref()
                 .is_some_and(|origin| origin.fixed_clock)
+    }
+
+    /// Returns the log of the `hsm-dojo run` that this process is part of, if any.
+    pub fn run_log(&self) -> Option<&RunLog> {
+        self.settings.run_log.as_ref()
     }
 
     /// Returns how fast simulated delays pass.

@@ -39,6 +39,7 @@ pub mod notice;
 mod origin;
 pub mod paths;
 mod private_keys;
+pub mod run_log;
 pub mod settings;
 mod state;
 mod state_file;

@@ -25,7 +25,7 @@ pub fn absolute(path: &Path) -> PathBuf {
 }
 
 /// Returns `true` if both paths refer to the same file, which doesn't have to exist.
-pub(crate) fn is_same_file(a: &Path, b: &Path) -> bool {
+pub fn is_same_file(a: &Path, b: &Path) -> bool {
     let resolve = |path| fs::canonicalize(path).unwrap_or_else(|_| absolute(path));
     resolve(a) == resolve(b)
 }

@@ -15,6 +15,7 @@ use crate::{
     Origin, State, StateError, StateFile, StoreError, environment,
     installation::Installation,
     lab_clock::{Pace, unix_now},
+    run_log::RunLog,
 };
 
 /// The options that select a world (a simulated environment) and control how it runs.
@@ -56,6 +57,8 @@ pub struct Settings {
     pub creates_world: bool,
     /// The installation that launched the program through one of its links, if any.
     pub installation: Option<Installation>,
+    /// The log of the `hsm-dojo run` that this process is part of, if any.
+    pub run_log: Option<RunLog>,
 }
 
 /// The settings that the user explicitly requested through options or environment variables. An
@@ -92,6 +95,7 @@ impl Settings {
             requested,
             creates_world: options.preset.is_some() || options.seed.is_some(),
             state: options.state.or_else(environment::state).or(defaults.state),
+            run_log: RunLog::find(installation.as_ref()),
             installation,
         })
     }
@@ -113,6 +117,7 @@ impl Settings {
             },
             creates_world: false,
             installation: None,
+            run_log: None,
         })
     }
 

@@ -98,14 +98,48 @@ impl UnsupportedCalls {
             .unwrap_or_else(|| migrate::network_changes(&self.listed, self.unlisted))
     }
 
-    fn add(&mut self, summary: String) {
+    /// Returns the calls that have been added since the log was `earlier`.
+    #[must_use]
+    pub fn since(&self, earlier: &Self) -> Self {
+        let listed = self.listed.iter().filter_map(|call| {
+            let before = earlier.listed.iter().find(|it| it.summary == call.summary);
+            let count = call.count.saturating_sub(before.map_or(0, |it| it.count));
+            (count > 0).then(|| UnsupportedCall {
+                summary: call.summary.clone(),
+                count,
+            })
+        });
+        Self {
+            listed: listed.collect(),
+            unlisted: self.unlisted.saturating_sub(earlier.unlisted),
+            changes: None,
+        }
+    }
+
+    /// Adds the calls in `other` to this log's.
+    pub fn merge(&mut self, other: Self) {
+        for call in other.listed {
+            self.add(call.summary, call.count);
+        }
+        self.unlisted = self.unlisted.saturating_add(other.unlisted);
+    }
+
+    /// Replaces the calls, but keeps the record of what the old ones might have changed on AWS.
+    pub fn replace_calls(&mut self, calls: Self) {
+        *self = Self {
+            changes: Some(self.changes()),
+            ..calls
+        };
+    }
+
+    fn add(&mut self, summary: String, count: u32) {
         self.changes = Some(self.changes());
         if let Some(call) = self.listed.iter_mut().find(|call| call.summary == summary) {
-            call.count = call.count.saturating_add(1);
+            call.count = call.count.saturating_add(count);
         } else if self.listed.len() < SUMMARIES_MAX {
-            self.listed.push(UnsupportedCall { summary, count: 1 });
+            self.listed.push(UnsupportedCall { summary, count });
         } else {
-            self.unlisted = self.unlisted.saturating_add(1);
+            self.unlisted = self.unlisted.saturating_add(count);
         }
     }
 }
@@ -114,7 +148,7 @@ impl World {
     /// Logs a command that triggered a "not simulated" notice. Only a summary of `notice` is kept.
     pub fn record_unsupported(&mut self, notice: &str) {
         let summary = summarize(notice, |word| self.is_user_password(word));
-        self.unsupported.add(summary);
+        self.unsupported.add(summary, 1);
     }
 }
 
@@ -198,7 +232,7 @@ mod tests {
     fn calls_are_still_counted_when_the_list_is_full() {
         let mut calls = UnsupportedCalls::default();
         for number in (0..100).chain([0]) {
-            calls.add(format!("call {number}"));
+            calls.add(format!("call {number}"), 1);
         }
         assert_eq!(calls.listed().len(), SUMMARIES_MAX);
         assert_eq!(

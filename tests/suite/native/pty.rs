@@ -747,3 +747,36 @@ fn lesson_asks_its_questions_before_the_recap() {
     assert_contains(&output, "What you learned");
     assert_contains(&output, notice);
 }
+
+#[test]
+fn leaving_an_unfinished_lesson_saves_it_without_replacing_an_earlier_attempt() {
+    let native = Rc::new(NativeEnv::new());
+    let start = r#"HOME="$PWD/my home" exec "$0" --lesson activate-linux --connect"#;
+    let open = |script: &str| {
+        let args = ["-c", script, executable()];
+        let mut terminal = PtyTerminal::in_directory(Rc::clone(&native), "/bin/sh", &args);
+        wait_for(&mut terminal, "\x1b[?2004h");
+        terminal
+    };
+    let commands = ["first", "second"].map(|word| {
+        let mut terminal = open(start);
+        terminal
+            .session
+            .send_line(&format!("echo {word} > note"))
+            .unwrap();
+        wait_for(&mut terminal, "\x1b[?2004h");
+        terminal.send_sigterm();
+        wait_for(&mut terminal, "hsm-dojo --state ");
+        (word, wait_for(&mut terminal, "\r\n"))
+    });
+    for (word, path) in commands {
+        let mut terminal = open(&format!(r#"exec "$0" --state {path}"#));
+        terminal.session.send_line("cat note").unwrap();
+        wait_for(&mut terminal, &format!("{word}\r\n"));
+    }
+
+    let mut piped = native.dojo(&["--lesson", "activate-linux"]);
+    piped.env("HOME", native.path("piped"));
+    run(piped, "ls\n");
+    assert!(!native.path("piped").exists());
+}

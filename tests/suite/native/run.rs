@@ -198,31 +198,112 @@ fn killing_the_run_stops_the_command_and_its_children() {
     assert_contains(&result.stderr, "Stopped sleep");
 }
 
+#[cfg(target_os = "linux")]
 #[test]
-fn a_failure_shows_only_this_runs_library_errors_and_how_to_keep_the_lab() {
+fn stopping_a_process_that_holds_the_output_is_not_a_pass() {
     let computer = Computer::new();
-    let script = r#"log() { echo "now $1 [1] ThreadId(1) [$2][][] $3" >> "$LOG"; }
-        LOG=${PATH%%:*}/../run/cloudhsm-pkcs11.log.today
-        log ERROR cloudhsm_pkcs11::sign 'C_Sign failed'; log 'WARN ' hsm-dojo 'A warning.'
-        for _ in 1 2; do log ERROR hsm-dojo "$CAUSE"; done
-        exit $STATUS"#;
+    computer
+        .0
+        .write_file("logger", "exec > >(sleep 600); echo lost");
+    computer
+        .0
+        .write_file("daemon", "sleep 600 > /dev/null 2>&1 &");
+    let statuses = computer.ok(
+        r#"status() { hsm-dojo run "${@:2}" > /dev/null; echo "$1 $?"; }
+        set +e
+        status logger -- bash logger &
+        status false-check --check 'hsms 9' -- bash logger &
+        status daemon -- bash daemon &
+        wait"#,
+    );
+    let mut statuses: Vec<_> = statuses.lines().collect();
+    statuses.sort_unstable();
+    assert_eq!(statuses, ["daemon 0", "false-check 1", "logger 3"]);
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn the_next_run_removes_a_killed_runs_lab_and_keeps_its_configuration() {
+    let computer = Computer::new();
+    let kill = r#"echo edited > "${PATH%%:*}/../etc/customerCA.crt"; kill -KILL $RUN; sleep 600"#;
+    computer.0.write_file("script", kill);
+    for option in ["", "--state w"] {
+        computer.bash(&format!("RUN=$$ exec hsm-dojo run {option} -- bash script"));
+        assert_eq!(computer.ok("ls tmp").lines().count(), 1);
+    }
+    let unrelated = computer.0.path("tmp/hsm-dojo-mine");
+    fs::create_dir(&unrelated).unwrap();
+    computer.ok("hsm-dojo run -- sh -c :");
+    fs::remove_dir(unrelated).unwrap();
+    computer.assert_no_lab_is_left();
+    let show = r#"cat "${PATH%%:*}/../etc/customerCA.crt""#;
+    assert_eq!(
+        output_of(&computer, "hsm-dojo run --state w", show),
+        "edited\n"
+    );
+}
+
+#[test]
+fn a_run_that_passes_lists_its_own_rejections_without_their_arguments() {
+    let computer = Computer::new();
+    computer.0.write_file(
+        "other",
+        "cloudhsm-cli cluster activate --password Kiyomizu7 || :",
+    );
+    let result = run_script(
+        &computer,
+        "hsm-dojo run --preset active-cluster --state w",
+        r#"exec > /dev/null 2>&1
+        for _ in 1 2; do CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:Guessed9 cloudhsm-cli key list || :; done
+        env -i PATH="$PATH" aws cloudhsmv2 delete-cluster --cluster-id cluster-abcdefghijk || :
+        hsm-dojo run --state w -- bash other"#,
+    );
+    assert_status(&result, 0);
+    let lines: Vec<_> = result.stderr.lines().collect();
+    assert_eq!(lines.len(), 3, "{}", result.stderr);
+    assert_contains(lines[0], "3 rejected calls");
+    assert_contains(lines[1], "cloudhsm-cli key list: ");
+    assert_contains(lines[1], "(2 times)");
+    assert_contains(lines[2], "aws delete-cluster: ");
+    for argument in ["Guessed9", "abcdefghijk"] {
+        assert_not_contains(&result.stderr, argument);
+    }
+}
+
+#[test]
+fn only_this_runs_unsimulated_calls_count() {
+    let computer = Computer::new();
+    let other = "hsm-dojo run --state w -- sh -c 'aws s3 ls; :' || :";
+    for (script, status) in [
+        ("env -i PATH=$PATH aws s3 ls || :", 3),
+        (":", 0),
+        (other, 0),
+        ("hsm-dojo aws --state elsewhere s3 ls || :", 0),
+        ("hsm-dojo aws s3 ls || :", 3),
+    ] {
+        let result = run_script(&computer, "hsm-dojo run --state w", script);
+        assert_eq!(result.status, Some(status), "{script}: {}", result.stderr);
+    }
+    computer.ok("hsm-dojo run --state w --check all-simulated -- sh -c :");
+    assert_status(&computer.bash("hsm-dojo check w all-simulated"), 1);
+}
+
+#[test]
+fn a_state_file_keeps_the_librarys_log() {
+    let computer = Computer::new();
+    let script = r#"echo Kept >> "${PATH%%:*}/../run/cloudhsm-pkcs11.log.today"; false"#;
     let errors = |prefix| run_script(&computer, prefix, script).stderr;
+    assert_contains(&errors("hsm-dojo run"), "add --state FILE");
+    assert_not_contains(&errors("hsm-dojo run --state w"), "add --state");
+    assert_eq!(computer.ok("cat cloudhsm-pkcs11.log.today"), "Kept\n");
+}
 
-    let first = errors("CAUSE=First. STATUS=1 hsm-dojo run");
-    assert_eq!(first.matches("library's log: ").count(), 1, "{first}");
-    assert_contains(&first, "log: First.");
-    assert_contains(&first, "add --state FILE");
-
-    let kept = errors("CAUSE=Kept. STATUS=0 hsm-dojo run --state w");
-    assert_not_contains(&kept, "Kept.");
-    assert_contains(&computer.ok("cat cloudhsm-pkcs11.log.today"), "Kept.");
-
-    computer.ok("hsm-dojo install bin --state w; mkdir -p run");
-    errors("CAUSE=Earlier. STATUS=1 hsm-dojo run --state w");
-    let later = errors("CAUSE=Later. STATUS=1 hsm-dojo run --state w");
-    assert_contains(&later, "Later.");
-    assert_not_contains(&later, "Earlier.");
-    assert_not_contains(&later, "add --state");
+#[test]
+fn the_recommended_cluster_has_a_second_admin() {
+    let check = "--check 'user deputy type admin' --check 'officers 2'";
+    Computer::new().ok(&format!(
+        "hsm-dojo run --preset recommended-cluster {check} -- sh -c :"
+    ));
 }
 
 #[test]

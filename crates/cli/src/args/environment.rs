@@ -3,7 +3,7 @@
 //! An empty variable is treated as unset. A test scans this file's string literals for variable
 //! names and checks that each one is documented in the help.
 
-use std::env;
+use std::{env, path::PathBuf};
 
 use dojo_cluster::{aws_cli, cloudhsm_cli::Environment, secret::Salt};
 use dojo_store::environment::variable;
@@ -43,6 +43,13 @@ pub(crate) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {
         .filter_map(encode)
         .chain(aws_cli::expand_home(arguments, &home.to_string_lossy()))
         .collect()
+}
+
+/// Returns the directory for lessons that were left without a state file.
+pub(crate) fn saved_lessons() -> Option<PathBuf> {
+    let state = variable("XDG_STATE_HOME").map(PathBuf::from);
+    let state = state.or_else(|| Some(PathBuf::from(variable("HOME")?).join(".local/state")));
+    Some(state?.join("hsm-dojo"))
 }
 
 /// Returns the shell command for the user's text editor: `$VISUAL`, `$EDITOR`, or `vi`.

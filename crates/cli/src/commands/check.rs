@@ -164,7 +164,7 @@ const SERVICES: [&str; 2] = ["3", "4"];
 const EXIT_FAILED: i32 = 1;
 
 /// Exit status if no condition fails, but a call wasn't simulated or a copy lacks a fact.
-const EXIT_INCONCLUSIVE: i32 = 3;
+pub(super) const EXIT_INCONCLUSIVE: i32 = 3;
 
 /// A fact's field names and values, as [`Fact::parse`] expects them.
 type Fields = Vec<(String, String)>;
@@ -186,12 +186,20 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
     if target.operands.is_empty() {
         return Err(Subcommand::Check.usage_error("missing a condition to check"));
     }
-    evaluate(&target, allow_unsimulated)
+    evaluate(&target, None, allow_unsimulated)
 }
 
 /// Checks the conditions in `target`'s operands, which may be empty, and returns the exit status.
-pub(crate) fn evaluate(target: &Target, mut allow_unsimulated: bool) -> Result<i32, Failure> {
-    let (world, directory) = target.world_and_directory()?;
+/// If `unsimulated` is given, only those calls count, instead of all that the world has recorded.
+pub(crate) fn evaluate(
+    target: &Target,
+    unsimulated: Option<UnsupportedCalls>,
+    mut allow_unsimulated: bool,
+) -> Result<i32, Failure> {
+    let (mut world, directory) = target.world_and_directory()?;
+    if let Some(calls) = unsimulated {
+        world.unsupported.replace_calls(calls);
+    }
     let cluster = target.cluster(&world)?;
     screen::print_notice(&describe_unsupported(&world.unsupported));
 

@@ -35,7 +35,7 @@ const SHADOWED_BY_REAL_FILE: &str = "can't update this configuration file becaus
 
 pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
     let (mut handle, mut lab) = WorldHandle::open(settings, Flavour::default())?;
-    let explainer = Explainer::new(&mut lab);
+    let explainer = Explainer::new(&mut lab, handle.run_log());
     let client = handle.client();
     let flavour = lab.world().instance.flavour;
     let config_path = match tool {

@@ -152,7 +152,7 @@ impl Process {
         let clock = LabClock::new(lab.world().clock, handle.has_fixed_clock(), handle.pace());
         Ok(Self {
             tool,
-            explainer: Explainer::new(&mut lab),
+            explainer: Explainer::new(&mut lab, handle.run_log()),
             lab,
             handle,
             clock,

@@ -11,6 +11,7 @@ use dojo_store::{
     StateError, StateFile, StoreError,
     handle::WorldHandle,
     lab_clock::{Pace, time_after_pause, unix_now},
+    run_log::RunLog,
     settings::Settings,
 };
 use dojo_world::World;
@@ -76,6 +77,10 @@ impl Backend {
 
     pub(crate) fn is_strict(&self) -> bool {
         self.handle.is_strict()
+    }
+
+    pub(crate) fn run_log(&self) -> Option<&RunLog> {
+        self.handle.run_log()
     }
 
     /// Fails if the state file is missing or unreadable. This never saves, so it doesn't affect how

@@ -2,6 +2,7 @@
 
 use std::{convert::Infallible, pin::pin, rc::Rc, time::Duration};
 
+use dojo_store::run_log::Entry;
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use hyper::{
     Method, Request, Response, StatusCode,
@@ -115,6 +116,11 @@ async fn respond(request: Request<Incoming>, server: &Server) -> Response<Full<B
     let mut backend = server.backend.borrow_mut();
     let result = result.map_err(|error| backend.record_if_unsupported(error));
     let error = result.as_ref().err();
+    if let Some(error) = error.filter(|error| !error.is_not_simulated())
+        && let Some(log) = backend.run_log()
+    {
+        log.append(&Entry::Rejected(format!("{destination}: {}", error.code)));
+    }
     if backend.is_strict() && error.is_some_and(Error::is_not_simulated) {
         server.exit_status.send_replace(Some(NOT_SIMULATED.into()));
     }

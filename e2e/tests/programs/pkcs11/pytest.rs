@@ -37,6 +37,21 @@ def test_ignores_a_skipped_call():
     subprocess.run(["pkpspeed"], check=False)
 "#;
 
+const WEAK_DIGEST: &str = r#"
+import os, pkcs11, pytest
+from pkcs11.util.ec import encode_named_curve_parameters
+
+def test_signs_a_short_digest():
+    token = pkcs11.lib(os.environ["PKCS11_MODULE"]).get_token(token_label="hsm1")
+    with pytest.raises(pkcs11.PinIncorrect):
+        token.open(user_pin="bob:Guessed9")
+    with token.open(rw=True, user_pin="alice:password1") as session:
+        curve = {pkcs11.Attribute.EC_PARAMS: encode_named_curve_parameters("secp384r1")}
+        parameters = session.create_domain_parameters(pkcs11.KeyType.EC, curve, local=True)
+        _, key = parameters.generate_keypair(capabilities=pkcs11.MechanismFlag.SIGN)
+        key.sign(bytes(32), mechanism=pkcs11.Mechanism.ECDSA)
+"#;
+
 /// A directory of tests, with `hsm-dojo` and its library in `programs`.
 struct Project(TempDir);
 
@@ -103,4 +118,14 @@ fn the_fixture_fails_a_test_that_hides_a_skipped_call() {
     let project = Project::new(&["conftest.py"]);
     fs::write(project.path().join("test_skipped.py"), SWALLOWED_CALL).unwrap();
     assert_reports(&project.pytest(&[]), 1, "doesn't simulate");
+}
+
+#[test]
+fn a_run_that_passes_ends_with_the_librarys_rejections_and_warnings() {
+    let project = Project::new(&[]);
+    fs::write(project.path().join("test_digest.py"), WEAK_DIGEST).unwrap();
+    let output = project.pytest(&["hsm-dojo", "run", "--"]);
+    assert_reports(&output, 0, "C_Login returned CKR_PIN_INCORRECT");
+    assert_reports(&output, 0, "weaker");
+    assert!(!output.stderr.contains("Guessed9"));
 }

@@ -280,10 +280,14 @@ fn run_description() -> Page {
              command can still use your files and the network.",
         ),
         Block::text(
+            "The run ends with a list of the calls that were rejected or caused a warning. These \
+             don't affect the exit status. Signals are passed on to the command. On Linux, any \
+             processes that it leaves running are stopped.",
+        ),
+        Block::text(
             "If the command fails, its exit status is returned. Otherwise, the status is 1 if a \
-             condition is false, 3 if a call wasn't simulated, and 0 if neither happened. Signals \
-             are passed on to the command. On Linux, any processes that it leaves running are \
-             stopped.",
+             condition is false. It's 3 if one of this run's calls wasn't simulated, or if a \
+             process was stopped while it could still write to the run's output.",
         ),
     ]
 }

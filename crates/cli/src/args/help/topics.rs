@@ -115,6 +115,10 @@ pub(super) fn environment() -> Page {
                  is the same as --real-time, and 10 is ten times as fast",
             ),
             (
+                "XDG_STATE_HOME",
+                "Where an unfinished lesson is saved when you leave it (default: ~/.local/state)",
+            ),
+            (
                 "VISUAL, EDITOR",
                 "The text editor that opens when you edit a file in the simulated shell (default: \
                  vi)",
@@ -125,6 +129,10 @@ pub(super) fn environment() -> Page {
             (
                 "HSM_DOJO_ENDPOINT",
                 "URL of the lab's endpoint for AWS SDKs",
+            ),
+            (
+                "HSM_DOJO_RUN_LOG",
+                "Path to the file where the simulated tools record rejected calls",
             ),
             ("PKCS11_MODULE", "Path to the lab's PKCS #11 library"),
         ]),

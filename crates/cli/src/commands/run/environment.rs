@@ -67,6 +67,7 @@ pub(super) fn isolate(command: &mut Command, lab: &Lab, url: &str) -> Result<(),
         // Without this, every zsh script would read the caller's `~/.zshenv`.
         .env("ZDOTDIR", lab.layout.home())
         .env(LAB_ENDPOINT, url)
+        .env("HSM_DOJO_RUN_LOG", lab.log.path())
         .env("HSM_DOJO_STATE", &lab.state)
         .envs(lab.library.as_ref().map(|path| (LIBRARY, path)));
     Ok(())

@@ -1,7 +1,9 @@
 //! The temporary directory that holds a lab's tools, configuration, and state.
 
 use std::{
-    env, fs, io,
+    env,
+    fs::{self, File},
+    io,
     os::unix::fs::{PermissionsExt, symlink},
     path::{Path, PathBuf},
 };
@@ -12,13 +14,14 @@ use dojo_store::{
     SharedWorld, State, StateFile,
     client_directory::{ClientDirectory, etc_files},
     installation::{AwsLink, Installation, path_error},
-    paths::{absolute, directory_of},
+    paths::absolute,
+    run_log::RunLog,
     settings::{Settings, WorldOptions},
 };
 use dojo_world::Preset;
 use tempfile::TempDir;
 
-use super::{lease::Lease, library_log::LibraryLog, sudo};
+use super::{lease::Lease, sudo, sweep};
 use crate::{
     args::options::link_names,
     commands::{init, library_copy},
@@ -69,7 +72,9 @@ pub(super) struct Lab {
     options: WorldOptions,
     /// Whether the state file outlasts the lab.
     pub keeps_state: bool,
-    pub log: LibraryLog,
+    pub log: RunLog,
+    /// Stops other runs from deleting the lab as abandoned.
+    _claim: File,
     /// The configuration directory, if it's temporary but the state file isn't.
     lease: Option<Lease>,
 }
@@ -83,7 +88,7 @@ impl Lab {
             .canonicalize()
             .and_then(|parent| {
                 tempfile::Builder::new()
-                    .prefix("hsm-dojo-")
+                    .prefix(sweep::PREFIX)
                     .permissions(fs::Permissions::from_mode(0o700))
                     .tempdir_in(parent)
             })
@@ -95,6 +100,8 @@ impl Lab {
             .as_deref()
             .map_or_else(|| directory.path().join("state.json"), absolute);
         options.state = Some(state.clone());
+        let claim = sweep::claim(directory.path(), keeps_state.then_some(&state))
+            .map_err(|error| io_failure(directory.path(), &error))?;
 
         let mut settings = Settings::new(options.clone(), None)?;
         let file = StateFile::open(&state)?.recent_records_only();
@@ -129,9 +136,11 @@ impl Lab {
         if keeps_state {
             Lease::offer(directory.path()).map_err(|error| io_failure(directory.path(), &error))?;
         }
+        let log = RunLog::create(&installation).map_err(|error| io_failure(&layout.0, &error))?;
         let lease = attach(&file, &settings, installation, &layout.client())?;
         Ok(Self {
-            log: LibraryLog::follow(layout.client().join("run")),
+            log,
+            _claim: claim,
             directory,
             layout,
             state,
@@ -147,25 +156,13 @@ impl Lab {
         &self.options
     }
 
-    /// Deletes the lab, unless another run is using it. The last run to use a configuration
-    /// directory saves it in the state file, and puts the library's log next to that file.
+    /// Deletes the lab, unless another run is using it.
     pub(super) fn remove(mut self) -> Result<(), Failure> {
         if let Some(lease) = &self.lease {
             let is_own = lease.root == self.layout.0;
             let file = StateFile::open(&self.state)?.recent_records_only();
             let lock = file.lock()?;
-            if lease.end() {
-                if let Some(mut state) = lock.read()?
-                    && lease.etc.is_linked_from(file.path(), Some(&state))
-                    && let State::World(shared) = &mut state
-                {
-                    lease.etc.import(&mut shared.world);
-                    shared.installation = None;
-                    lock.save(&state)?;
-                }
-                let directory = directory_of(&self.state);
-                let copied = self.log.append_to(directory);
-                copied.map_err(|error| io_failure(directory, &error))?;
+            if lease.end(&file, &lock)? {
                 if !is_own {
                     let removed = fs::remove_dir_all(&lease.root);
                     removed.map_err(|error| io_failure(&lease.root, &error))?;

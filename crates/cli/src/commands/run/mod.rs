@@ -2,27 +2,30 @@
 //!
 //! [`lab`] creates the files, [`environment`] replaces the caller's AWS settings, [`mounts`] shows
 //! the lab at `/opt/cloudhsm`, and [`guardian`] supervises the command. [`sudo`] is the lab's
-//! stand-in for that program.
+//! stand-in for that program. [`summary`] lists what went wrong, and [`sweep`] removes the labs of
+//! runs that were killed.
 
 mod environment;
 pub(crate) mod guardian;
 mod lab;
 mod lease;
-mod library_log;
 mod mounts;
 #[cfg(target_os = "linux")]
 mod orphans;
 mod process;
 pub(crate) mod sudo;
+mod summary;
+mod sweep;
 
 use std::ffi::OsString;
 
-use dojo_store::settings::Settings;
+use dojo_store::{installation::path_error, settings::Settings};
 
 pub(crate) use self::environment::LAB_ENDPOINT;
 use self::{
     lab::Lab,
     process::{EXIT_CANNOT_RUN, EXIT_NOT_FOUND, Supervisor},
+    summary::Summary,
 };
 use super::{check, target::Target};
 use crate::{
@@ -52,16 +55,23 @@ pub(crate) fn run(command_args: CommandArgs) -> Result<i32, Failure> {
 
     // This comes first, so that an early signal can't leave the lab's files behind.
     let mut supervisor = Supervisor::new()?;
+    sweep::remove_abandoned_labs();
     let lab = Lab::create(world_options)?;
-    let outcome = run_in(&lab, &mut supervisor, program, args).and_then(|status| match status {
-        0 => check_result(&lab, conditions, allow_unsimulated),
-        status => Ok(status),
+    let outcome = run_in(&lab, &mut supervisor, program, args).and_then(|status| {
+        let summary = Summary::read(&lab.log, &lab.state)
+            .map_err(|error| path_error(lab.log.path(), &error.to_string()))?;
+        summary.print();
+        match status {
+            0 => check_result(&lab, summary, conditions, allow_unsimulated),
+            status => Ok(status),
+        }
     });
-    if outcome
-        .as_ref()
-        .is_ok_and(|status| ![0, EXIT_CANNOT_RUN, EXIT_NOT_FOUND].contains(status))
+    if !lab.keeps_state
+        && outcome
+            .as_ref()
+            .is_ok_and(|status| ![0, EXIT_CANNOT_RUN, EXIT_NOT_FOUND].contains(status))
     {
-        explain_failure(&lab);
+        screen::print_notice("To keep the cluster and the library's log, add --state FILE.");
     }
     let removed = lab.remove();
     let status = outcome?;
@@ -79,7 +89,9 @@ fn run_in(
     args: &[OsString],
 ) -> Result<i32, Failure> {
     let mut command = mounts::command(lab)?;
-    let server = BackgroundServer::start(Settings::new(lab.options().clone(), None)?)?;
+    let mut settings = Settings::new(lab.options().clone(), None)?;
+    settings.run_log = Some(lab.log.clone());
+    let server = BackgroundServer::start(settings)?;
     command.arg(program).args(args);
     environment::isolate(&mut command, lab, server.url())?;
 
@@ -88,17 +100,9 @@ fn run_in(
     Ok(if status == 0 { server_status } else { status })
 }
 
-fn explain_failure(lab: &Lab) {
-    for cause in lab.log.last_causes() {
-        screen::print_notice(&format!("From the PKCS #11 library's log: {cause}"));
-    }
-    if !lab.keeps_state {
-        screen::print_notice("To keep the cluster and the library's log, add --state FILE.");
-    }
-}
-
 fn check_result(
     lab: &Lab,
+    summary: Summary,
     conditions: Vec<OsString>,
     allow_unsimulated: bool,
 ) -> Result<i32, Failure> {
@@ -107,10 +111,16 @@ fn check_result(
         operands: conditions,
         ..CommandArgs::default()
     };
-    check::evaluate(
-        &Target::new(Subcommand::Run, command_args)?,
-        allow_unsimulated,
-    )
+    let target = Target::new(Subcommand::Run, command_args)?;
+    let status = check::evaluate(&target, Some(summary.unsimulated), allow_unsimulated)?;
+    if status == 0 && summary.has_lost_output {
+        screen::print_notice(
+            "The result is inconclusive, because a process was stopped before its output ended. If \
+             it's a daemon, redirect its standard output and standard error.",
+        );
+        return Ok(check::EXIT_INCONCLUSIVE);
+    }
+    Ok(status)
 }
 
 /// Catches a mistyped condition before the command runs. The rest of a condition can refer to

@@ -2,11 +2,14 @@
 //! deleted.
 
 use std::{
-    fs, thread,
+    fs,
+    os::unix::fs::MetadataExt,
+    thread,
     time::{Duration, Instant},
 };
 
 use dojo_base::text::escape_control;
+use dojo_store::run_log::{Entry, RunLog};
 use rustix::process::{Pid, Signal, WaitOptions, getpid, kill_process, set_child_subreaper, wait};
 
 use crate::terminal::screen;
@@ -34,6 +37,11 @@ pub(super) fn stop() {
         for pid in orphans {
             if start.elapsed() > TERMINATE_AFTER && !stopped.contains(&pid) {
                 report(pid);
+                if shares_output(pid)
+                    && let Some(log) = RunLog::find(None)
+                {
+                    log.append(&Entry::OutputLost);
+                }
                 let _ = kill_process(pid, Signal::TERM);
                 stopped.push(pid);
             } else if start.elapsed() > KILL_AFTER {
@@ -53,6 +61,17 @@ fn report(pid: Pid) {
         escape_control(name.trim_end()),
         TERMINATE_AFTER.as_secs()
     ));
+}
+
+/// Returns `true` if the process can still write to this one's standard output or error.
+fn shares_output(pid: Pid) -> bool {
+    let identify = |path: &str| fs::metadata(path).ok().map(|it| (it.dev(), it.ino()));
+    let outputs = |pid: Pid| [1, 2].map(|number| identify(&format!("/proc/{pid}/fd/{number}")));
+    let own = outputs(getpid());
+    let null = identify("/dev/null");
+    outputs(pid)
+        .iter()
+        .any(|file| file.is_some() && *file != null && own.contains(file))
 }
 
 /// Reaps the children that have exited, and returns the others.

@@ -25,6 +25,7 @@ use crate::{
 impl Shell<'_> {
     pub(super) fn run(&mut self) -> Result<i32, Failure> {
         let outcome = self.run_until_exit();
+        self.save_unfinished_lesson();
         if let Storage::World(handle) = &mut self.storage {
             handle.close_sessions(&mut self.lab.borrow_mut())?;
         }

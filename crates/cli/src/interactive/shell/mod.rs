@@ -6,6 +6,7 @@
 mod commands;
 mod editing;
 mod input;
+mod leaving;
 mod output;
 mod start;
 mod storage;
@@ -41,6 +42,8 @@ struct Shell<'a> {
     terminal: TerminalId,
     keyboard: Keyboard,
     screen: Screen,
+    /// Whether stdin and stdout are both terminals.
+    is_interactive: bool,
     /// The line editor, or `None` if stdin or stdout isn't a terminal that supports line editing.
     editor: Option<LineEditor>,
     waiting_lines: WaitingLines,
@@ -90,6 +93,7 @@ impl<'a> Shell<'a> {
             terminal: FIRST_TERMINAL,
             keyboard,
             screen,
+            is_interactive,
             editor,
             waiting_lines: WaitingLines::default(),
             announced_lines: 0,
