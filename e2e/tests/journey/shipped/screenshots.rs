@@ -59,6 +59,11 @@ const RECIPES: &[Recipe] = &[
         theme: &[DARK],
         setup: log_in_to_three_hsms,
     },
+    Recipe {
+        file: "ticket-1440-light.png",
+        theme: &[LIGHT],
+        setup: investigate_a_ticket,
+    },
 ];
 
 /// Opens the activation lesson and enters its lines, stopping before the first that starts with
@@ -101,6 +106,14 @@ fn log_in_to_three_hsms(page: &Page) {
     page.run(LINUX.cmu_command, CMU_PROMPT);
     page.run("loginHSM CO admin co12345", CMU_PROMPT);
     page.await_text("admin CO logged in");
+}
+
+fn investigate_a_ticket(page: &Page) {
+    page.goto("#/lesson/users-unaided");
+    page.click(CONNECT_BUTTON);
+    page.await_prompt(LINUX.instance_prompt);
+    page.run(LINUX.cmu_command, CMU_PROMPT);
+    page.run("listUsers", CMU_PROMPT);
 }
 
 #[test]
