@@ -92,7 +92,7 @@ impl Backend {
             token: Token::default(),
             clock: LabClock::new(world.clock, handle.has_fixed_clock(), handle.pace()),
             // The library never writes configuration files, and reads them directly.
-            handle: handle.without_directory(),
+            handle: handle.without_directory().always_appending(),
             path,
             world,
             stamp: None,

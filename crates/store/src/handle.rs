@@ -223,6 +223,14 @@ impl WorldHandle {
         }
     }
 
+    /// Makes later updates append to the state file instead of rewriting it, even if it's small.
+    pub fn always_appending(self) -> Self {
+        Self {
+            file: self.file.map(StateFile::always_appending),
+            ..self
+        }
+    }
+
     /// Stops syncing the configuration directory, for a process that never runs the tools.
     pub fn without_directory(self) -> Self {
         Self {

@@ -87,6 +87,8 @@ pub struct StateFile {
     /// The text of the small world that was most recently read or saved, and its parsed form.
     cached_json: RefCell<Option<(String, Box<SharedWorld>)>>,
     scope: Scope,
+    /// Whether even a small world is saved as a journal.
+    always_appends: bool,
     corruption: CorruptionFlag,
     /// The file size limit, which is [`BYTES_MAX`] unless a test overrides it.
     bytes_max: u64,
@@ -135,6 +137,7 @@ impl StateFile {
                 old_records: true,
                 backup_contents: true,
             },
+            always_appends: false,
             corruption: CorruptionFlag::default(),
             bytes_max: BYTES_MAX,
         };
@@ -170,6 +173,15 @@ impl StateFile {
             old_records: true,
             backup_contents: true,
         })
+    }
+
+    /// Saves even a small world as a journal, for a process that saves often. Appending a login to
+    /// a journal doesn't wait for the disk, but rewriting a JSON document does.
+    pub(crate) fn always_appending(self) -> Self {
+        Self {
+            always_appends: true,
+            ..self
+        }
     }
 
     fn with_scope(self, scope: Scope) -> Self {
@@ -493,6 +505,15 @@ impl StateFile {
             }
         }
 
+        if !self.always_appends && !journal::is_needed(&shared.world) {
+            self.clear_cache();
+            let text = shared.to_json(&shared.world);
+            self.write_json(&text)?;
+            self.cached_json
+                .replace(Some((text, Box::new(shared.clone()))));
+            return Ok(());
+        }
+
         // Treat an unreadable file as missing, so that a corrupted file can still be overwritten.
         let old_file = match self.contents() {
             Ok(Some(Contents::Journal(file))) => Some(file),
@@ -510,14 +531,6 @@ impl StateFile {
             .borrow_mut()
             .prepare_save(old_file.as_ref(), &shared.world, self.bytes_max, serialize)
             .map_err(|error| self.journal_error(error))?;
-        let Some(save) = save else {
-            self.clear_cache();
-            let text = shared.to_json(&shared.world);
-            self.write_json(&text)?;
-            self.cached_json
-                .replace(Some((text, Box::new(shared.clone()))));
-            return Ok(());
-        };
 
         let written = match save {
             Save::Whole(bytes) => {

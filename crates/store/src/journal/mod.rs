@@ -3,8 +3,9 @@
 //! A world (the simulated environment) is saved as a single JSON document until an audit log
 //! reaches 64 records, an HSM has more than 64 users or keys, or its backups no longer fit inline.
 //! After that, the file becomes a journal, which stores bulky data in separate lines called chunks.
-//! Each save appends the new chunks, the rest of the world, and a footer. (A lab is never saved as
-//! a journal, and it keeps all of its audit records.)
+//! Each save appends the new chunks, the rest of the world, and a footer. The PKCS #11 library
+//! saves a journal at any size. (A lab is never saved as a journal, and it keeps all of its audit
+//! records.)
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":5}     the header
@@ -124,6 +125,14 @@ fn users_and_keys<'a>(hsms: &'a [HsmChunks], account: &'a AccountChunks) -> BTre
         .chain(&account.pending)
         .flat_map(HsmChunks::users_and_keys)
         .collect()
+}
+
+/// Returns `true` if `world` is too large to save as a single JSON document.
+pub(super) fn is_needed(world: &World) -> bool {
+    let account = world.account();
+    account.is_some_and(|account| account.has_bulky_backups())
+        || (world.clone().hsms_mut())
+            .any(|hsm| hsm.exceeds_one_page() || !hsm.audit_log().sealed().is_empty())
 }
 
 /// Reads and writes one journal file, caching its chunks so that none is read or written twice.
@@ -331,8 +340,7 @@ impl Journal {
         Ok(true)
     }
 
-    /// Prepares the write that will save `world`. Returns `None` if the world is too small to need
-    /// a journal.
+    /// Prepares the write that will save `world`.
     ///
     /// `old_file` is the current file, if it's a journal. If appending would grow the file past
     /// `bytes_max`, the file is compacted instead.
@@ -345,10 +353,8 @@ impl Journal {
         world: &World,
         bytes_max: u64,
         serialize: impl FnOnce(&World) -> String,
-    ) -> Result<Option<Save>, Error> {
-        let Some(split) = self.split(world.clone(), serialize)? else {
-            return Ok(None);
-        };
+    ) -> Result<Save, Error> {
+        let split = self.split(world.clone(), serialize)?;
 
         // Prefer to append, unless that would make the file large enough to need compaction.
         let mut old_bytes = Vec::new();
@@ -363,11 +369,11 @@ impl Journal {
             let size_limit = compacted.saturating_add(allowed_growth).min(bytes_max);
             if next.end <= size_limit && !last.is_outdated {
                 self.last = Some(next);
-                return Ok(Some(Save::Append {
+                return Ok(Save::Append {
                     offset: last.end,
                     bytes,
                     has_chunks: !chunks.is_empty(),
-                }));
+                });
             }
             old_bytes = read_span(old_file, (0, last.end))?;
         }
@@ -382,7 +388,7 @@ impl Journal {
         self.cache = ChunkCache::default();
         let mut bytes = HEADER.as_bytes().to_vec();
         self.last = Some(self.lay_out(&split, &chunks, None, &mut bytes)?);
-        Ok(Some(Save::Whole(bytes)))
+        Ok(Save::Whole(bytes))
     }
 
     /// Records that the prepared save was written to the file with this inode.
@@ -392,22 +398,12 @@ impl Journal {
         }
     }
 
-    /// Moves the bulk of `world` into chunks, or returns `None` if it's too small to need them.
+    /// Moves the bulk of `world` into chunks.
     fn split(
         &mut self,
         mut world: World,
         serialize: impl FnOnce(&World) -> String,
-    ) -> Result<Option<SplitWorld>, Error> {
-        let is_large = world
-            .account()
-            .is_some_and(|account| account.has_bulky_backups())
-            || world
-                .hsms_mut()
-                .any(|hsm| hsm.exceeds_one_page() || !hsm.audit_log().sealed().is_empty());
-        if !is_large {
-            return Ok(None);
-        }
-
+    ) -> Result<SplitWorld, Error> {
         self.cache.share_pages(&mut self.writer);
 
         // When the backup list changes, it's rewritten along with any backups not marked as stored.
@@ -436,11 +432,11 @@ impl Journal {
             .cluster
             .account_mut()
             .map(|account| self.writer.detach_account(account));
-        Ok(Some(SplitWorld {
+        Ok(SplitWorld {
             hsms,
             account: account.unwrap_or_default(),
             world_line: serialize(&world) + "\n",
-        }))
+        })
     }
 
     /// Collects the chunks to write for a save. If `skip` returns `true` for a chunk, that chunk

@@ -540,3 +540,29 @@ fn rejects_corrupted_format_2_journal() {
     );
     assert_corrupted(&directory, &[format_2::HEADER.to_owned()]);
 }
+
+#[test]
+fn small_world_alternates_between_appending_and_rewriting_processes() {
+    let directory = Directory::new();
+    let appending = directory.file().recent_records_only().always_appending();
+    let mut expected = Preset::Keys.world(Flavour::Linux, 1);
+    save(&directory.file(), &expected);
+
+    for step in 0..6 {
+        let rewriting = directory.file().recent_records_only();
+        let appends = step % 3 != 2;
+        let file = if appends { &appending } else { &rewriting };
+        let before = fs::read(&directory.path).unwrap();
+        let mut world = read(file);
+        for world in [&mut world, &mut expected] {
+            add_records(world, "10.0.1.10", 1);
+        }
+        save(file, &world);
+
+        assert_eq!(directory.is_journal(), appends, "step {step}");
+        let was_appended = fs::read(&directory.path).unwrap().starts_with(&before);
+        assert_eq!(was_appended, step % 3 == 1, "step {step}");
+        // Serializing compares the keys themselves, and not their digests.
+        assert_eq!(saved::write(&directory.read()), saved::write(&expected));
+    }
+}
