@@ -1,6 +1,6 @@
 //! The parts of CloudHSM CLI's responses and Client SDK 5's configuration files that an import uses.
 
-use std::net::IpAddr;
+use std::{collections::BTreeMap, net::IpAddr};
 
 use dojo_base::{
     bytes::{Bytes, from_hex},
@@ -153,8 +153,28 @@ pub(crate) struct KeyPage {
     pub is_filtered: Option<bool>,
 }
 
+/// One key's JSON. Borrowing the attributes' names makes a long list much faster to read.
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "kebab-case")]
+struct RawKey<'a> {
+    key_reference: Value,
+    key_info: Value,
+    #[serde(borrow)]
+    attributes: BTreeMap<&'a str, Value>,
+}
+
+impl RawKey<'_> {
+    fn attribute(&self, name: &str) -> &Value {
+        self.attributes.get(name).unwrap_or(&Value::Null)
+    }
+
+    fn has_inconsistent_attribute(&self) -> bool {
+        self.attributes.values().any(has_inconsistent_value)
+    }
+}
+
 #[derive(Deserialize)]
-#[serde(try_from = "Value")]
+#[serde(try_from = "RawKey<'de>")]
 pub(crate) struct KeyRow {
     pub reference: u64,
     /// `None` without `--verbose`, or if the key is of a kind that can't be copied.
@@ -206,19 +226,21 @@ impl ListedKey {
         !self.is_on_every_hsm || self.has_differing_attributes || self.has_uneven_sharing()
     }
 
-    fn read(info: &Value, attributes: &Value) -> Option<Self> {
-        let text = |name: &str| attributes[name].as_str();
-        let number = |name: &str| usize::try_from(attributes[name].as_u64()?).ok();
-        let algorithm = algorithm(attributes)?;
+    fn read(key: &RawKey) -> Option<Self> {
+        let info = &key.key_info;
+        let text = |name: &str| key.attribute(name).as_str();
+        let number = |name: &str| usize::try_from(key.attribute(name).as_u64()?).ok();
+        let algorithm = algorithm(key)?;
         let mut flags = Flags::of(&[]);
         let mut differing_flags = Vec::new();
         let mut has_every_flag = true;
         for (name, attribute) in ATTRIBUTES {
             if let Attribute::Flag(flag) = attribute {
-                let is_listed = attributes[name].is_boolean() || attributes[name] == INCONSISTENT;
+                let value = key.attribute(name);
+                let is_listed = value.is_boolean() || value == INCONSISTENT;
                 has_every_flag &= is_listed || !Key::reviewed_flags().any(|it| it == flag);
-                flags.set(flag, attributes[name] == true);
-                differing_flags.extend((attributes[name] == INCONSISTENT).then_some(flag));
+                flags.set(flag, value == true);
+                differing_flags.extend((value == INCONSISTENT).then_some(flag));
             }
         }
         let [owner] = info["key-owners"].as_array()?.as_slice() else {
@@ -249,7 +271,7 @@ impl ListedKey {
             flags,
             has_every_flag,
             differing_flags,
-            is_token: attributes["token"] != false,
+            is_token: key.attribute("token") != false,
             owner,
             shared_with: (info["shared-users"].as_array()?.iter())
                 .map(user)
@@ -257,19 +279,19 @@ impl ListedKey {
             quorum: quorum.map(|(management, usage)| KeyQuorum { management, usage }),
             is_on_every_hsm,
             has_differing_attributes: (is_on_every_hsm && !is_owned_everywhere)
-                || has_inconsistent_value(attributes)
+                || key.has_inconsistent_attribute()
                 || has_inconsistent_value(&info["key-quorum-values"]),
         })
     }
 }
 
-fn algorithm(attributes: &Value) -> Option<Algorithm> {
-    Some(match attributes["key-type"].as_str()? {
+fn algorithm(key: &RawKey) -> Option<Algorithm> {
+    Some(match key.attribute("key-type").as_str()? {
         "aes" => Algorithm::Aes,
         "des3" => Algorithm::Des3,
         "generic-secret" => Algorithm::GenericSecret,
         "rsa" => Algorithm::Rsa,
-        "ec" => Algorithm::Ec(match attributes["curve"].as_str()? {
+        "ec" => Algorithm::Ec(match key.attribute("curve").as_str()? {
             "secp224r1" => Curve::P224,
             "secp256r1" | "prime256v1" => Curve::P256,
             "secp256k1" => Curve::K256,
@@ -278,7 +300,7 @@ fn algorithm(attributes: &Value) -> Option<Algorithm> {
             "ed25519" => Curve::Ed25519,
             _ => return None,
         }),
-        "ml-dsa" => Algorithm::MlDsa(match attributes["mldsa-algorithm"].as_str()? {
+        "ml-dsa" => Algorithm::MlDsa(match key.attribute("mldsa-algorithm").as_str()? {
             "ML-DSA-44" => 44,
             "ML-DSA-65" => 65,
             "ML-DSA-87" => 87,
@@ -301,15 +323,16 @@ fn has_inconsistent_value(value: &Value) -> bool {
     }
 }
 
-impl TryFrom<Value> for KeyRow {
+impl TryFrom<RawKey<'_>> for KeyRow {
     type Error = &'static str;
 
-    fn try_from(row: Value) -> Result<Self, Self::Error> {
-        let details = ListedKey::read(&row["key-info"], &row["attributes"]);
-        let is_uneven = details.is_none() && has_inconsistent_value(&row);
-        let label = (row["attributes"]["label"].as_str()).filter(|_| details.is_none());
+    fn try_from(key: RawKey) -> Result<Self, Self::Error> {
+        let details = ListedKey::read(&key);
+        let is_uneven = details.is_none()
+            && (key.has_inconsistent_attribute() || has_inconsistent_value(&key.key_info));
+        let label = (key.attribute("label").as_str()).filter(|_| details.is_none());
         Ok(Self {
-            reference: reference(&row["key-reference"]).ok_or("a key has no reference")?,
+            reference: reference(&key.key_reference).ok_or("a key has no reference")?,
             label: label.map_or_default(crate::plain),
             is_uneven,
             details,
