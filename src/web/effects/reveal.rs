@@ -37,6 +37,7 @@ struct ScrollTrigger {
     note: Option<u64>,
     /// Whether there's a damage report or a button for a second terminal above the command.
     extras: [bool; 2],
+    is_asking: bool,
     is_complete: bool,
     shows_overview: bool,
     /// On a phone, a coach note takes some of the lesson's space.
@@ -61,6 +62,8 @@ pub(crate) fn use_reveal(handle: &LabHandle, pane: &'static str, automatic_steps
         && lab
             .lesson()
             .is_some_and(|it| it.steps.iter().any(|step| step.question.is_some()));
+    // A question is above the next step, so scrolling to that step's command would pass it.
+    let is_asking = handle.model().is_asking();
     // A runbook's step has many commands, so the pane keeps its place while the learner runs them.
     let keeps_place = lab.is_runbook_practice();
     let trigger = ScrollTrigger {
@@ -76,6 +79,7 @@ pub(crate) fn use_reveal(handle: &LabHandle, pane: &'static str, automatic_steps
             lab.needs_second_terminal(),
         ]
         .map(|it| it && !keeps_place),
+        is_asking,
         is_complete: lab.is_complete(),
         shows_overview,
         is_squeezed: !keeps_place && handle.model().has_callouts() && !browser::is_wide(),
@@ -91,7 +95,7 @@ pub(crate) fn use_reveal(handle: &LabHandle, pane: &'static str, automatic_steps
                 .filter(|overview| shows_overview && overview.offset_parent().is_some());
             match (browser::element("lesson-body"), overview) {
                 (Some(body), Some(overview)) => reveal_with_overview(&body, &overview),
-                (Some(body), None) => reveal_step(&body, !shows_conclusion),
+                (Some(body), None) => reveal_step(&body, !shows_conclusion && !is_asking),
                 (None, _) => {}
             }
         });
@@ -153,17 +157,19 @@ fn reveal_step(body: &Element, may_collapse: bool) {
     let essential = ESSENTIALS.into_iter().find_map(|it| find(body, it));
     // A step without a command ends with what it asks for.
     let last_command = (browser::select_all(COMMAND).pop()).or_else(|| find(body, LAST_BLOCK));
-    if !may_collapse || essential.is_none() {
+    let is_placed = if may_collapse && essential.is_some() {
+        last_command.iter().chain(&essential).any(fits)
+    } else {
         show(true, "current-step");
-    } else if !last_command.iter().chain(&essential).any(fits)
-        && let Some(command) = find(body, COMMAND).filter(|_| may_pass_text())
-    {
+        true
+    };
+    if !is_placed && let Some(command) = find(body, COMMAND).filter(|_| may_pass_text()) {
         let top = |element: &Element| element.get_bounding_client_rect().top();
         let distance = overhang(body, &command).min(top(&command) - top(body));
         body.scroll_by_with_x_and_y(0.0, distance.max(0.0).ceil());
-        return;
+    } else {
+        browser::reveal(".lesson-now :focus:is(h2, h3)");
     }
-    browser::reveal(".lesson-now :focus:is(h2, h3)");
     browser::reveal(FOCUSED_TERMINAL);
 }
 

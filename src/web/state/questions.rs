@@ -42,8 +42,15 @@ impl Model {
     }
 
     /// Returns `true` while a step's question stands in for the next step, whose text often gives
-    /// away the answer. That lasts until the learner enters a line, and never hides a warning.
+    /// away the answer. It never hides a warning.
     pub(crate) fn hides_step(&self) -> bool {
+        let has_warning = (self.current_step()).is_some_and(|it| it.irreversible.is_some());
+        self.is_asking() && !has_warning
+    }
+
+    /// Returns `true` from when a step's question appears until the learner closes it or enters a
+    /// line.
+    pub(crate) fn is_asking(&self) -> bool {
         let Some(step) = dojo_view::last_completed_step(&self.lab) else {
             return false;
         };
@@ -51,12 +58,10 @@ impl Model {
             return false;
         };
         // The open question can be one of the ending's instead.
-        let is_pending = match &self.question {
+        match &self.question {
             Some(open) if open.question.id == question.id => !open.has_line,
             _ => !(self.lab.progress()).is_some_and(|it| it.has_answered(&step.id)),
-        };
-        let has_warning = (self.current_step()).is_some_and(|it| it.irreversible.is_some());
-        is_pending && !has_warning
+        }
     }
 
     /// Returns the ID of the step that a question was hiding when the latest command was entered.
