@@ -171,6 +171,7 @@ fn the_last_screen_and_the_home_page_offer_the_runbook_and_the_next_course() {
     };
     page.await_in_view(".next-actions > a");
     assert_eq!(links(".next-actions > a"), onward);
+    page.click("More options");
     page.await_in_view("a[href^='#/lesson/practice-build-a-cluster-']");
 
     page.goto("#/");

@@ -105,7 +105,7 @@ fn the_preview_has_no_input_if_the_lab_is_saved() {
     page.clear_app_cache();
     page.put_record("hsm-dojo.1.lab.activate-linux", "{}");
     open_without_program(&page, LINUX.route);
-    page.await_text("whose default password is public");
+    page.await_text("no one can recover the new password");
     assert!(page.eval::<bool>("!named('Terminal input')"));
 }
 

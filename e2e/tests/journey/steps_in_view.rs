@@ -76,11 +76,14 @@ fn assert_steps_in_view(size: (u32, u32), is_selected: impl Fn(&str) -> bool) {
 
 fn await_step(page: &Page, id: &str) {
     page.wait_until(id, || {
-        if page.has_button("Skip the question") {
+        page.accept_optional_step();
+        // A question can appear together with the step, so look for the step first.
+        let is_current = page.current_steps() == [id] && page.has_button("Show me");
+        let is_asking = page.has_button("Skip the question");
+        if is_asking {
             page.click("Skip the question");
         }
-        page.accept_optional_step();
-        page.current_steps() == [id] && page.has_button("Show me")
+        is_current && !is_asking
     });
 }
 

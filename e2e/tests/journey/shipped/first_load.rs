@@ -134,7 +134,7 @@ fn home_page_is_readable_before_the_app_loads() {
 #[test]
 #[ignore = "runs in `make test-long`"]
 fn default_lesson_overview_is_readable_before_the_app_loads() {
-    let overview = "whose default password is public";
+    let overview = "no one can recover the new password";
     let page = Page::start_nonblocking();
     page.site().set_fault("_bg.wasm", Fault::Hangs);
     page.goto_nonblocking(LINUX.route);
@@ -153,7 +153,7 @@ fn default_lesson_opens_without_fetching_its_file() {
     page.site().set_fault("activate-linux-", Fault::Hangs);
     page.goto_nonblocking(LINUX.route);
     page.await_prompt(LINUX.laptop_prompt);
-    page.await_text("whose default password is public");
+    page.await_text("no one can recover the new password");
 }
 
 /// Simulates one first visit per fault, applying the fault to files whose names contain `file`.
