@@ -8,6 +8,7 @@ use dojo_lab::{
     course::{Exercise, StepState},
 };
 use dojo_lesson::Lesson;
+use dojo_lesson::loader::LoadedLesson;
 
 use super::common::{
     Failures, authored, current_situation, is_completed, load_lessons, step_state, step_tests,
@@ -104,11 +105,14 @@ fn assert_lesson_tests_pass(first: usize) {
     let sampled = lessons::sampled();
     for entry in lessons::selected().into_iter().skip(first).step_by(2) {
         let text = support::course_file(entry.id).unwrap();
-        let loaded = authoring::load_all(entry.id, &text)
+        let mut loaded = authoring::load_all(entry.id, &text)
             .unwrap()
             .into_iter()
             .find(|version| version.authored.lesson.id == entry.id)
             .unwrap();
+        if entry.id == "set-up-cmu" {
+            start_shared_examples_before(&mut loaded.authored, "prove");
+        }
 
         let mut tests = LessonTests::new(
             &loaded,
@@ -121,6 +125,26 @@ fn assert_lesson_tests_pass(first: usize) {
         }
     }
     failures.assert_none();
+}
+
+/// The shared examples expect a client that works as soon as they connect, so in a lesson that sets
+/// one up, they have to start at a later step.
+fn start_shared_examples_before(authored: &mut LoadedLesson, step: &str) {
+    let is_shared = |(_, line): &(_, &Option<usize>)| line.is_none();
+    let notes = (authored.note_examples.iter_mut()).zip(&authored.lines.notes);
+    let situations = (authored.situation_examples.iter_mut()).zip(&authored.lines.situations);
+    let counterexamples = (authored.note_counterexamples.iter_mut())
+        .zip(&authored.lines.notes)
+        .flat_map(|(examples, line)| examples.iter_mut().map(move |it| (it, line)));
+    for (example, _) in notes
+        .chain(situations)
+        .chain(counterexamples)
+        .filter(is_shared)
+    {
+        if let Some(first) = example.first_mut().filter(|it| *it == "^connect") {
+            *first = format!("^before {step}");
+        }
+    }
 }
 
 #[test]
